@@ -10,6 +10,13 @@ namespace Paxtor.Pool.Tests.Kit;
 /// </summary>
 internal sealed class WorkerProcesses
 {
+    // Flags of a process in /proc/ID/stat.
+    private const uint IsExiting = 0x4;
+    private const uint IsForkWithoutExec = 0x40;
+    private const uint IsKernelThread = 0x200000;
+
+    private static readonly TimeSpan LongestExec = TimeSpan.FromSeconds(5);
+
     /// <summary>Stands among the arguments of the pool's workers.</summary>
     public string Tag { get; } = "tag-" + Guid.NewGuid().ToString("N");
 
@@ -20,13 +27,21 @@ internal sealed class WorkerProcesses
                 .EnumerateDirectories("/proc")
                 .Select(static d => Path.GetFileName(d))
                 .Where(static n => char.IsAsciiDigit(n[0]))
-                .Where(HasTag)
-                .Select(static n => int.Parse(n, CultureInfo.InvariantCulture)),
+                .Select(static n => int.Parse(n, CultureInfo.InvariantCulture))
+                .Where(id => CommandLineOf(id).Contains(Tag, StringComparison.Ordinal)),
         ];
 
-    /// <summary>The workers among them, not the shells that guard them.</summary>
+    /// <summary>
+    /// The workers among them. Neither the shells that guard them, nor their children, which have the same arguments
+    /// until <c>exec</c>.
+    /// </summary>
     public int[] Programs =>
-        [.. Running.Where(static id => Read(id, "cmdline").Contains("Paxtor.Worker.dll\0", StringComparison.Ordinal))];
+        [
+            .. Running.Where(static id =>
+                (FlagsOf(id) & IsForkWithoutExec) == 0
+                && CommandLineOf(id).Contains("Paxtor.Worker.dll\0", StringComparison.Ordinal)
+            ),
+        ];
 
     /// <summary>
     /// Whether other nodes wait for its end before they take the locks of this process after a crash.
@@ -79,6 +94,26 @@ internal sealed class WorkerProcesses
     private static string Describe(int[] processes) =>
         string.Join(", ", processes.Select(static id => $"{id} {Read(id, "cmdline").Replace('\0', ' ')}"));
 
+    /// <summary>
+    /// Returns the arguments of a process; empty if it has ended. Waits while the process is in <c>exec</c>: its
+    /// arguments are empty then too, and it would count as gone.
+    /// </summary>
+    private static string CommandLineOf(int id)
+    {
+        string arguments = "";
+        // The result does not matter: a process of another program may stay without arguments.
+        SpinWait.SpinUntil(
+            () => (arguments = Read(id, "cmdline")).Length > 0 || (FlagsOf(id) & (IsExiting | IsKernelThread)) != 0,
+            LongestExec
+        );
+        return arguments;
+    }
+
+    private static uint FlagsOf(int id) =>
+        Read(id, "stat") is { Length: > 0 } stat
+            ? uint.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[6], CultureInfo.InvariantCulture)
+            : IsExiting;
+
     private static string Read(int id, string file)
     {
         try
@@ -90,7 +125,4 @@ internal sealed class WorkerProcesses
             return "";
         }
     }
-
-    private bool HasTag(string id) =>
-        Read(int.Parse(id, CultureInfo.InvariantCulture), "cmdline").Contains(Tag, StringComparison.Ordinal);
 }

@@ -15,6 +15,9 @@ public sealed class WorkerProcessTreeTests
         ProcessStartInfo start = new("sleep", "600");
         start.Environment[WorkerProcessTree.Variable] = id;
         using Process program = Process.Start(start)!;
+        // The start returns while the program is in exec. Its environment is empty then.
+        string environment = $"/proc/{program.Id}/environ";
+        await Until.TrueAsync(() => File.ReadAllText(environment).Contains(id, StringComparison.Ordinal));
         Assert.Equal(0, WorkerProcessTree.Kill(id, mark: 0, since: 0, isAlone: false));
         Assert.Equal(1, WorkerProcessTree.Kill(id, mark: 0, since: 0, isAlone: true));
         await program.WaitForExitAsync().WaitAsync(LocalNetwork.TestTimeout);

@@ -34,10 +34,16 @@ public static class Chores
     /// </summary>
     public static int StartChildren(string tag)
     {
-        string[] forever = ["-c", "trap '' HUP TERM; while :; do sleep 1; done", tag];
-        Process.Start("sh", forever);
-        Process.Start("setsid", ["sh", .. forever]);
+        string[] forever = ["-c", "trap '' HUP TERM; echo; while :; do sleep 1; done", tag];
+        Start("sh", forever);
+        Start("setsid", ["sh", .. forever]);
         return Environment.ProcessId;
+
+        // Returns when the script runs. While a process is in exec, it cannot be found by its environment.
+        static void Start(string program, string[] arguments) =>
+            Process
+                .Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!
+                .StandardOutput.ReadLine();
     }
 
     /// <summary>Ends the worker's process in some way that is not in order.</summary>
