@@ -71,10 +71,15 @@ public sealed class AccessibilityTests(Site site)
         await using LockHandle handle = await site.Shop["web2"].Locks.AcquireAsync("orders/by-keyboard");
         await site.VisitAsync("overview", async page =>
         {
+            await Assertions.Expect(page.GetByRole(AriaRole.Table)).ToBeVisibleAsync();
             await PressToAsync(page, "Tab", "Locks");
             await page.Keyboard.PressAsync("Enter");
+            await Assertions.Expect(page.GetByRole(AriaRole.Searchbox)).ToBeVisibleAsync();
             await PressToAsync(page, "Tab", "Search locks");
             await page.Keyboard.TypeAsync("ORDERS/");
+            // The next frame removes the rows of "ORDERS", with their focus. The list is empty until the new ones come.
+            await page.EvaluateAsync("() => new Promise(done => requestAnimationFrame(done))");
+            await Assertions.Expect(page.GetByText("orders/by-keyboard")).ToBeVisibleAsync();
             await Assertions
                 .Expect(page.GetByRole(AriaRole.Row).Filter(new() { HasText = "stock/apples" }))
                 .ToHaveCountAsync(0);

@@ -65,7 +65,7 @@ public sealed class LiveTests(Site site)
                 await Assertions.Expect(row).ToContainTextAsync("works");
                 Assert.False(await IsRedAsync(row));
                 await shop.KillAsync("web3");
-                await Assertions.Expect(row).Not.ToContainTextAsync("works");
+                await Assertions.Expect(row).ToContainTextAsync(new Regex("not reached|lost"));
                 Assert.True(await IsRedAsync(row));
                 await Assertions
                     .Expect(page.GetByRole(AriaRole.Heading, new() { Level = 1 }))

@@ -26,6 +26,52 @@ public sealed class LongListTests(Site site)
         })
         """;
 
+    /// <summary>Holds back the bodies of answers until <c>window.release</c> is called.</summary>
+    private const string HoldAnswers = """
+        () => {
+            const json = Response.prototype.json;
+            const released = new Promise(done => { window.release = done; });
+            Response.prototype.json = async function () {
+                const body = await json.call(this);
+                window.isHeld = true;
+                await released;
+                return body;
+            };
+        }
+        """;
+
+    /// <summary>Lets the answers pass when the page has drawn what the user did.</summary>
+    private const string ReleaseAnswers = """
+        () => new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done))).then(window.release)
+        """;
+
+    [Fact]
+    public Task Scroll_WhileOtherRowsAreFetched_ShowsTheRowsInView() => site.VisitAsync("overview", async page =>
+        {
+            await page.RouteAsync("**/api/locks?*", AnswerAsync);
+            await page.GetByRole(AriaRole.Navigation).GetByText("Locks").ClickAsync();
+            await ExpectAsync(page, 0);
+            ILocator list = page.Locator(".list");
+            await page.EvaluateAsync(HoldAnswers);
+            await list.EvaluateAsync("list => { list.scrollTop = list.scrollHeight; }");
+            await page.WaitForFunctionAsync("() => window.isHeld");
+            await list.EvaluateAsync("list => { list.scrollTop = (list.scrollHeight - list.clientHeight) / 2; }");
+            await page.EvaluateAsync(ReleaseAnswers);
+            await ExpectAsync(page, Total / 2);
+        });
+
+    [Fact]
+    public Task Search_WhileAnotherIsAnswered_SaysWhatItHasFoundItself() => site.VisitAsync("locks", async page =>
+        {
+            await Assertions.Expect(page.GetByRole(AriaRole.Grid).GetByText("orders/4711")).ToBeVisibleAsync();
+            await page.EvaluateAsync(HoldAnswers);
+            await page.GetByRole(AriaRole.Searchbox).FillAsync("no such lock");
+            await page.WaitForFunctionAsync("() => window.isHeld");
+            await page.GetByRole(AriaRole.Searchbox).FillAsync("stock");
+            await page.EvaluateAsync(ReleaseAnswers);
+            await Assertions.Expect(page.GetByRole(AriaRole.Main).GetByText("2 found")).ToBeAttachedAsync();
+        });
+
     [Fact]
     public Task MillionLocks_Scroll() => site.VisitAsync("overview", async page =>
         {
@@ -76,15 +122,18 @@ public sealed class LongListTests(Site site)
                     {
                         ContentType = "text/event-stream",
                         Body =
-                            $"event: cluster\ndata: {JsonSerializer.Serialize(cluster)}\n\n"
+                            $"retry: 3600000\n\nevent: cluster\ndata: {JsonSerializer.Serialize(cluster)}\n\n"
                             + $"event: nodes\ndata: {JsonSerializer.Serialize(nodes)}\n\n",
                     }
                 )
             );
             await page.EvaluateAsync("() => { location.hash = 'overview'; }");
             await page.ReloadAsync();
+            // The feed ends, so a banner comes. If it came later, it would push the focused row out of view.
+            await Assertions.Expect(page.GetByText("There is no connection")).ToBeVisibleAsync();
             await page.GetByText("Show all 1,000 nodes").ClickAsync();
-            ILocator rows = page.GetByRole(AriaRole.Row);
+            // The overview has a row of n1 too, until the next frame.
+            ILocator rows = page.GetByRole(AriaRole.Grid).GetByRole(AriaRole.Row);
             await Assertions.Expect(rows.Nth(1)).ToContainTextAsync("n1");
             Assert.InRange(await rows.CountAsync(), 10, 40);
             await rows.Nth(1).FocusAsync();

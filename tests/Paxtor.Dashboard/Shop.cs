@@ -115,6 +115,8 @@ public sealed class Shop : IAsyncDisposable
 
         options.DataDirectory = Path.Combine(folder, name);
         options.ElectionTimeout = TimeSpan.FromSeconds(1);
+        // A stall and the election after it take longer than the default. The browser logs each 503 as an error.
+        options.RequestTimeout = TimeSpan.FromSeconds(30);
         foreach (string voter in quorum)
             options.Quorum.Add(voter);
         if (!quorum.Any(v => v.StartsWith(name + "@", StringComparison.Ordinal)))

@@ -71,11 +71,12 @@ public sealed class KeyListTests(ITestOutputHelper output)
         Assert.True(changes < fill);
     }
 
+    /// <summary>Returns the processor time of an action. Unlike the elapsed time, it has no stalls in it.</summary>
     private TimeSpan Measure(string what, Action action)
     {
-        long begun = TimeProvider.System.GetTimestamp();
+        TimeSpan begun = Environment.CpuUsage.TotalTime;
         action();
-        TimeSpan took = TimeProvider.System.GetElapsedTime(begun);
+        TimeSpan took = Environment.CpuUsage.TotalTime - begun;
         output.WriteLine($"{what}: {took.TotalMilliseconds:F1} ms");
         return took;
     }

@@ -455,7 +455,7 @@ class Rows {
         return;
       }
       const { total, offset, rows } = await answer.json();
-      this.take(total, offset, rows);
+      if (filter === this.filter) this.take(total, offset, rows);
     } catch {
       this.problem = 'The server cannot be reached.';
     } finally {
@@ -493,7 +493,8 @@ class Rows {
     this.top = Math.min(Math.max(0, this.top), rows);
     this.draw();
     clearTimeout(this.settling);
-    if (rows !== bar) this.settling = setTimeout(() => this.settle(), 200);
+    // A step whose event has not come yet would be lost.
+    if (rows !== bar) this.settling = setTimeout(() => element.scrollTop === this.bar && this.settle(), 200);
   }
 
   /** Puts the bar where the rows are. */
@@ -550,8 +551,9 @@ class Rows {
     patchFocused(element.firstChild, rows, () => element.querySelector('[tabindex="0"]'));
     // The rows may have become fewer meanwhile. Then the same question would have the same answer.
     const asked = missing && `${first} ${this.version}`;
-    if (missing && asked !== this.asked && !this.fetching && !this.problem) this.fetch();
+    if (asked === this.asked || (missing && (this.fetching || this.problem))) return;
     this.asked = asked;
+    if (missing) this.fetch();
   }
 
   isOpen(row) {
@@ -675,12 +677,16 @@ function drawDetail(query) {
 
 const close = () => { location.hash = here({ node_: '', lock_: '', name_: '' }); };
 
+let detailTurns = 0; // An answer may overtake the one before it.
+
 async function fetchDetail(version) {
   detail.version = version;
   const { kind, key } = detail;
+  const turn = ++detailTurns;
   const answer = await fetch(`api/${kind === 'lock_' ? 'lock' : 'name'}?key=${encodeURIComponent(key)}`).catch(() => null);
   const value = await answer?.json().catch(() => ({ message: `The server answered ${answer.status}.` }));
-  if (detail.kind !== kind || detail.key !== key) return;
+  if (detail.kind !== kind || detail.key !== key || turn < detail.shown) return;
+  detail.shown = turn;
   if (!answer?.ok) setTimeout(() => { detail.version = null; }, 2000); // The next drawing asks again.
   if (answer?.ok || detail.value === undefined) detail.value = value;
   draw();
@@ -889,7 +895,9 @@ document.addEventListener('visibilitychange', follow);
 addEventListener('hashchange', draw);
 addEventListener('keydown', (event) => { if (event.key === 'Escape' && !$('aside').hidden && !$('dialog').open) close(); });
 // The button that asked may have gone, together with the lock that it released.
-$('dialog').addEventListener('close', () => { if (document.activeElement === document.body) ($('aside h2') ?? $('main')).focus(); });
+$('dialog').addEventListener('close', () => {
+  if (document.activeElement === document.body || $('dialog').contains(document.activeElement)) ($('aside h2') ?? $('main')).focus();
+});
 $('.skip').addEventListener('click', (event) => { event.preventDefault(); $('main').focus(); });
 setInterval(() => {
   if (document.hidden) return;
