@@ -68,7 +68,12 @@ internal sealed class CredentialSweep
     {
         timer.Cancel();
         current = null;
-        if (Take(toRenew) is { } old)
+        TimeSpan left = patience - table.Loop.Time.GetElapsedTime(begunAt);
+        Connection? old = Take(toRenew);
+        // Peers are asked again, in turn. One may have been busy with an earlier renewal, or get the new secret late.
+        if (old is null && left > pause && (old = Take(toClose)) is not null)
+            toClose.Enqueue(old);
+        if (old is not null)
         {
             current = old.Peer;
             timer.Arm(pause);
@@ -79,7 +84,6 @@ internal sealed class CredentialSweep
             return;
         }
 
-        TimeSpan left = patience - table.Loop.Time.GetElapsedTime(begunAt);
         if (left > TimeSpan.Zero)
         {
             if (toClose.Count > 0)

@@ -201,7 +201,8 @@ internal sealed class PeerTable
 
     /// <summary>
     /// Dials a peer to which there is a connection, to prove the present credentials of both nodes. Then the connection
-    /// moves to the new socket. Does nothing if the peer has dialed.
+    /// moves to the new socket. Does nothing if the peer has dialed, or while the connection moves: the peer could
+    /// take the new socket, which this node would refuse.
     /// </summary>
     public void DialAgain(Peer peer)
     {
@@ -209,6 +210,7 @@ internal sealed class PeerTable
             dial is null
             || IsStopped
             || peer is not { Endpoint: { } endpoint, Dial: null, Connection: { IsDialed: true } present }
+            || present.IsMoving
         )
             return;
         Hello hello = HelloTo(peer.Name, default, options) with { Renewal = present.Renewal };

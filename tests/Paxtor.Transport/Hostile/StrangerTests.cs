@@ -250,6 +250,7 @@ public sealed class StrangerTests : IAsyncLifetime
         await using var a = new TestNode(dialer);
         PeerId peer = await a.OpenAsync(acceptor, proxy.Endpoint);
         await b.UntilConnectedAsync(dialer);
+        await a.UntilConnectedAsync(acceptor);
         for (int i = 0; i < 3; i++)
         {
             using RawClient client = await RawClient.ConnectAsync(b);

@@ -70,6 +70,14 @@ public sealed class TestNode : INetworkHandler, IAsyncDisposable
 
     public Action<PeerId>? OnConnect { get; set; }
 
+    /// <summary>Turns off the pings, and the time-outs for a silent peer and for a probe.</summary>
+    public static TcpNetworkOptions WithoutPings(TcpNetworkOptions options) =>
+        options with
+        {
+            PingInterval = TimeSpan.FromMinutes(1),
+            DeadAfter = TimeSpan.FromMinutes(5),
+        };
+
     public bool IsConnectedTo(string name) => connected.Any(c => c.Value && Network.NameOf(new PeerId(c.Key)) == name);
 
     public void OnConnected(PeerId peer)

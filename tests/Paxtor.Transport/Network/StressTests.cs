@@ -76,8 +76,9 @@ public abstract class StressTests : IDisposable
         int duplicates = 0;
         for (int round = 0; round < Races; round++)
         {
-            await using var a = new TestNode("a@x", security: Security);
-            await using var b = new TestNode("b@x", security: Security);
+            // The refused dial starts a probe. With pings, a peer that stalls for 2 s would lose the connection.
+            await using var a = new TestNode("a@x", TestNode.WithoutPings, Security);
+            await using var b = new TestNode("b@x", TestNode.WithoutPings, Security);
             a.OnConnect = peer => Assert.True(a.Network.TrySend(peer, "a's first"u8));
             b.OnConnect = peer => Assert.True(b.Network.TrySend(peer, "b's first"u8));
             a.Loop.Post(static s => s.a.Network.Open(s.b.Name, s.b.Endpoint), (a, b));
@@ -100,16 +101,10 @@ public abstract class StressTests : IDisposable
     public async Task A_peer_that_does_not_read_fills_the_queue_and_nothing_else()
     {
         // No pings: nothing but the end of a send itself may make the next one begin.
-        static TcpNetworkOptions Still(TcpNetworkOptions o) =>
-            o with
-            {
-                PingInterval = TimeSpan.FromMinutes(1),
-                DeadAfter = TimeSpan.FromMinutes(5),
-            };
         await using var a = new TestNode(
             "a@x",
             o =>
-                Still(o) with
+                TestNode.WithoutPings(o) with
                 {
                     MaxFrameBytes = 1024 * 1024,
                     MaxQueueBytes = 4 * 1024 * 1024,
@@ -117,7 +112,7 @@ public abstract class StressTests : IDisposable
                 },
             Security
         );
-        await using var b = new TestNode("b@x", Still, Security);
+        await using var b = new TestNode("b@x", TestNode.WithoutPings, Security);
         using var release = new ManualResetEventSlim();
         int got = 0;
         b.OnFrameLength = (_, _) =>
@@ -157,12 +152,16 @@ public abstract class StressTests : IDisposable
             TestNode other = round % 2 == 0 ? b : a;
             PeerId peer = round % 2 == 0 ? ab : ba;
             int before = await breaker.RunAsync(n => n.Disconnects);
+            int otherBefore = await other.RunAsync(n => n.Disconnects);
             await breaker.RunAsync(n =>
             {
                 n.Network.Close(peer);
                 return n.Network.Open(other.Name, other.Endpoint);
             });
             await breaker.UntilAsync(n => n.Disconnects > before);
+
+            // Otherwise the next round could take the broken connection for the new one, and have nothing to close.
+            await other.UntilAsync(n => n.Disconnects > otherBefore);
         }
 
         static TcpNetworkOptions Fast(TcpNetworkOptions o) =>

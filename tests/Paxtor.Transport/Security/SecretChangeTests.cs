@@ -71,6 +71,27 @@ public sealed class SecretChangeTests
         Assert.Equal((1, 0), await b.RunAsync(n => (n.Connects, n.Disconnects)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_renewal_that_has_failed_is_tried_again(bool isDialerFirst)
+    {
+        // A connection that is not renewed stays for twice this time.
+        static TcpNetworkOptions Patient(TcpNetworkOptions o) => o with { HandshakeTimeout = TestNode.TestTimeout };
+        await using var a = new TestNode("a@x", Patient, Of("1"));
+        await using var b = new TestNode("b@x", Patient, Of("1"));
+        await a.OpenAsync(b);
+        await b.UntilConnectedAsync("a@x");
+        await a.UntilConnectedAsync("b@x");
+        Use(isDialerFirst ? a : b, "2");
+        await b.Log.UntilAsync("do both nodes have the same secret");
+        Use(isDialerFirst ? b : a, "12");
+        await UntilProvenAsync(a, "2");
+        await UntilProvenAsync(b, "2");
+        Assert.Equal((1, 0), await a.RunAsync(n => (n.Connects, n.Disconnects)));
+        Assert.Equal((1, 0), await b.RunAsync(n => (n.Connects, n.Disconnects)));
+    }
+
     [Fact]
     public async Task A_credential_with_a_role_is_renewed_beside_the_secret()
     {
@@ -106,18 +127,28 @@ public sealed class SecretChangeTests
         using CancellationTokenSource enough = new();
         a.Loop.Post(static s => s.fromA.Pump(s.a, s.enough.Token), (fromA, a, enough));
         b.Loop.Post(static s => s.fromB.Pump(s.b, s.enough.Token), (fromB, b, enough));
-        for (int i = 0; i < Changes; i++)
+        try
         {
-            string next = i % 2 == 0 ? "2" : "1";
-            Use(a, "12");
-            Use(b, "12");
-            Use(i % 3 == 0 ? a : b, next);
-            await UntilProvenAsync(i % 3 == 0 ? a : b, next);
-            int seen = await a.RunAsync(_ => fromB.Received);
-            await a.UntilAsync(_ => fromB.Received > seen);
+            for (int i = 0; i < Changes; i++)
+            {
+                string next = i % 2 == 0 ? "2" : "1";
+                Use(a, "12");
+                Use(b, "12");
+                Use(i % 3 == 0 ? a : b, next);
+
+                // Either node may move first. The other one refuses the new socket if it deletes its secret meanwhile.
+                await UntilProvenAsync(a, next);
+                await UntilProvenAsync(b, next);
+                int seen = await a.RunAsync(_ => fromB.Received);
+                await a.UntilAsync(_ => fromB.Received > seen);
+            }
+        }
+        finally
+        {
+            // A pump outlives its node. After a failure it would go on allocating, and fail the tests that count that.
+            await enough.CancelAsync();
         }
 
-        await enough.CancelAsync();
         await b.UntilAsync(_ => fromA.Received == fromA.Sent);
         await a.UntilAsync(_ => fromB.Received == fromB.Sent);
         Assert.Equal((1, 0), await a.RunAsync(n => (n.Connects, n.Disconnects)));
