@@ -375,12 +375,9 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         }
         catch (CallInterruptedException e)
         {
-            pending.TrySetException(
-                new JobLostException(placement.Node, null, pending.Job.Method.Name, e.Reason.ToString())
-                {
-                    Number = pending.Number,
-                }
-            );
+            // Otherwise the job has ended, or is no longer awaited.
+            if (memberOf.TryGetValue(pending.Number, out MemberJobs? memberJobs))
+                await FailAsync(memberJobs, [pending], e.Reason).ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // The caller that awaits the job gets it.
         catch (Exception e)
@@ -454,7 +451,12 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         }
 
         byMember.TryRemove(new KeyValuePair<string, MemberJobs>(memberJobs.Node, memberJobs));
-        IReadOnlyList<PendingJob> lost = memberJobs.End();
+        await FailAsync(memberJobs, memberJobs.End(), reason).ConfigureAwait(false);
+    }
+
+    /// <summary>Fails jobs whose member is lost. Their errors say how it ended, if that is known soon.</summary>
+    private async Task FailAsync(MemberJobs memberJobs, IReadOnlyList<PendingJob> lost, ExitReason reason)
+    {
         // The other nodes are not watched by the master, so nothing more is known of their ends.
         WorkerEnd? end =
             lost.Count > 0 && reason.Kind == ExitKind.NoConnection && !attached.ContainsKey(memberJobs.Node)

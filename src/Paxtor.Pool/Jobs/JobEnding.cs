@@ -91,8 +91,9 @@ internal sealed partial class JobEndings(PoolNode member, Func<JobEnding, JobOut
             }
 
             // Repeated, because a program that was found may have started another one since.
-            job.KillPrograms(IsAlone(job));
-            if (member.Time.GetElapsedTime(job.ExitRequestedAt) > member.Limits.JobExitTimeout + AfterKill)
+            job.KillPrograms(IsAlone(job), member.Time);
+            // Not from the request to exit: after a pause of this process, the job would have no time to end.
+            if (member.Time.GetElapsedTime(job.KilledAt) > AfterKill)
                 GiveUp(job);
         }
 
@@ -103,11 +104,9 @@ internal sealed partial class JobEndings(PoolNode member, Func<JobEnding, JobOut
     /// <summary>Whether only jobs are left that were given up, and their callers know it.</summary>
     private bool IsDone()
     {
-        TimeSpan limit = member.Limits.JobExitTimeout + AfterKill + ReportTimeout;
+        TimeSpan limit = AfterKill + ReportTimeout;
         lock (jobs)
-            return jobs.All(j =>
-                j.IsGivenUp && (j.IsReported || member.Time.GetElapsedTime(j.ExitRequestedAt) > limit)
-            );
+            return jobs.All(j => j.IsGivenUp && (j.IsReported || member.Time.GetElapsedTime(j.KilledAt) > limit));
     }
 
     /// <summary>Whether all other jobs whose methods run were cancelled too.</summary>
@@ -173,6 +172,9 @@ internal sealed class JobEnding(JobRequest request)
     /// <summary>The time stamp at which the request to exit was seen. 0 if there was none.</summary>
     public long ExitRequestedAt { get; private set; }
 
+    /// <summary>The time stamp at which its programs were killed for the first time. 0 before.</summary>
+    public long KilledAt { get; private set; }
+
     /// <summary>Whether the job goes on, and its outcome was reported all the same.</summary>
     public bool IsGivenUp { get; private set; }
 
@@ -234,11 +236,14 @@ internal sealed class JobEnding(JobRequest request)
 
     /// <summary>Kills the programs that the job has started.</summary>
     /// <param name="isAlone">Whether no other job runs that must go on.</param>
-    public void KillPrograms(bool isAlone)
+    /// <param name="time">The clock.</param>
+    public void KillPrograms(bool isAlone, TimeProvider time)
     {
         // The job may end at once, and its outcome says how many were killed.
         lock (this)
             killed += JobMark.Kill(Mark, begunAt, isAlone);
+        if (KilledAt == 0)
+            KilledAt = time.GetTimestamp();
     }
 
     /// <summary>Gives the job up.</summary>

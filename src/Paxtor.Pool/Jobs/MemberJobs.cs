@@ -78,7 +78,7 @@ internal sealed class MemberJobs(string node, long incarnation)
         }
     }
 
-    /// <summary>Fails the jobs that <see cref="End"/> has returned.</summary>
+    /// <summary>Fails jobs that <see cref="End"/> has returned, or whose start was interrupted.</summary>
     /// <param name="lost">The jobs.</param>
     /// <param name="reason">The reason why the member is gone, as its monitor reports it.</param>
     /// <param name="end">The way in which the member ended. Null if it is unknown.</param>

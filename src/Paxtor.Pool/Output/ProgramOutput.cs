@@ -25,6 +25,9 @@ internal sealed class ProgramOutput
     private readonly ITimer timer;
     private bool isWatching;
 
+    /// <summary>Whether a thread may have read text that it has not sent yet.</summary>
+    private volatile bool isSending;
+
     private ProgramOutput(PrintedText[] texts)
     {
         this.texts = texts;
@@ -120,10 +123,12 @@ internal sealed class ProgramOutput
     /// <summary>Sends what was printed since the last call.</summary>
     public void Send()
     {
-        if (!texts.Any(static t => t.HasMore))
+        // In this order. Otherwise a job could print or end before the text of its program that the timer has read.
+        if (!texts.Any(static t => t.HasMore) && !isSending)
             return;
         lock (reading)
         {
+            isSending = true;
             JobOutput? output;
             lock (gate)
                 output = running.Count == 1 ? running.Values.First().Output : null;
@@ -137,6 +142,8 @@ internal sealed class ProgramOutput
                         WriteToNode(new string(more));
                 }
             }
+
+            isSending = false;
         }
     }
 }

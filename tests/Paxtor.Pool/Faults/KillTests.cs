@@ -40,7 +40,10 @@ public sealed partial class KillTests
                 Assert.True(results.TryAdd(result.Index, result.Result), $"the result {result.Index} came twice");
                 if (killed < kills && results.Count % 50 == 0 && workers.Programs is { Length: > 0 } running)
                 {
-                    Assert.Equal(0, Kill(running[random.Next(running.Length)], SIGKILL));
+                    int worker = running[random.Next(running.Length)];
+                    Assert.Equal(0, Kill(worker, SIGKILL));
+                    // The next results may be there already. The next kill must not choose this process again.
+                    await WorkerProcesses.EndedAsync(worker);
                     Volatile.Write(ref killed, killed + 1);
                 }
             }

@@ -146,6 +146,8 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
             await MapAsync(pool, () => pool.Master != first);
             Assert.Equal(0, Kill(master.Id, SIGCONT));
             Assert.Equal("STOPPED", await master.StandardOutput.ReadLineAsync().WaitAsync(LocalNetwork.TestTimeout));
+            // A member finds the next master before it gets that master's list of the members.
+            await Until.TrueAsync(() => pool.Members.All(m => m.Node != first));
             Assert.Equal(
                 (PoolMemberKind.Master, false),
                 (pool.Members.Single(m => m.Node == pool.Master).Kind, pool.Members.Any(m => m.Node == first))

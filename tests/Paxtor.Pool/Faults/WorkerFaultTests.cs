@@ -65,6 +65,26 @@ public sealed partial class WorkerFaultTests
     }
 
     [Fact]
+    public async Task Worker_KilledBeforeItHasConfirmedAJob_TheErrorSaysHowItEnded()
+    {
+        WorkerProcesses workers = new();
+        await using (WorkerPool pool = await WorkerPool.StartAsync(Options("unconfirmed", workers, 2)))
+        {
+            JobOptions there = new() { Node = "unconfirmed@localhost" };
+            int id = await pool.RunAsync(() => Chores.ProcessId(), there);
+            Assert.Equal(0, Kill(id, SIGSTOP));
+            Task job = pool.RunAsync(() => Chores.Spin(), there).WaitAsync(LocalNetwork.TestTimeout);
+            // When a later job is done, the start of the first one was sent.
+            await pool.RunAsync(() => Chores.ProcessId(), new JobOptions { Node = "unconfirmed-2@localhost" });
+            Assert.Equal(0, Kill(id, SIGKILL));
+            JobLostException error = await Assert.ThrowsAsync<JobLostException>(() => job);
+            Assert.Contains("killed by signal 9", error.Message, StringComparison.Ordinal);
+        }
+
+        await workers.GoneAsync();
+    }
+
+    [Fact]
     public async Task Worker_LostWhileACallerStartsIt_StartsOnce()
     {
         WorkerProcesses workers = new();

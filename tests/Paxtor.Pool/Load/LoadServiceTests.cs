@@ -40,7 +40,7 @@ public sealed class LoadServiceTests
         );
         await loads[b.Name].DisposeAsync();
         await b.DisposeAsync();
-        await Until.TrueAsync(() => loads[a.Name].Read().Count == 2);
+        await Until.TrueAsync(() => loads[a.Name].Read().Count == 2 && loads[a.Name].Balancer.Read().Count == 2);
         Assert.NotEqual(b.Name, loads[a.Name].Choose());
         foreach (LoadService each in loads.Values)
             await each.DisposeAsync();
@@ -86,9 +86,12 @@ public sealed class LoadServiceTests
 
         // A report is made in each interval; when one with work comes, it is the first to come since.
         await Until.TrueAsync(() => loads[a.Name].Queue.Report().Number > first + 20);
+        long lastIdle = loads[a.Name].Queue.Report().Number;
         loads[a.Name].Queue.Arrived();
         await Until.TrueAsync(() => Known()!.Ready == 1);
-        Assert.Equal(3, master.Heard);
+        // The first report of each member, and those with work. A member with work reports in each interval.
+        long heard = master.Heard;
+        Assert.InRange(heard, 2, 2 + Known()!.Number - lastIdle);
         foreach (LoadService each in loads.Values)
             await each.DisposeAsync();
 

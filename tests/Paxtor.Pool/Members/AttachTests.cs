@@ -32,8 +32,7 @@ public sealed class AttachTests
             Assert.Equal(["a@localhost", "b@localhost", "joined-master@localhost"], Names(pool));
 
             await b.DisposeAsync();
-            while (Names(pool).Contains("b@localhost"))
-                await pool.Member.Table.Read().Changed.WaitAsync(LocalNetwork.TestTimeout);
+            await Until.TrueAsync(() => !Names(pool).Contains("b@localhost"));
 
             PoolException refused = await Assert.ThrowsAsync<PoolException>(() => pool.AttachAsync("b@localhost"));
             Assert.Contains("b@localhost cannot be attached", refused.Message, StringComparison.Ordinal);

@@ -120,9 +120,9 @@ public sealed class LargeValueTests
                 }
             );
         Assert.Null(started.Refusal);
-        await Until.TrueAsync(() =>
-            network.Output.ToString().Contains($"could not be fetched from {asker.Node}", StringComparison.Ordinal)
-        );
+        // The output is shown before the job ends. A StringWriter must not be read while it is written.
+        await network.Pool.Processes.WaitForExitAsync(started.Pid).WaitAsync(TestTimeout);
+        Assert.Contains($"could not be fetched from {asker.Node}", network.Output.ToString(), StringComparison.Ordinal);
         Assert.Equal(large, await network.Pool.RunAsync(() => Work.Echo(large)).WaitAsync(TestTimeout));
     }
 

@@ -9,6 +9,8 @@ PoolOptions options = new()
     MasterTakesJobs = false,
     FilesDirectory = ".",
 };
+using WatchedOutput output = new(Console.Out);
+Console.SetOut(output);
 await using WorkerPool pool = await WorkerPool.StartAsync(options);
 foreach (PoolStartFailure failure in pool.Report.Failures)
     Console.WriteLine($"failure: {failure.Reason} {string.Join(" | ", failure.LastLines)}");
@@ -40,7 +42,8 @@ using (CancellationTokenSource enough = new())
     await Show("never", async () =>
     {
         Task job = pool.RunAsync(() => Work.NeverEndAsync(enough.Token));
-        enough.CancelAfter(500);
+        await Task.WhenAny(job, output.WhenPrintedAsync("never begun"));
+        await enough.CancelAsync();
         await job;
         return "ended";
     });
@@ -49,7 +52,13 @@ using (CancellationTokenSource enough = new())
 await Show("leave", async () => await Nothing(pool.RunAsync(() => Work.Leave(3))));
 await Show("after", async () => await pool.RunAsync(() => Work.SquareAsync(7)));
 Task<Pid> spinning = pool.SpawnAsync(() => Work.Spin()).AsTask();
-await Show("spin", async () => (await spinning).Node.Length > 0);
+await Show("spin", async () =>
+{
+    Pid pid = await spinning;
+    // The pid comes before the job begins. A worker that was just started fetches the code first.
+    await output.WhenPrintedAsync("spin begun");
+    return pid.Node.Length > 0;
+});
 await Show("beside", async () => await pool.RunAsync(() => Work.SquareAsync(8)));
 await pool.StopAsync();
 Console.WriteLine("stopped");
