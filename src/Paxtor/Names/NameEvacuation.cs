@@ -113,7 +113,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         isMoving = false;
     }
 
-    /// <returns>Whether names are left that can move.</returns>
+    /// <returns>Whether names are left that can move, or are moving.</returns>
     private bool TryMoveSome()
     {
         HashSet<string> classes = [.. service.Runtime.Declarations.All.Select(static d => d.Name).Where(IsElsewhere)];
@@ -142,7 +142,8 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
             }
         }
 
-        return isLeft;
+        // A name that has just left the host is not counted yet.
+        return isLeft || moving.Count > 0;
     }
 
     private void CancelIfLate(HostedName name)
