@@ -7,6 +7,8 @@ namespace Paxtor.Cli.Commands;
 /// <summary>The options with which a command joins a cluster. The environment can set each of them instead.</summary>
 internal sealed class ClusterOptions
 {
+    private const string TimeoutVariable = "PAXTOR_REQUEST_TIMEOUT";
+
     private static readonly TimeSpan AskingTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Option<string[]> quorum = new("--quorum", "-q")
@@ -139,10 +141,17 @@ internal sealed class ClusterOptions
     /// Reads the settings for a command that sends one request and ends. Its request time-out is longer than a node's,
     /// because the command begins without a connection, and no other work waits for it.
     /// </summary>
+    /// <exception cref="PaxtorConfigurationException">The environment has a wrong time-out.</exception>
     public PaxtorOptions ReadToAsk(ParseResult result)
     {
         PaxtorOptions options = Read(result);
-        options.RequestTimeout = AskingTimeout;
+        options.RequestTimeout =
+            FromEnvironment(TimeoutVariable) is not { } text ? AskingTimeout
+            : int.TryParse(text, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 60
+                ? TimeSpan.FromSeconds(seconds)
+            : throw new PaxtorConfigurationException(
+                $"{TimeoutVariable} is '{text}'; it takes whole seconds, from 1 to 60."
+            );
         return options;
     }
 

@@ -113,12 +113,14 @@ internal static class PoolStartCommand
                     .ConfigureAwait(false);
                 await using (pool.ConfigureAwait(false))
                 {
-                    Print(pool);
                     bool isEmpty =
                         pool.Report.Failures.Count > 0 && pool.Report.Started.Count + pool.Report.TakenIn.Count == 0;
+                    // First, because a script may use the pool as soon as it reads that the pool runs.
+                    if (!isEmpty)
+                        server.Serve(pool);
+                    Print(pool);
                     if (isEmpty)
                         return ExitCodes.Failed;
-                    server.Serve(pool);
                     await Task.WhenAny(
                             ShutdownSignal.WaitAsync(untilInputCloses, cancellationToken),
                             server.StopAsked,

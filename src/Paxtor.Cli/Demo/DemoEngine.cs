@@ -1,11 +1,18 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 
 namespace Paxtor.Cli.Demo;
 
 /// <summary>Keeps the demo's locks. Each of its members is a process, and one of them leads.</summary>
 internal abstract class DemoEngine(string folder, EventStream events)
 {
+    private const int FirstPort = 5_000;
+    private const int PortCount = 10_000;
+
+    /// <summary>Begins by chance, so that demos that start together take different ports.</summary>
+    private static int lastPort = RandomNumberGenerator.GetInt32(PortCount);
+
     private readonly Dictionary<string, DemoChild> members = new(StringComparer.Ordinal);
 
     /// <summary>Describes the members, for the headline of the demo.</summary>
@@ -56,19 +63,28 @@ internal abstract class DemoEngine(string folder, EventStream events)
     /// <summary>Returns the member that leads. Null if none is known to.</summary>
     public abstract Task<string?> LeaderAsync(PaxtorNode observer, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Returns unused ports, below those that the system gives out by itself. Another program could get one of those
+    /// before a member has started, or while it is killed.
+    /// </summary>
     protected static int[] FreePorts(int count)
     {
-        // All ports are held at once, so that no two are the same.
-        List<TcpListener> listeners = [];
-        for (int i = 0; i < count; i++)
+        int[] ports = new int[count];
+        for (int found = 0, tried = 0; found < count; tried++)
         {
-            TcpListener listener = new(IPAddress.Loopback, 0);
-            listener.Start();
-            listeners.Add(listener);
+            int port = FirstPort + (Interlocked.Increment(ref lastPort) % PortCount);
+            try
+            {
+                using TcpListener listener = new(IPAddress.Loopback, port);
+                listener.Start();
+                ports[found++] = port;
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse && tried < PortCount)
+            {
+                // The next one may be free.
+            }
         }
 
-        int[] ports = [.. listeners.Select(static l => ((IPEndPoint)l.LocalEndpoint).Port)];
-        listeners.ForEach(static l => l.Stop());
         return ports;
     }
 

@@ -60,9 +60,7 @@ public sealed class InspectCommandTests
         await using LockHandle held = await first.Locks.AcquireAsync("report", TestTimeout);
         await using LockHandle order = await second.Locks.AcquireAsync(("order", 42), TestTimeout);
         Task<LockHandle> waiting = second.Locks.AcquireAsync("report", TestTimeout);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while ((await first.Locks.GetQueueAsync("report")).Count < 2)
-            await timer.WaitForNextTickAsync();
+        await Queues.UntilAwaitedAsync(first.Locks, "report");
 
         string output = await ReadAsync(cluster, "--json");
         JsonElement[] locks = [.. JsonDocument.Parse(output).RootElement.EnumerateArray()];
@@ -135,9 +133,7 @@ public sealed class InspectCommandTests
         await using PaxtorNode second = await PaxtorNode.StartAsync(cluster.ClientOptions("second"));
         await using LockHandle held = await first.Locks.AcquireAsync("report", TestTimeout);
         Task<LockHandle> waits = second.Locks.AcquireAsync("report");
-        IReadOnlyList<LockQueueEntry> queue = await first.Locks.GetQueueAsync("report");
-        while (queue.Count < 2)
-            queue = await first.Locks.GetQueueAsync("report");
+        IReadOnlyList<LockQueueEntry> queue = await Queues.UntilAwaitedAsync(first.Locks, "report");
         (int code, string output, string errors) = await ReleaseAsync("report", "--token", $"{queue[1].Token}");
         Assert.Equal(
             (0, "", $"Removed: {queue[1].Pid} does not wait for \"report\" any more."),

@@ -86,6 +86,8 @@ public sealed class PoolCommandTests : IDisposable
             );
             Assert.Contains("Start another worker first", refused.Message, StringComparison.Ordinal);
             Assert.Equal(0, (await RunAsync("pool", "stop", "seen")).Code);
+            // The reply may come before the pool has removed its socket. Until then, the list shows its last answer.
+            await start.ExitAsync();
             Assert.Empty(RunningPools.All);
         }
         finally
@@ -140,6 +142,8 @@ public sealed class PoolCommandTests : IDisposable
         PaxtorOptions options = cluster.ClientOptions("web").AddPoolMember();
         options.Listen = "127.0.0.1:0";
         await using PaxtorNode web = await PaxtorNode.StartAsync(options);
+        // Only a node with a session can be attached, and the voters need a while to start.
+        await (await web.Locks.AcquireAsync("formed", ChildProcess.TestTimeout)).DisposeAsync();
         await using ChildProcess start = Start(["pool", "start", "--host", "localhost", "--quorum", cluster.Quorum]);
         await Sample.ReadAsync(start, static l => l.Contains("paxtor pool stop pool", StringComparison.Ordinal));
 

@@ -28,19 +28,7 @@ public sealed class Quorum : IAsyncLifetime
         await nodes[2].Locks.AcquireAsync(key).WaitAsync(ChildProcess.TestTimeout);
 
     /// <summary>Waits until the lock has an owner and a waiter.</summary>
-    internal async Task UntilAwaitedAsync(string key)
-    {
-        using CancellationTokenSource limit = new(ChildProcess.TestTimeout);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (await timer.WaitForNextTickAsync(limit.Token))
-        {
-            await foreach (LockQueue queue in nodes[0].ListLocksAsync(limit.Token))
-            {
-                if (queue.Key == key && queue.Entries.Count > 1)
-                    return;
-            }
-        }
-    }
+    internal Task UntilAwaitedAsync(string key) => Queues.UntilAwaitedAsync(nodes[0].Locks, key);
 
     internal async Task RestartAsync(int index)
     {

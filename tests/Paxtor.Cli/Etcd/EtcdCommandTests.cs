@@ -59,6 +59,7 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
     public async Task States_AreImported_Changed_AndDeleted()
     {
         string[] engine = [.. Engine, "--etcd-prefix", "states/"];
+        await UntilStartedAsync(engine);
         await using ChildProcess import = ChildProcess.Start("Paxtor.Cli", ["state", "import", .. engine]);
         await import.Input.WriteLineAsync("""{"key":"(\"cart.v1\", \"ada\")","class":"cart.v1","state":{"Count":1}}""");
         await import.Input.WriteLineAsync("""{"key":"\"report\"","singleton":true,"state":2}""");
@@ -78,6 +79,7 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         string[] nodes = ["--quorum", cluster.Quorum];
         string[] prefixed = [.. Engine, "--etcd-prefix", "moving/"];
         long onEtcd = await TakeAsync(prefixed);
+        await UntilStartedAsync(nodes);
 
         // Until they are raised, tokens of the new store begin anew; a raise that asks for less changes nothing.
         await RaiseAsync(nodes, above: await HighestAsync(prefixed), raised: true);
@@ -123,6 +125,10 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         Assert.Equal(64, code);
         Assert.Contains("--above", output + errors, StringComparison.Ordinal);
     }
+
+    /// <summary>Waits until a new store has a quorum. Commands that only ask do not wait so long.</summary>
+    private static async Task UntilStartedAsync(string[] store) =>
+        await RunAsync(["status", .. store, "--timeout", "60"]);
 
     private static async Task<long> TakeAsync(string[] store) =>
         Token(await OutputAsync(["lock", "moved", .. store, "--", "printenv", "PAXTOR_TOKEN"]));

@@ -123,12 +123,7 @@ public sealed class NameFaultTests
         await JoinedAsync(observer, other);
         cut.Silent = true;
         Timeline.Tenure next = await lines.RunsOnAsync("k", other.Name);
-        Task<Timeline.Tenure> ending = lines["k"].WhenAsync(t => t.Player == apart.Name && t.Ended);
-        if (await Task.WhenAny(ending, apart.Gone) == apart.Gone)
-            Assert.Fail(
-                $"{apart.Name} has ended, with its process that heeds the loss: {await apart.Process.ErrorsAsync()}"
-            );
-        Assert.InRange(next.BeginMicros - (await ending).LastMicros, 0, BackWithinMicros);
+        Assert.InRange(next.BeginMicros - (await apart.EndedAsync("k")).LastMicros, 0, BackWithinMicros);
         await UntilAnsweredAsync(observer, "t");
         await lines.RunsOnAsync("t", other.Name);
         cut.Silent = false;
@@ -158,7 +153,7 @@ public sealed class NameFaultTests
             foreach (int voter in new[] { 0, 1 })
                 cluster[voter].Signal(ChildProcess.SIGSTOP);
             foreach (string key in keys)
-                await lines[key].WhenAsync(static t => t.Ended);
+                await host.EndedAsync(key);
 
             // What does not heed the loss is ended with its node.
             await fast.Gone.WaitAsync(TestTimeout);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Paxtor.Cli.Tests.Processes;
+using Paxtor.Cli.Tests.Singletons;
 
 namespace Paxtor.Cli.Tests.Names;
 
@@ -37,6 +38,25 @@ internal sealed class NameHost : IAsyncDisposable
 
     /// <summary>Completes when its output has ended, as it does with the process.</summary>
     public Task Gone => reading;
+
+    /// <summary>Waits until its process of a name has ended, and returns the tenure of that process.</summary>
+    public async Task<Timeline.Tenure> EndedAsync(string key)
+    {
+        using CancellationTokenSource limit = new(ChildProcess.TestTimeout);
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
+        while (true)
+        {
+            // A node that stalls when it loses its session ends processes without their code, and logs that.
+            if (
+                lines[key].Tenures.LastOrDefault(t => t.Player == Name) is { } tenure
+                && (tenure.Ended || Process.HasSaid("there was no time to stop and dispose its process"))
+            )
+                return tenure;
+            if (Gone.IsCompleted)
+                Assert.Fail($"{Name} has ended, with its process that heeds the loss: {await Process.ErrorsAsync()}");
+            await timer.WaitForNextTickAsync(limit.Token);
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {

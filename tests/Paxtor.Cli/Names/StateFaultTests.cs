@@ -72,6 +72,8 @@ public sealed class StateFaultTests
             await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
             await Book(observer, 0).AddAsync(1);
             await Book(observer, 0).RemindAsync(TimeSpan.FromSeconds(3), 2);
+            // The host must be gone before the due time, and the observer may need seconds to leave.
+            await host.Process.KillAsync();
         }
 
         for (int i = 0; i < Cluster.Voters; i++)

@@ -15,6 +15,9 @@ internal sealed partial class ChildProcess : IAsyncDisposable
     /// <summary>Nothing is waited for longer than this; a machine with much else to do takes long.</summary>
     public static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(3);
 
+    /// <summary>For requests of commands and clients. On a busy machine, an election outlasts the defaults.</summary>
+    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
+
     private readonly Process process;
     private readonly StringBuilder said = new();
     private readonly Task errors;
@@ -43,6 +46,7 @@ internal sealed partial class ChildProcess : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        info.Environment["PAXTOR_REQUEST_TIMEOUT"] = $"{RequestTimeout.TotalSeconds}";
         configure?.Invoke(info);
         return new ChildProcess(Process.Start(info)!);
     }
@@ -86,6 +90,9 @@ internal sealed partial class ChildProcess : IAsyncDisposable
         await InTimeAsync(AsTask(errors), static () => "does not close its standard error");
         return Said;
     }
+
+    /// <summary>Whether it has written a text to its standard error.</summary>
+    public bool HasSaid(string text) => Said.Contains(text, StringComparison.Ordinal);
 
     /// <summary>Waits for the end.</summary>
     /// <returns>The exit code.</returns>

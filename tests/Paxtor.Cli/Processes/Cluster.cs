@@ -71,7 +71,12 @@ internal sealed class Cluster : IAsyncDisposable
 
     public PaxtorOptions ClientOptions(string name)
     {
-        PaxtorOptions options = new() { Name = $"{name}@127.0.0.1", SecretFile = SecretFile };
+        PaxtorOptions options = new()
+        {
+            Name = $"{name}@127.0.0.1",
+            SecretFile = SecretFile,
+            RequestTimeout = ChildProcess.RequestTimeout,
+        };
         options.Quorum.Add(Quorum);
         return options;
     }

@@ -107,8 +107,14 @@ public sealed class FaultTests
         await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
         LockHandle any = await observer.Locks.AcquireAsync("who leads").WaitAsync(TestTimeout);
         await any.DisposeAsync();
-        return Cluster.IndexOf(
-            observer.Status.Leader ?? throw new InvalidOperationException("A lock was granted, and no leader is known.")
-        );
+        // The voters may elect another leader just now.
+        using CancellationTokenSource limit = new(TestTimeout);
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
+        while (true)
+        {
+            if (observer.Status.Leader is { } leader)
+                return Cluster.IndexOf(leader);
+            await timer.WaitForNextTickAsync(limit.Token);
+        }
     }
 }

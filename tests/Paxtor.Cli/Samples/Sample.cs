@@ -38,10 +38,10 @@ internal sealed partial class Sample : IDisposable
         using JsonDocument settings = JsonDocument.Parse(
             File.ReadAllText(Path.Combine(project, "Properties", "launchSettings.json"))
         );
-        File.WriteAllText(
-            Path.Combine(Folder, "appsettings.json"),
-            FreePorts(File.ReadAllText(Path.Combine(project, "appsettings.json")))
-        );
+        // Written once, because an instance that has started may be reading it.
+        string file = Path.Combine(Folder, "appsettings.json");
+        if (!File.Exists(file))
+            File.WriteAllText(file, FreePorts(File.ReadAllText(Path.Combine(project, "appsettings.json"))));
         return Start(name, [], info =>
         {
             foreach (

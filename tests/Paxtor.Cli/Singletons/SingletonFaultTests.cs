@@ -117,9 +117,6 @@ public sealed class SingletonFaultTests
             ? new PaxtorOptions { Name = "observer@127.0.0.1" }.UseEtcd(engine)
             : cluster!.ClientOptions("observer");
         await using PaxtorNode observer = await PaxtorNode.StartAsync(options);
-        using CancellationTokenSource limit = new(TestTimeout);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while ((await observer.Locks.GetQueueAsync("beat", limit.Token)).Count < 2)
-            await timer.WaitForNextTickAsync(limit.Token);
+        await Queues.UntilAwaitedAsync(observer.Locks, "beat");
     }
 }
