@@ -10,11 +10,19 @@ public sealed class LockTests(LockMembers cluster)
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
 
+    /// <summary>The time to live in tests in which no session may end. A stall of 2 s can end one of 4 s.</summary>
+    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(30);
+
     [Fact]
     public async Task Contention_OneOwnerAtATime_TokensGrow_NoIncrementIsLost()
     {
         await using EtcdNodes nodes = new(cluster, "contention/");
-        PaxtorNode[] all = [await nodes.StartAsync("a"), await nodes.StartAsync("b"), await nodes.StartAsync("c")];
+        PaxtorNode[] all =
+        [
+            await nodes.StartAsync("a", Lasting),
+            await nodes.StartAsync("b", Lasting),
+            await nodes.StartAsync("c", Lasting),
+        ];
         int owners = 0,
             count = 0;
         long lastToken = 0;
@@ -41,8 +49,8 @@ public sealed class LockTests(LockMembers cluster)
     public async Task Waiters_AreServedInTheOrderOfAsking_AndACancelledOneLeavesNothing()
     {
         await using EtcdNodes nodes = new(cluster, "order/");
-        PaxtorNode first = await nodes.StartAsync("a");
-        PaxtorNode second = await nodes.StartAsync("b");
+        PaxtorNode first = await nodes.StartAsync("a", Lasting);
+        PaxtorNode second = await nodes.StartAsync("b", Lasting);
         LockHandle held = await first.Locks.AcquireAsync("k");
         List<int> order = [];
         List<Task> waiting = [];

@@ -15,10 +15,13 @@ public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
         await using PaxtorNode watcher = await StartAsync("watcher");
         await watcher.WhenMemberAsync(watcher.Name, limit.Token);
         PaxtorNode leaver = await StartAsync("leaver");
-        PaxtorNode crasher = await StartAsync("crasher");
+        PaxtorNode crasher = await StartAsync("crasher", timeToLive: 4);
         await EventAsync(watcher, e => e.Kind == ClusterEventKind.NodeJoined && e.Node == leaver.Name);
         await EventAsync(watcher, e => e.Kind == ClusterEventKind.NodeJoined && e.Node == crasher.Name);
 
+        // The leaver announces its end only if it knows that it has a session and a quorum. A lock proves both.
+        LockHandle held = await leaver.Locks.AcquireAsync("a", cancellationToken: limit.Token);
+        await held.DisposeAsync();
         await leaver.DisposeAsync();
         await crasher.KillAsync();
         ClusterEvent left = await EventAsync(watcher, e => IsEnd(e, leaver));
@@ -39,13 +42,14 @@ public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
     private static bool IsEnd(ClusterEvent e, PaxtorNode of) =>
         e.Kind == ClusterEventKind.SessionEnded && e.Node == of.Name;
 
-    private Task<PaxtorNode> StartAsync(string name) =>
+    /// <summary>Starts a node. Its session outlasts a stall, unless it is given fewer seconds to live.</summary>
+    private Task<PaxtorNode> StartAsync(string name, int timeToLive = 30) =>
         PaxtorNode.StartAsync(
             new PaxtorOptions
             {
                 Name = $"{name}@127.0.0.1",
                 Listen = "127.0.0.1:0",
-                SessionTimeToLive = TimeSpan.FromSeconds(4),
+                SessionTimeToLive = TimeSpan.FromSeconds(timeToLive),
             }.UseEtcd(cluster.Options("events/"))
         );
 

@@ -15,7 +15,12 @@ public sealed class MemberStateTests(FaultyMembers cluster) : IDisposable
     {
         await using EtcdNodes nodes = new(cluster, "members/");
         PaxtorNode node = await nodes.StartAsync("a");
-        ClusterView view = await ViewAsync(node, static v => v.Health == "all 3 voters healthy");
+        // The list of members may come later than their states. A member that has just started has no URL in it.
+        ClusterView view = await ViewAsync(node, static v =>
+            v.Health == "all 3 voters healthy"
+            && HasOneLeader(v)
+            && v.Voters.All(static m => m.Name.StartsWith('m') && m.Endpoint.Length > 0)
+        );
         Assert.Equal(["m1", "m2", "m3"], view.Voters.Select(static v => v.Name).Order());
         Assert.Equal(
             cluster.Members.Select(static m => m.ClientUrl).Order(),
@@ -33,9 +38,13 @@ public sealed class MemberStateTests(FaultyMembers cluster) : IDisposable
         try
         {
             killed.Kill();
-            // The others name the old leader until they have elected the next one.
+            // The others name the old leader until they have elected the next one. After a stall, the request to the
+            // killed member times out before it is refused.
             view = await ViewAsync(node, v =>
-                v.Health == "quorum of 2 of 3 voters; 0 more may fail" && v.Leader != killed.Name
+                v.Health == "quorum of 2 of 3 voters; 0 more may fail"
+                && v.Leader != killed.Name
+                && HasOneLeader(v)
+                && v.Voters.Any(static m => m.Problem?.Contains("refused", StringComparison.Ordinal) == true)
             );
             PaxtorVoterStatus gone = Assert.Single(view.Voters, static v => !v.IsReached);
             Assert.Equal((killed.Name, killed.ClientUrl), (gone.Name, gone.Endpoint));
@@ -43,7 +52,7 @@ public sealed class MemberStateTests(FaultyMembers cluster) : IDisposable
             Assert.Contains(view.Voters, v => v.Name == view.Leader && v.Role == "leader");
 
             cluster.Members.First(m => m != killed).Kill();
-            view = await ViewAsync(node, static v => !v.HasQuorum);
+            view = await ViewAsync(node, static v => !v.HasQuorum && v.Voters.Any(static m => m.IsReached));
             Assert.StartsWith("NO QUORUM: 2 of 3 voters are needed", view.Health, StringComparison.Ordinal);
             Assert.Single(view.Voters, static v => v is { IsReached: true, Role: "follower", Leader: null });
         }
@@ -65,7 +74,8 @@ public sealed class MemberStateTests(FaultyMembers cluster) : IDisposable
         cluster.Members[1].Pause();
         try
         {
-            ClusterView view = await ViewAsync(node, static v => v.Voters.Any(static m => !m.IsReached));
+            // During a stall, the others do not answer in time either.
+            ClusterView view = await ViewAsync(node, static v => v.Voters.Count(static m => !m.IsReached) == 1);
             Assert.Equal("m2", Assert.Single(view.Voters, static v => !v.IsReached).Name);
         }
         finally
@@ -87,6 +97,9 @@ public sealed class MemberStateTests(FaultyMembers cluster) : IDisposable
     }
 
     public void Dispose() => limit.Dispose();
+
+    /// <summary>Whether all reached members name the same leader. They answer at different moments.</summary>
+    private static bool HasOneLeader(ClusterView view) => view.Voters.All(m => !m.IsReached || m.Leader == view.Leader);
 
     private async Task<ClusterView> ViewAsync(PaxtorNode node, Func<ClusterView, bool> isWanted)
     {

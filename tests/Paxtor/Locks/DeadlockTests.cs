@@ -41,7 +41,7 @@ public sealed class DeadlockTests
     [Fact]
     public async Task CallersOnTwoNodes_AreNamedByTheThird()
     {
-        await using LoopbackCluster cluster = new();
+        await using LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
         for (int i = 0; i < cluster.Nodes.Length; i++)
             await cluster.StartAsync(i);
         using CancellationTokenSource stop = new();

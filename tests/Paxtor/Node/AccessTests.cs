@@ -24,7 +24,7 @@ public sealed class AccessTests
 
     private static async Task<LoopbackCluster> StartAsync()
     {
-        LoopbackCluster cluster = new() { Secret = Secret.Reveal() };
+        LoopbackCluster cluster = new() { Secret = Secret.Reveal(), RequestTimeout = LoopbackCluster.PatientRequests };
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
         return cluster;
@@ -278,6 +278,12 @@ public sealed class AccessTests
             l.Contains(") removed the permanent name \"a\" and removed the permanent name \"b\".")
         );
         Assert.Single(cluster.Log.Lines, l => l.Contains("(operator, from ") && l.Contains(") raised the token base"));
+
+        // Two voters are a quorum while the third one still writes its files.
+        await LoopbackCluster.UntilAsync(
+            () => cluster.Log.Lines.Count(l => l.Contains("formed the cluster")) >= 3,
+            "all voters to form the cluster"
+        );
         Assert.Equal(3, cluster.Log.Lines.Count(l => l.Contains("formed the cluster")));
 
         await cluster.StopAsync(2);

@@ -16,7 +16,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(90);
 
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-credentials-").FullName;
-    private readonly LoopbackCluster cluster = new();
+    private readonly LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
     private readonly CancellationTokenSource working = new();
     private readonly List<Task<int>> load = [];
     private readonly List<PaxtorNode> nodes = [];

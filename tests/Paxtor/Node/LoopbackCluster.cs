@@ -9,6 +9,12 @@ namespace Paxtor.Tests.Node;
 /// </summary>
 internal sealed class LoopbackCluster : IAsyncDisposable
 {
+    /// <summary>
+    /// The <see cref="RequestTimeout"/> for tests that read the store. A read fails at its time-out, and the default is
+    /// shorter than an election or a stall on a busy machine.
+    /// </summary>
+    public static readonly TimeSpan PatientRequests = TimeSpan.FromSeconds(30);
+
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-node-tests-").FullName;
     private readonly List<PaxtorNode> clients = [];
 

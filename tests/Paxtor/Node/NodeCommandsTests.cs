@@ -12,10 +12,30 @@ public sealed class NodeCommandsTests
     private static async Task<LoopbackCluster> StartAsync()
     {
         // No session expires while a busy machine runs a test.
-        LoopbackCluster cluster = new() { Secret = Secret.Reveal(), SessionTimeToLive = TestTimeout };
+        LoopbackCluster cluster = new()
+        {
+            Secret = Secret.Reveal(),
+            SessionTimeToLive = TestTimeout,
+            RequestTimeout = LoopbackCluster.PatientRequests,
+        };
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
         return cluster;
+    }
+
+    /// <summary>Starts a client, and waits until it knows the voters. They pass on its commands.</summary>
+    private static async Task<PaxtorNode> OperatorAsync(LoopbackCluster cluster)
+    {
+        PaxtorNode client = await cluster.ClientAsync();
+        Remoting remoting = (Remoting)client.ProcessRuntime.Remoting!;
+        await LoopbackCluster.UntilAsync(
+            () =>
+                cluster.Nodes.All(n =>
+                    client.Members.Any(m => m.Name == n!.Name) && remoting.LinkOf(n!.Name) is { Epoch: not 0 }
+                ),
+            "the voters to be known and connected"
+        );
+        return client;
     }
 
     [Fact]
@@ -24,7 +44,7 @@ public sealed class NodeCommandsTests
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode owner = await cluster.ClientAsync();
         // Neither client listens, so they have connections only to the voters.
-        PaxtorNode other = await cluster.ClientAsync();
+        PaxtorNode other = await OperatorAsync(cluster);
         foreach (PaxtorNode asks in (PaxtorNode[])[owner, cluster.Nodes[0]!, other])
         {
             await using LockHandle held = await owner.Locks.AcquireAsync("k", TestTimeout);
@@ -91,15 +111,19 @@ public sealed class NodeCommandsTests
     public async Task A_dead_owner_keeps_the_lock_until_its_session_ends_and_the_operator_is_told()
     {
         await using LoopbackCluster cluster = await StartAsync();
-        PaxtorNode operators = await cluster.ClientAsync();
+        PaxtorNode operators = await OperatorAsync(cluster);
         LockHandle held = await cluster.Nodes[2]!.Locks.AcquireAsync("k", TestTimeout);
         string name = cluster.Nodes[2]!.Name;
         await cluster.KillAsync(2);
-        Remoting remoting = (Remoting)operators.ProcessRuntime.Remoting!;
-        await LoopbackCluster.UntilAsync(
-            () => remoting.LinkOf(name) is null or { Epoch: 0 },
-            "the end of the connection"
-        );
+        foreach (PaxtorNode node in (PaxtorNode[])[operators, cluster.Nodes[0]!, cluster.Nodes[1]!])
+        {
+            Remoting remoting = (Remoting)node.ProcessRuntime.Remoting!;
+            await LoopbackCluster.UntilAsync(
+                () => remoting.LinkOf(name) is null or { Epoch: 0 },
+                "the end of the connection"
+            );
+        }
+
         NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() =>
             operators.ReleaseLockAsync("k", held.Token)
         );
@@ -135,7 +159,7 @@ public sealed class NodeCommandsTests
     {
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode old = await cluster.ClientAsync();
-        PaxtorNode operators = await cluster.ClientAsync();
+        PaxtorNode operators = await OperatorAsync(cluster);
         await using LockHandle held = await old.Locks.AcquireAsync("k", TestTimeout);
         foreach (PaxtorNode? voter in cluster.Nodes)
         {

@@ -9,7 +9,7 @@ public sealed class PaxtorNodeTests
     [Fact]
     public async Task Nodes_LockContendKillTheLeaderRestartAll_TokensOnlyGrow()
     {
-        await using LoopbackCluster cluster = new();
+        await using LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
         PaxtorNode client = await cluster.ClientAsync();
         Task<LockHandle> early = client.Locks.AcquireAsync("story", TestTimeout);
         for (int i = 2; i >= 0; i--)
@@ -61,7 +61,11 @@ public sealed class PaxtorNodeTests
     [Fact]
     public async Task Dispose_OwnerAndLeader_OthersGoOnAtOnce()
     {
-        await using LoopbackCluster cluster = new() { SessionTimeToLive = TimeSpan.FromMinutes(2) };
+        await using LoopbackCluster cluster = new()
+        {
+            SessionTimeToLive = TimeSpan.FromMinutes(2),
+            RequestTimeout = LoopbackCluster.PatientRequests,
+        };
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
         await LoopbackCluster.UntilAsync(

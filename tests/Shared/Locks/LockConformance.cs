@@ -428,6 +428,9 @@ public abstract class LockConformance : IAsyncLifetime
             Listen = "127.0.0.1:0",
             SessionTimeToLive = timeToLive,
             SessionMargin = timeToLive / 3,
+
+            // A read fails at its time-out, and the default is shorter than a stall on a busy machine.
+            RequestTimeout = TimeSpan.FromSeconds(30),
         };
         Configure(options, name);
         return await PaxtorNode.StartAsync(options);

@@ -19,6 +19,9 @@ public abstract class NameConformance : IAsyncLifetime
                 Listen = "127.0.0.1:0",
                 SessionTimeToLive = TimeSpan.FromSeconds(8),
                 SessionMargin = TimeSpan.FromSeconds(3),
+
+                // A read fails at its time-out, and the default is shorter than a stall on a busy machine.
+                RequestTimeout = TimeSpan.FromSeconds(30),
             };
             options.Processes.Add<Clerk>().Add<Another>().Add<Diary>();
             Configure(options, name);
@@ -233,13 +236,13 @@ public abstract class NameConformance : IAsyncLifetime
         // One of many is on that node.
         string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"diary {i}")];
         Dictionary<string, Pid> first = [];
+        CallOptions patient = new() { Timeout = Desk.TestTimeout };
         foreach (string key in keys)
-            first[key] = await nodes["a"].Names.Get<IDiary>(key).WriteAsync(key);
+            first[key] = await nodes["a"].Names.Get<IDiary>(key, patient).WriteAsync(key);
         Assert.Contains(first.Values, static p => p.Node == "c@127.0.0.1");
         killed.Add("c");
         await nodes["c"].KillAsync();
         nodes.Remove("c");
-        CallOptions patient = new() { Timeout = Desk.TestTimeout };
         foreach (string key in keys)
         {
             IDiary diary = nodes["b"].Names.Get<IDiary>(key, patient);

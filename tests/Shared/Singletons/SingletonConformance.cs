@@ -162,6 +162,8 @@ public abstract class SingletonConformance : IAsyncDisposable
             // All nodes leave in order. The test is not about sessions that end.
             o.SessionTimeToLive = TimeSpan.FromSeconds(60);
             o.SessionMargin = TimeSpan.FromSeconds(10);
+            // A read fails at its time-out, and the default is shorter than a stall on a busy machine.
+            o.RequestTimeout = TimeSpan.FromSeconds(30);
             Configure(o);
         });
         builder.Services.AddSingleton(stage);
