@@ -194,7 +194,10 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
             .WriteAsync(async input => await input.WriteAsync(line, cancellationToken).ConfigureAwait(false))
             .ConfigureAwait(false);
         await Task.WhenAny(joined, shell.Verdict).WaitAsync(cancellationToken).ConfigureAwait(false);
-        return joined.IsCompletedSuccessfully ? null : await shell.Verdict.ConfigureAwait(false);
+        // The token also cancels the wait for the join. If it does that first, the wait above ends without an error.
+        return joined.IsCompletedSuccessfully
+            ? null
+            : await shell.Verdict.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Sends the program to a host once, for all workers that start there.</summary>

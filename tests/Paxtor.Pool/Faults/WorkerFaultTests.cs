@@ -71,11 +71,14 @@ public sealed partial class WorkerFaultTests
         await using (WorkerPool pool = await WorkerPool.StartAsync(Options("unconfirmed", workers, 2)))
         {
             JobOptions there = new() { Node = "unconfirmed@localhost" };
+            JobOptions other = new() { Node = "unconfirmed-2@localhost" };
+            // The first job fetches the code. The connection to a paused worker may not last that long.
+            await pool.RunAsync(() => Chores.ProcessId(), other);
             int id = await pool.RunAsync(() => Chores.ProcessId(), there);
             Assert.Equal(0, Kill(id, SIGSTOP));
             Task job = pool.RunAsync(() => Chores.Spin(), there).WaitAsync(LocalNetwork.TestTimeout);
             // When a later job is done, the start of the first one was sent.
-            await pool.RunAsync(() => Chores.ProcessId(), new JobOptions { Node = "unconfirmed-2@localhost" });
+            await pool.RunAsync(() => Chores.ProcessId(), other);
             Assert.Equal(0, Kill(id, SIGKILL));
             JobLostException error = await Assert.ThrowsAsync<JobLostException>(() => job);
             Assert.Contains("killed by signal 9", error.Message, StringComparison.Ordinal);
@@ -344,6 +347,31 @@ public sealed partial class WorkerFaultTests
         await pool.StopAsync().WaitAsync(LocalNetwork.TestTimeout);
         Assert.Empty(workers.Running);
         Assert.Single((await start).Failures);
+    }
+
+    /// <summary>The stop of a pool waits for the starts that it has cancelled.</summary>
+    [Fact]
+    public async Task Start_CancelledAfterItsWaitForTheJoin_Ends()
+    {
+        await using LocalNetwork network = await LocalNetwork.StartAsync();
+        string told = Fifo("has-settings");
+        PoolOptions options = new()
+        {
+            RemoteShell = Script("silent-shell", $"cat > /dev/null\necho > {told}\nexec sleep 1000\n"),
+            RemoteShellArguments = [],
+        };
+        await using WorkerStarter starter = new(options, []);
+        using CancellationTokenSource stop = new();
+        Task<(ShellProcess? Shell, PoolStartFailure? Failure)> start = starter.StartAsync(
+            new WorkerLocation(new PoolHost("127.0.0.2"), "silent@127.0.0.2", false),
+            network.Credentials,
+            Task.FromCanceled(new CancellationToken(canceled: true)),
+            stop.Token
+        );
+        await File.ReadAllTextAsync(told).WaitAsync(LocalNetwork.TestTimeout);
+        await stop.CancelAsync();
+        PoolStartFailure? failure = (await start.WaitAsync(LocalNetwork.TestTimeout)).Failure;
+        Assert.Contains("the start was cancelled", failure?.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
