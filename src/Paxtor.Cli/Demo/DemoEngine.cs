@@ -79,7 +79,10 @@ internal abstract class DemoEngine(string folder, EventStream events)
                 listener.Start();
                 ports[found++] = port;
             }
-            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse && tried < PortCount)
+            catch (SocketException e)
+                when (e.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied
+                    && tried < PortCount
+                )
             {
                 // The next one may be free.
             }

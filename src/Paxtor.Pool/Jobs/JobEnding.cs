@@ -104,9 +104,10 @@ internal sealed partial class JobEndings(PoolNode member, Func<JobEnding, JobOut
     /// <summary>Whether only jobs are left that were given up, and their callers know it.</summary>
     private bool IsDone()
     {
-        TimeSpan limit = AfterKill + ReportTimeout;
         lock (jobs)
-            return jobs.All(j => j.IsGivenUp && (j.IsReported || member.Time.GetElapsedTime(j.KilledAt) > limit));
+            return jobs.All(j =>
+                j.IsGivenUp && (j.IsReported || member.Time.GetElapsedTime(j.GivenUpAt) > ReportTimeout)
+            );
     }
 
     /// <summary>Whether all other jobs whose methods run were cancelled too.</summary>
@@ -129,6 +130,7 @@ internal sealed partial class JobEndings(PoolNode member, Func<JobEnding, JobOut
             if (outcome is null)
                 return;
             givenUp++;
+            job.GivenUpAt = member.Time.GetTimestamp();
         }
 
         LogGivenUp(log, outcome.Pid, job.Method, member.Limits.JobExitTimeout, next);
@@ -177,6 +179,9 @@ internal sealed class JobEnding(JobRequest request)
 
     /// <summary>Whether the job goes on, and its outcome was reported all the same.</summary>
     public bool IsGivenUp { get; private set; }
+
+    /// <summary>The time stamp at which the job was given up.</summary>
+    public long GivenUpAt { get; set; }
 
     /// <summary>Whether the outcome of a job that was given up was reported.</summary>
     public bool IsReported { get; set; }

@@ -27,16 +27,19 @@ public sealed class CommandTests
     }
 
     [Theory]
-    [InlineData("1", 69, "no quorum")]
+    [InlineData("", 69, "within 5 s")]
+    [InlineData("1", 69, "within 1 s")]
     [InlineData("61", 78, "PAXTOR_REQUEST_TIMEOUT is '61'; it takes whole seconds, from 1 to 60")]
     [InlineData("5s", 78, "PAXTOR_REQUEST_TIMEOUT is '5s'")]
     public async Task RequestTimeout_ComesFromTheEnvironment(string seconds, int expected, string said)
     {
         string absent = string.Join(',', OwnPorts.Take(3).Select(static (p, i) => $"n{i + 1}@127.0.0.1:{p}"));
-        await using ChildProcess locks = ChildProcess.Start("Paxtor.Cli", ["locks", "--quorum", absent], info =>
-            info.Environment["PAXTOR_REQUEST_TIMEOUT"] = seconds
+        await using ChildProcess command = ChildProcess.Start(
+            "Paxtor.Cli",
+            ["tokens", "show", "--quorum", absent],
+            info => info.Environment["PAXTOR_REQUEST_TIMEOUT"] = seconds
         );
-        (int code, _, string errors) = await locks.EndAsync();
+        (int code, _, string errors) = await command.EndAsync();
         Assert.Equal(expected, code);
         Assert.Contains(said, errors, StringComparison.Ordinal);
     }

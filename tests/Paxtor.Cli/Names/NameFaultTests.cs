@@ -17,7 +17,7 @@ public sealed class NameFaultTests
     /// From the last sign of life of a host until its permanent names run elsewhere: time to live, election, and a slow
     /// machine.
     /// </summary>
-    private const long BackWithinMicros = 20_000_000;
+    private const long BackWithinMicros = 23_000_000;
 
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
 

@@ -10,9 +10,9 @@ internal sealed class NameHost : IAsyncDisposable
     /// <summary>
     /// Seconds. A third of it is the margin (see NameWorker), of which two fifths are what code has to heed the loss
     /// before <see cref="OnLost.FailFast"/> ends its node: with half a second of margin a busy machine ended nodes
-    /// whose code heeds it.
+    /// whose code heeds it. A session of 6 s does not outlast an election, and the node warns of that.
     /// </summary>
-    public const double TimeToLive = 6;
+    public const double TimeToLive = 9;
 
     private readonly NameLines lines;
     private readonly TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -21,7 +21,7 @@ internal sealed class Player : IAsyncDisposable
         string engine,
         Timeline timeline,
         bool heeds = true,
-        int timeToLive = 6,
+        int timeToLive = 9,
         bool blocksErrors = false
     )
     {

@@ -36,7 +36,7 @@ public sealed class SingletonFaultTests
             Timeline.Tenure before = timeline.Tenures.Last(t => t.Player == first.Name);
             // No other node listens that could end its session on etcd. So that had a margin to go at least when it
             // last acted; clocks may differ a little.
-            Assert.InRange(next.BeginMicros - before.LastMicros, etcd ? 1_900_000 : 0, 60_000_000);
+            Assert.InRange(next.BeginMicros - before.LastMicros, etcd ? 2_900_000 : 0, 60_000_000);
         });
 
     [Theory]
@@ -95,7 +95,7 @@ public sealed class SingletonFaultTests
         Func<Player, Player, Timeline, Task> act,
         bool heeds = true,
         bool pauses = false,
-        int timeToLive = 6
+        int timeToLive = 9
     )
     {
         await using EtcdServer? server = etcd ? new EtcdServer() : null;
