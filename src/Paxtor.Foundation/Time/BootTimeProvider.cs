@@ -3,8 +3,9 @@ using System.Runtime.InteropServices;
 namespace Paxtor.Foundation.Time;
 
 /// <summary>
-/// A clock whose timestamps include the time in which the machine sleeps. On Linux it uses CLOCK_BOOTTIME, elsewhere
-/// the default of .NET. The date and the timers are those of the system.
+/// A clock whose timestamps include the time in which the machine sleeps. On Linux it uses CLOCK_BOOTTIME, on macOS
+/// CLOCK_MONOTONIC_RAW, and elsewhere the default of .NET, which on Windows includes that time. The date and the timers
+/// are those of the system.
 /// </summary>
 /// <remarks>
 /// A lease may expire while its owner sleeps. The default clock stands still in that time, so the owner would think
@@ -12,7 +13,8 @@ namespace Paxtor.Foundation.Time;
 /// </remarks>
 public sealed partial class BootTimeProvider : TimeProvider
 {
-    private const int ClockBootTime = 7;
+    private const int LinuxBootTime = 7;
+    private const int MacMonotonicRaw = 4;
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     private BootTimeProvider() { }
@@ -21,16 +23,17 @@ public sealed partial class BootTimeProvider : TimeProvider
     public static BootTimeProvider Instance { get; } = new();
 
     /// <inheritdoc/>
-    public override long TimestampFrequency =>
-        OperatingSystem.IsLinux() ? NanosecondsPerSecond : base.TimestampFrequency;
+    public override long TimestampFrequency => HasOwnClock ? NanosecondsPerSecond : base.TimestampFrequency;
+
+    private static bool HasOwnClock => OperatingSystem.IsLinux() || OperatingSystem.IsMacOS();
 
     /// <inheritdoc/>
     public override long GetTimestamp()
     {
-        if (!OperatingSystem.IsLinux())
+        if (!HasOwnClock)
             return base.GetTimestamp();
-        if (ReadClock(ClockBootTime, out TimeSpec now) != 0)
-            throw new InvalidOperationException("The clock CLOCK_BOOTTIME cannot be read.");
+        if (ReadClock(OperatingSystem.IsLinux() ? LinuxBootTime : MacMonotonicRaw, out TimeSpec now) != 0)
+            throw new InvalidOperationException("The monotonic clock of the system cannot be read.");
         return ((long)now.Seconds * NanosecondsPerSecond) + now.Nanoseconds;
     }
 
