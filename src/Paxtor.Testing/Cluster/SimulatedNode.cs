@@ -69,6 +69,9 @@ public sealed class SimulatedNode
     /// <summary>The clocks of the running node.</summary>
     public SimulatedTimeProvider Clock => (Loop ?? throw NotRunning()).Clock;
 
+    /// <summary>See <see cref="PaxtorOptions.SessionCrashDelay"/>. Applies from the next start on.</summary>
+    internal TimeSpan CrashDelay { get; set; }
+
     internal SimulatedLoop? Loop { get; private set; }
 
     /// <summary>The number of the latest incarnation. Each start has a greater one.</summary>
@@ -333,6 +336,7 @@ public sealed class SimulatedNode
         {
             TimeToLive = cluster.Options.SessionTimeToLive,
             Margin = cluster.Options.SessionMargin,
+            CrashDelay = CrashDelay,
         };
         services = new NodeServices(
             new NodeServicesOptions
@@ -354,7 +358,7 @@ public sealed class SimulatedNode
             }
         );
         locks = new SimulatedLocks(services.Locks);
-        witness = new SimulatedWitness(cluster, Network!, services.Sessions);
+        witness = new SimulatedWitness(cluster, Network!, services.Sessions, CrashDelay);
         Network!.Start(
             new NodeFrameRouter(new QuorumFrameRouter(Voter, QuorumStore), services.Remoting, services.CrashNotices)
         );

@@ -13,13 +13,16 @@ internal sealed class SimulatedWitness
 {
     private readonly SimulatedCluster cluster;
     private readonly SimulatedNetwork network;
+    private readonly TimeSpan delay;
     private readonly List<LeaseId> leases = [];
 
     /// <param name="cluster">The cluster of the node.</param>
     /// <param name="network">The network of the node.</param>
     /// <param name="sessions">The sessions of the node.</param>
-    public SimulatedWitness(SimulatedCluster cluster, SimulatedNetwork network, SessionManager sessions)
+    /// <param name="delay">How long the receivers wait before they revoke a lease.</param>
+    public SimulatedWitness(SimulatedCluster cluster, SimulatedNetwork network, SessionManager sessions, TimeSpan delay)
     {
+        this.delay = delay;
         this.cluster = cluster;
         this.network = network;
         if (cluster.Options.CrashNotices == CrashNoticeDelivery.Never)
@@ -37,7 +40,7 @@ internal sealed class SimulatedWitness
             if (cluster[name] is not { IsRunning: true, Network: { } receiver })
                 continue;
             foreach (LeaseId lease in leases)
-                Send(receiver, new CrashNotice(lease, TimeSpan.Zero).Encode());
+                Send(receiver, new CrashNotice(lease, delay).Encode());
         }
     }
 

@@ -60,6 +60,8 @@ internal sealed partial class SingletonElector
                 pause = await RunTenureAsync(hold).ConfigureAwait(false);
             SingletonMetrics.DueAt(registration, null);
             hold.WaiveFailFast();
+            if (abandoned && hold.IsHeld)
+                await hold.SignalLostAsync().ConfigureAwait(false);
             await hold.ReleaseAsync().ConfigureAwait(false);
             await PauseAsync(pause).ConfigureAwait(false);
         }
@@ -76,7 +78,7 @@ internal sealed partial class SingletonElector
         wake.Set();
     }
 
-    /// <summary>Releases the ownership at once, although the work may still run.</summary>
+    /// <summary>Gives the lost signal and releases the ownership, although the work may still run.</summary>
     public void Abandon()
     {
         abandoned = true;

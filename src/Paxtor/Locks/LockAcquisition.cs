@@ -30,7 +30,7 @@ internal abstract class LockAcquisition : SessionResource
     private readonly LockOwnerState? owner;
     private readonly LoopAutoResetEvent wake;
     private readonly List<LockRequest> requests = new(1);
-    private CancellationTokenSource? lostSource;
+    private TwoStepCancellation? lostSource;
 
     /// <summary>
     /// The handle, at the first inspection after the lock was acquired replaced by a weak reference to it. So a lock
@@ -148,7 +148,7 @@ internal abstract class LockAcquisition : SessionResource
     public override bool MustEndNode => Volatile.Read(ref mustEndNode) > 0 && !IsReleased;
 
     /// <inheritdoc/>
-    public override bool IsNotified => notifiedLost && lostSource is null or { IsCancellationRequested: true };
+    public override bool HasBusyHandler => owner is { IsProcess: true } && MustEndNode;
 
     /// <summary>
     /// Cancelled when the lock is lost. Created on first use, since most owners never use it. Thread-safe.
@@ -161,19 +161,32 @@ internal abstract class LockAcquisition : SessionResource
             {
                 if (notifiedLost)
                     return new CancellationToken(canceled: true);
-                lostSource ??= new CancellationTokenSource();
+                lostSource ??= new TwoStepCancellation();
                 return lostSource.Token;
             }
         }
     }
 
     /// <inheritdoc/>
-    public override void NotifyLost()
+    public override bool MarkLost()
     {
         // The session may be lost while an operator releases the lock.
         if (!notifiedLost)
             LockMetrics.Lost();
-        CancelLost();
+        return CancelLost();
+    }
+
+    /// <inheritdoc/>
+    public override void RunLostCallbacks()
+    {
+        try
+        {
+            lostSource?.RunCallbacks();
+        }
+        catch (AggregateException e)
+        {
+            SessionLogMessages.CallbackFailed(service.Log, e, Key);
+        }
     }
 
     /// <summary>Makes the exception for an owner that does not hold the lock any more. Thread-safe.</summary>
@@ -345,7 +358,7 @@ internal abstract class LockAcquisition : SessionResource
         // the entry is removed.
         _ = Fence;
         HoldEnded();
-        await service.Sessions.LoseAsync(this, Session!).ConfigureAwait(false);
+        await SignalLostAsync().ConfigureAwait(false);
         // If the session is lost meanwhile, the owner may still work. A release would hide that from the watchdog. Then
         // the node would not end for an owner with OnLost.FailFast, and the next owner would run beside it.
         if (phase != Phase.Held || Session!.IsLost)
@@ -353,6 +366,9 @@ internal abstract class LockAcquisition : SessionResource
         holds = 1;
         await ReleaseAsync(new LockHold(this, mustEndNode: false)).ConfigureAwait(false);
     }
+
+    /// <summary>See <see cref="SessionManager.LoseAsync"/>.</summary>
+    public ValueTask SignalLostAsync() => service.Sessions.LoseAsync(this, Session!);
 
     /// <summary>
     /// Returns true once when the lock can never be released, since its handle is collected. The first call for a lock
@@ -376,7 +392,8 @@ internal abstract class LockAcquisition : SessionResource
         ThreadPool.UnsafeQueueUserWorkItem(
             static lost =>
             {
-                lost.CancelLost();
+                if (lost.CancelLost())
+                    lost.RunLostCallbacks();
                 lost.loop.Post(
                     static l => LoopTasks.Run(l.loop, l.ReleaseAsync(new LockHold(l, mustEndNode: false))),
                     lost
@@ -658,22 +675,14 @@ internal abstract class LockAcquisition : SessionResource
         request.Answer(LockResult.Acquired(hold));
     }
 
-    private void CancelLost()
+    /// <returns>Whether the signal may have callbacks, which have not run.</returns>
+    private bool CancelLost()
     {
-        CancellationTokenSource? source;
         lock (requests)
         {
             notifiedLost = true;
-            source = lostSource;
-        }
-
-        try
-        {
-            source?.Cancel();
-        }
-        catch (AggregateException e)
-        {
-            SessionLogMessages.CallbackFailed(service.Log, e, Key);
+            lostSource?.Mark();
+            return lostSource is not null;
         }
     }
 

@@ -76,6 +76,9 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
 
     internal override void UseFence() => _ = acquisition.Fence;
 
+    /// <summary>Cancels <see cref="Lost"/>, before a release that the owner knows nothing of. On the loop.</summary>
+    public ValueTask SignalLostAsync() => acquisition.SignalLostAsync();
+
     /// <summary>Releases the hold, for code that runs on the loop.</summary>
     public ValueTask ReleaseAsync()
     {

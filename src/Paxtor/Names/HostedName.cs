@@ -11,7 +11,7 @@ namespace Paxtor.Names;
 internal class HostedName : SessionResource, IProcessTenure
 {
     private readonly NameHost host;
-    private CancellationTokenSource? lostSource;
+    private TwoStepCancellation? lostSource;
     private ProcessCell? cell;
     private Session? session;
     private StartNameReply? moved;
@@ -94,7 +94,7 @@ internal class HostedName : SessionResource, IProcessTenure
             {
                 if (notifiedLost)
                     return new CancellationToken(canceled: true);
-                lostSource ??= new CancellationTokenSource();
+                lostSource ??= new TwoStepCancellation();
                 return lostSource.Token;
             }
         }
@@ -109,9 +109,6 @@ internal class HostedName : SessionResource, IProcessTenure
         Request.OnLost == OnLost.FailFast
         && session is { } owner
         && host.Loop.Time.GetTimestamp() >= owner.EndsBeginUntil;
-
-    /// <inheritdoc/>
-    public override bool IsNotified => notifiedLost && lostSource is null or { IsCancellationRequested: true };
 
     /// <inheritdoc/>
     public void LogEndWithoutCode()
@@ -145,20 +142,20 @@ internal class HostedName : SessionResource, IProcessTenure
     public ValueTask<bool> WaitReleasedAsync() => (Released ??= new LoopBroadcast<bool>(host.Loop)).WaitAsync();
 
     /// <inheritdoc/>
-    public override void NotifyLost()
+    public override bool MarkLost()
     {
-        CancellationTokenSource? source;
         lock (this)
         {
             notifiedLost = true;
-            source = lostSource;
+            lostSource?.Mark();
         }
 
-        // The exit comes first, because callbacks of the signal are the application's and may take long.
         AskToExit(IProcessTenure.LostReason);
-        if (source is not null)
-            host.Runtime.Cancel(source);
+        return lostSource is not null;
     }
+
+    /// <inheritdoc/>
+    public override void RunLostCallbacks() => host.Runtime.Cancel(lostSource!);
 
     /// <summary>Puts a message into the mailbox of the process. False when it accepts no more.</summary>
     public bool TryPost(ProcessMessage message) => cell?.Post(message) == PostResult.Accepted;

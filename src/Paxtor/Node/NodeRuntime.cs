@@ -217,6 +217,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                 .ConfigureAwait(false);
             await WithinAsync(loop.RunOnLoopAsync(() => LockService.CloseAsync()), begun, "releasing its locks")
                 .ConfigureAwait(false);
+            // Also when the time for the stop is over, because nothing else would stop a handler before its successor.
+            await watchdog!.CloseAsync(settings.SessionMargin).ConfigureAwait(false);
             if (embeddedEngine?.Voter is { } voter)
                 await WithinAsync(LeaveAsync(voter), begun, "leaving the quorum").ConfigureAwait(false);
             await WithinAsync(
@@ -225,6 +227,10 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                     "telling the other nodes"
                 )
                 .ConfigureAwait(false);
+        }
+        else
+        {
+            watchdog?.Dispose();
         }
 
         await StopAsync().ConfigureAwait(false);
@@ -237,7 +243,11 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     public async Task KillAsync()
     {
         if (Interlocked.Exchange(ref stopping, 1) == 0)
+        {
+            watchdog?.Dispose();
             await StopAsync().ConfigureAwait(false);
+        }
+
         await stopped.Task.ConfigureAwait(false);
     }
 
@@ -266,6 +276,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                     TimeToLive = settings.SessionTimeToLive,
                     RenewalInterval = settings.SessionRenewal,
                     Margin = settings.SessionMargin,
+                    CrashDelay = settings.SessionCrashDelay,
                 },
                 IsKeptByQuorum = embeddedEngine is { } embedded ? embedded.Keeps : static _ => false,
                 Listens = () => network.LocalEndPoint is not null,
@@ -497,7 +508,6 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                     .ConfigureAwait(false);
             await settings.Credentials.DisposeAsync().ConfigureAwait(false);
             await network.DisposeAsync().ConfigureAwait(false);
-            watchdog?.Dispose();
             if (embeddedEngine is not null)
                 await embeddedEngine.DisposeAsync().ConfigureAwait(false);
             loop.Dispose();

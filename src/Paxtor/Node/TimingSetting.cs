@@ -3,7 +3,7 @@ namespace Paxtor.Node;
 /// <summary>Checks the times in <see cref="PaxtorOptions"/>, one by one and together.</summary>
 internal static class TimingSetting
 {
-    /// <summary>The longest time to live of a session.</summary>
+    /// <summary>The longest time to live of a session, and of its lease.</summary>
     public static readonly TimeSpan LargestTimeToLive = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan SmallestTimeToLive = TimeSpan.FromSeconds(2);
@@ -43,10 +43,10 @@ internal static class TimingSetting
             $"it must be positive and at most half of Paxtor:SessionTimeToLive less Paxtor:SessionMargin, which is {Text((timeToLive - margin) / 2)}, so that one renewal may fail; a third of the time to live is usual"
         );
         Require(
-            options.SessionCrashDelay >= TimeSpan.Zero && options.SessionCrashDelay <= LargestTimeToLive,
+            options.SessionCrashDelay >= TimeSpan.Zero && options.SessionCrashDelay <= LargestTimeToLive - timeToLive,
             "SessionCrashDelay",
             options.SessionCrashDelay,
-            "zero to an hour are expected"
+            $"it must not be negative, and together with Paxtor:SessionTimeToLive, which is {Text(timeToLive)}, at most an hour, the longest life of a lease; write 30 s as 00:00:30"
         );
         Require(options.Heartbeat >= TimeSpan.FromMilliseconds(1), "Heartbeat", options.Heartbeat, "1 ms is the least");
         Require(

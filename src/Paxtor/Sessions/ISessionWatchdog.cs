@@ -7,7 +7,7 @@ namespace Paxtor.Sessions;
 /// Notifies the resources of a session when the session is lost. A real node uses a separate thread, so that a starved
 /// thread pool or a stuck loop cannot delay it. A simulated node uses a timer of the loop.
 /// </summary>
-internal interface ISessionWatchdog : IDisposable
+internal interface ISessionWatchdog
 {
     /// <summary>Watches a session. When its deadline passes, the session is lost. Renewals move the deadline.</summary>
     /// <param name="session">An established session.</param>
@@ -40,9 +40,6 @@ internal interface ISessionWatchdog : IDisposable
 /// <param name="failFast">Ends the node. Its argument is the reason.</param>
 internal sealed class LoopSessionWatchdog(EventLoop loop, TimeSpan grace, Action<string> failFast) : ISessionWatchdog
 {
-    private readonly List<LoopTimer> timers = [];
-    private bool disposed;
-
     /// <summary>
     /// Returns how long the callbacks of the lost signal take. Until then the session is lost, but
     /// <see cref="Session.AllNotified"/> is not called yet. Null: they take no time.
@@ -56,7 +53,7 @@ internal sealed class LoopSessionWatchdog(EventLoop loop, TimeSpan grace, Action
             _ =>
             {
                 if (session.IsLost)
-                    timers.Remove(timer!);
+                    timer!.Dispose();
                 else if (session.IsValid)
                     timer!.Arm(loop.Time.Until(session.Deadline));
                 else
@@ -64,7 +61,6 @@ internal sealed class LoopSessionWatchdog(EventLoop loop, TimeSpan grace, Action
             },
             null
         );
-        timers.Add(timer);
         timer.Arm(loop.Time.Until(session.Deadline));
     }
 
@@ -72,45 +68,27 @@ internal sealed class LoopSessionWatchdog(EventLoop loop, TimeSpan grace, Action
     {
         if (session.TryLose(loss) is not { } owned)
             return;
-        foreach (SessionResource resource in owned)
-            resource.NotifyLost();
+        Notify(owned);
         if (CallbackTime is { } taken)
             loop.CreateTimer(static s => ((Session)s!).AllNotified(), session).Arm(taken());
         else
             session.AllNotified();
-        if (owned.Length > 0 && loss != SessionLoss.Closed)
-            WatchStragglers(owned, grace, Math.Min(loop.Time.GetTimestamp(), session.Deadline));
+        Array.ForEach(StopDeadline.Of(session, owned, loop.Time.ToTimestamp(grace)), Keep);
     }
 
     public void Lose(SessionResource resource, TimeSpan stopTimeout, Action notified)
     {
-        resource.NotifyLost();
+        Notify([resource]);
         notified();
-        WatchStragglers([resource], stopTimeout, loop.Time.GetTimestamp());
+        Keep(new StopDeadline(loop.Time.GetTimestamp() + loop.Time.ToTimestamp(stopTimeout), [resource]));
     }
 
-    public void Dispose()
+    private static void Notify(SessionResource[] owned)
     {
-        disposed = true;
-        foreach (LoopTimer timer in timers)
-            timer.Dispose();
-        timers.Clear();
+        foreach (SessionResource resource in Array.FindAll(owned, static r => r.MarkLost()))
+            resource.RunLostCallbacks();
     }
 
-    private void WatchStragglers(SessionResource[] owned, TimeSpan stopTimeout, long lostAt)
-    {
-        if (disposed)
-            return;
-        LoopTimer timer = loop.CreateTimer(_ => EndStragglers(owned), null);
-        timers.Add(timer);
-        timer.Arm(loop.Time.Until(lostAt + loop.Time.ToTimestamp(stopTimeout)));
-    }
-
-    private void EndStragglers(SessionResource[] owned)
-    {
-        if (Array.Find(owned, static resource => resource.MustEndNode) is { } straggler)
-            failFast(
-                $"{straggler} was lost and not released in time. Its owner requires the end of the node then (OnLost.FailFast)."
-            );
-    }
+    private void Keep(StopDeadline deadline) =>
+        loop.CreateTimer(_ => deadline.Enforce(failFast), null).Arm(loop.Time.Until(deadline.Due));
 }

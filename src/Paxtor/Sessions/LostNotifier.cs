@@ -1,87 +1,57 @@
 namespace Paxtor.Sessions;
 
 /// <summary>
-/// Notifies many resources that they are lost, so that the code of one does not delay the others. Callbacks, and code
-/// that awaits a cancelled delay, run inside the cancelling call. It uses separate threads, because the thread pool
-/// itself may be stuck.
+/// Notifies many resources that they are lost, so that the code of one owner delays no other. First all tokens are
+/// cancelled, then their callbacks run, which includes code that awaits a cancelled delay. They run on separate
+/// threads, because the thread pool itself may be stuck.
 /// </summary>
 internal sealed class LostNotifier
 {
-    /// <summary>The time after which another thread goes on with the next callback.</summary>
-    private const int NextThreadDelayMs = 20;
+    /// <summary>The limit for threads. Beyond it, callbacks wait until another one returns.</summary>
+    private const int MaxThreads = 1_024;
 
-    /// <summary>The limit for threads. Beyond it, signals wait until a callback returns.</summary>
-    private const int MaxThreads = 64;
+    private readonly TaskCompletionSource returned = new();
+    private readonly SessionResource[] called;
+    private int taken;
+    private int left;
 
-    private readonly object gate = new();
-    private readonly SessionResource[] resources;
-    private int next;
-    private int active;
-    private int threads;
-
-    /// <summary>The value of <see cref="next"/> at the watchdog's last check.</summary>
-    private int seen = -1;
-
-    private LostNotifier(SessionResource[] resources) => this.resources = resources;
-
-    /// <summary>
-    /// Notifies all resources. Returns when each of them is notified, though callbacks may still run.
-    /// </summary>
-    /// <param name="resources">The resources that are lost.</param>
-    /// <param name="onWaiting">Called every <see cref="NextThreadDelayMs"/> at the latest until it returns.</param>
-    public static void Notify(SessionResource[] resources, Action onWaiting)
+    /// <summary>Cancels the tokens of all resources. Runs no code of the application.</summary>
+    public LostNotifier(SessionResource[] resources)
     {
-        if (resources.Length == 0)
-            return;
-        LostNotifier notifier = new(resources);
-        while (!notifier.WaitForProgress())
-            onWaiting();
+        // Owners with FailFast have little time to stop, so their callbacks come first.
+        called = [.. Array.FindAll(resources, static r => r.MarkLost()).OrderByDescending(static r => r.MustEndNode)];
+        left = called.Length;
     }
 
-    /// <summary>Adds a thread if a callback delays the others, and waits for <see cref="NextThreadDelayMs"/>.</summary>
-    /// <returns>Whether all resources were already notified.</returns>
-    private bool WaitForProgress()
+    /// <summary>Runs the callbacks. Returns when all have returned, or after a time.</summary>
+    public void RunCallbacks(TimeSpan timeout)
     {
-        lock (gate)
+        if (called.Length == 0)
+            return;
+        // Quick callbacks are done before many threads have started.
+        for (int threads = 0; threads < MaxThreads && Volatile.Read(ref taken) < called.Length; threads++)
         {
-            bool stuck = seen == next;
-            if (
-                next == resources.Length
-                && (active == 0 || (stuck && Array.TrueForAll(resources, static resource => resource.IsNotified)))
-            )
-                return true;
-            if ((stuck || threads == 0) && threads < MaxThreads)
+            try
             {
-                threads++;
-                new Thread(Run) { IsBackground = true, Name = "Paxtor lost signals" }.Start();
+                new Thread(Run) { IsBackground = true, Name = "Paxtor lost signals" }.UnsafeStart();
             }
-
-            seen = next;
-            Monitor.Wait(gate, NextThreadDelayMs);
-            return false;
+            catch (OutOfMemoryException)
+            {
+                // The system allows no more threads.
+                Run();
+            }
         }
+
+        returned.Task.Wait(timeout);
     }
 
     private void Run()
     {
-        while (true)
+        while (Interlocked.Increment(ref taken) is var number && number <= called.Length)
         {
-            SessionResource resource;
-            lock (gate)
-            {
-                if (next == resources.Length)
-                {
-                    Monitor.Pulse(gate);
-                    return;
-                }
-
-                resource = resources[next++];
-                active++;
-            }
-
-            resource.NotifyLost();
-            lock (gate)
-                active--;
+            called[number - 1].RunLostCallbacks();
+            if (Interlocked.Decrement(ref left) == 0)
+                returned.SetResult();
         }
     }
 }

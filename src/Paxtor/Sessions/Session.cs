@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
@@ -13,7 +14,6 @@ internal sealed class Session
 {
     private readonly EventLoop loop;
     private readonly Lock gate = new();
-    private readonly long marginTicks;
     private readonly long endingTicks;
     private SessionResource? firstAttached;
     private SessionResource[] lostResources = [];
@@ -40,7 +40,7 @@ internal sealed class Session
         Value = StoredValue = value;
         ReadKey = [Operation.Get(key)];
         TokenBase = tokenBase;
-        marginTicks = loop.Time.ToTimestamp(margin);
+        MarginTicks = loop.Time.ToTimestamp(margin);
         endingTicks = loop.Time.ToTimestamp(SessionOptions.StopGraceOf(margin) * 0.75);
         deadline = long.MinValue;
         Fence = new SessionFence(loop, store, this, fence);
@@ -65,7 +65,13 @@ internal sealed class Session
 
     public SessionFence Fence { get; }
 
-    /// <summary>The lease's time to live, as last granted.</summary>
+    /// <summary>See <see cref="SessionOptions.Margin"/>. In ticks of timestamps.</summary>
+    public long MarginTicks { get; }
+
+    /// <summary>See <see cref="SessionOptions.LeaseExtension"/>.</summary>
+    public TimeSpan LeaseExtension { get; init; }
+
+    /// <summary>The lease's time to live as last granted, without <see cref="LeaseExtension"/>.</summary>
     public TimeSpan TimeToLive { get; private set; }
 
     /// <summary>
@@ -82,11 +88,14 @@ internal sealed class Session
     /// <summary>Whether the session is marked as lost. Thread-safe.</summary>
     public bool IsLost => lost;
 
-    /// <summary>
-    /// Whether a lost resource is not released yet, although it must be before another owner can get it. Only
-    /// meaningful when <see cref="IsNotified"/> is true.
-    /// </summary>
-    public bool HasStragglers => Array.Exists(lostResources, static resource => resource.MustEndNode);
+    /// <summary>The timestamp at which the session was marked as lost. Thread-safe.</summary>
+    public long LostAt => Volatile.Read(ref lostAt);
+
+    /// <summary>Whether resources were attached when the session was lost.</summary>
+    public bool HadOwners => lostResources.Length > 0;
+
+    /// <summary>A lost resource that is not released yet, although it must be before another owner can get it.</summary>
+    public SessionResource? Straggler => Array.Find(lostResources, static resource => resource.MustEndNode);
 
     /// <summary>Whether the session is lost and all its resources are notified. On the loop.</summary>
     public bool IsNotified { get; private set; }
@@ -104,7 +113,7 @@ internal sealed class Session
     /// shutdown. It is three quarters of <see cref="SessionOptions.StopGrace"/> after the loss. The rest is for work
     /// that has begun. Thread-safe.
     /// </summary>
-    public long EndsBeginUntil => Math.Min(Volatile.Read(ref lostAt), Deadline) + endingTicks;
+    public long EndsBeginUntil => Math.Min(LostAt, Deadline) + endingTicks;
 
     /// <summary>
     /// Returns true once, to the first owner that ended without its shutdown, so that only that one is logged.
@@ -130,13 +139,19 @@ internal sealed class Session
     {
         if (Deadline != long.MinValue && !IsValid)
             return;
-        TimeToLive = timeToLive;
-        long until = sentAt + loop.Time.ToTimestamp(timeToLive) - marginTicks;
+        TimeToLive = timeToLive - LeaseExtension;
+        long until = sentAt + loop.Time.ToTimestamp(TimeToLive) - MarginTicks;
         if (until <= Deadline)
             return;
         RenewedAt = sentAt;
         Volatile.Write(ref deadline, until);
     }
+
+    /// <summary>
+    /// Checks whether the session's key, as read, shows that it was removed. A late copy of the request that created
+    /// the key creates it again after a raise of the tokens, which must end this session nevertheless.
+    /// </summary>
+    public bool IsRemoved([NotNullWhen(false)] KeyValue? key) => key is null || key.CreateRevision > SeenRevision;
 
     /// <summary>Attaches a resource, unless the session has ended.</summary>
     public bool TryAttach(SessionResource resource)
@@ -212,29 +227,4 @@ internal sealed class Session
         Fence.SessionEnded();
         OnNotified?.Invoke(this);
     }
-}
-
-/// <summary>
-/// A resource that is attached to a session: a lock or a name that the node owns while the session is valid.
-/// </summary>
-internal abstract class SessionResource
-{
-    /// <summary>The neighbours in the session's list. Only the session uses them, under its lock.</summary>
-    internal SessionResource? Previous;
-    internal SessionResource? Next;
-    internal bool IsListed;
-
-    /// <summary>
-    /// Whether the node must end if this is still true some time after <see cref="NotifyLost"/>. Thread-safe.
-    /// </summary>
-    public abstract bool MustEndNode { get; }
-
-    /// <summary>Whether its lost signal is given, though callbacks of the signal may still run. Thread-safe.</summary>
-    public abstract bool IsNotified { get; }
-
-    /// <summary>
-    /// Notifies the code that relies on the resource that it is lost, before returning. On any thread. Called once, or
-    /// again when the session is lost after <see cref="SessionManager.LoseAsync"/>. Does not throw.
-    /// </summary>
-    public abstract void NotifyLost();
 }

@@ -64,6 +64,7 @@ internal sealed class SessionFactory(
         RetryBackoff backoff = new(loop.Random);
         long sentAt = loop.Time.GetTimestamp();
         long retryUntil = long.MaxValue;
+        TimeSpan timeToLive = options.TimeToLive + options.LeaseExtension;
         bool maybeGranted = false;
         while (!closed)
         {
@@ -74,11 +75,11 @@ internal sealed class SessionFactory(
                 return null;
             try
             {
-                return (sentAt, await store.GrantLeaseAsync(lease, options.TimeToLive).ConfigureAwait(false));
+                return (sentAt, await store.GrantLeaseAsync(lease, timeToLive).ConfigureAwait(false));
             }
             catch (LeaseExistsException)
             {
-                return maybeGranted ? (sentAt, options.TimeToLive) : null;
+                return maybeGranted ? (sentAt, timeToLive) : null;
             }
             catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
             {
@@ -101,7 +102,7 @@ internal sealed class SessionFactory(
         RetryBackoff backoff = new(loop.Random);
         byte[] value = encode();
         StoreKey key = SessionRecord.KeyOf(lease);
-        long retryUntil = sentAt + loop.Time.ToTimestamp(timeToLive / 2);
+        long retryUntil = sentAt + loop.Time.ToTimestamp((timeToLive - options.LeaseExtension) / 2);
         Transaction transaction = new(
             [Compare.CreateIs(key, 0)],
             [Operation.Get(WellKnownKeys.TokenBase), Operation.Put(key, value, lease)],
@@ -128,6 +129,7 @@ internal sealed class SessionFactory(
                 )
                 {
                     SeenRevision = result.Revision,
+                    LeaseExtension = options.LeaseExtension,
                 };
                 session.Renewed(sentAt, timeToLive);
                 return session;

@@ -107,7 +107,7 @@ internal sealed class SessionFence
     /// <returns>Whether the fence had moved, so that the transaction can be tried again.</returns>
     private bool Observe(KeyValue? key, long used)
     {
-        if (key is null)
+        if (session.IsRemoved(key))
         {
             OnKeyRemoved?.Invoke(session);
             return false;

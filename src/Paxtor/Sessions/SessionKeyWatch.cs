@@ -65,7 +65,7 @@ internal sealed class SessionKeyWatch : IWatchObserver, IDisposable
             .ConfigureAwait(false);
         if (disposed || result is null)
             return;
-        if (result.Results[0].First is null)
+        if (session.IsRemoved(result.Results[0].First))
             onRemoved(session);
         else
             Begin(result.Revision + 1);

@@ -22,6 +22,13 @@ internal static partial class SessionLogMessages
     public static partial void NotRevoked(ILogger log, LeaseId lease);
 
     [LoggerMessage(
+        115,
+        LogLevel.Warning,
+        "{Resource} has OnLost.FailFast and is not released, so session {Lease} is not revoked. If this program still runs when the session expires, it is ended. Dispose its handle, or let its handler return, before the node is disposed."
+    )]
+    public static partial void NotReleased(ILogger log, SessionResource resource, LeaseId lease);
+
+    [LoggerMessage(
         106,
         LogLevel.Error,
         "The store refuses this node a session, so it gets no locks and no names: {Reason}"

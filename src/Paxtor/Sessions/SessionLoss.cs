@@ -6,7 +6,7 @@ internal enum SessionLoss
     /// <summary>It could not be renewed in time.</summary>
     Expired,
 
-    /// <summary>The store says that its lease is gone.</summary>
+    /// <summary>The store says that its lease or its key is gone.</summary>
     LeaseGone,
 
     /// <summary>The node left in order.</summary>

@@ -15,7 +15,7 @@ internal sealed class SessionManager
     /// <summary>
     /// The interval at which the manager checks whether owners with <see cref="Paxtor.OnLost.FailFast"/> have stopped.
     /// </summary>
-    private static readonly TimeSpan StragglerPause = TimeSpan.FromMilliseconds(10);
+    public static readonly TimeSpan StragglerPause = TimeSpan.FromMilliseconds(10);
 
     private readonly EventLoop loop;
     private readonly ICoordinationStore store;
@@ -35,7 +35,7 @@ internal sealed class SessionManager
     /// <param name="node">The name of the node.</param>
     /// <param name="incarnation">The node's incarnation.</param>
     /// <param name="options">Validated here.</param>
-    /// <param name="watchdog">Notifies the resources of a lost session. <see cref="CloseAsync"/> disposes it.</param>
+    /// <param name="watchdog">Notifies the resources of a lost session.</param>
     /// <param name="log">The log.</param>
     public SessionManager(
         ICoordinationStore store,
@@ -135,8 +135,8 @@ internal sealed class SessionManager
 
     /// <summary>
     /// Ends the session for good. All its resources are notified that they are lost. Then the lease is revoked, so that
-    /// other nodes can get them at once. Without a quorum, the revocation is tried for about one time to live. Then the
-    /// lease expires.
+    /// other nodes can get them at once. The lease is left to expire if an owner with
+    /// <see cref="Paxtor.OnLost.FailFast"/> does not stop, or if there is no quorum for about one time to live.
     /// </summary>
     public async ValueTask CloseAsync()
     {
@@ -149,7 +149,6 @@ internal sealed class SessionManager
         if (started)
             await ended.Task.ConfigureAwait(false);
         quorumRegistration.Dispose();
-        watchdog.Dispose();
     }
 
     private async ValueTask RunAsync()
@@ -166,7 +165,8 @@ internal sealed class SessionManager
             OnEstablished?.Invoke(session);
             LoopTasks.Run(loop, PublishAsync(session));
             await RenewAsync(session).ConfigureAwait(false);
-            if (closing)
+            // The node must not wait for the crash delay of a session that was lost just before it left.
+            if (closing && (session.Loss == SessionLoss.Closed || options.CrashDelay == TimeSpan.Zero))
                 await RevokeAsync(session, isLast: true).ConfigureAwait(false);
             else
                 LoopTasks.Run(loop, RevokeAsync(session, isLast: false));
@@ -227,7 +227,15 @@ internal sealed class SessionManager
     private async ValueTask RevokeAsync(Session session, bool isLast)
     {
         LoopAutoResetEvent timer = new(loop);
-        await LetStopAsync(session, timer).ConfigureAwait(false);
+        if (await LetStopAsync(session, timer).ConfigureAwait(false) is { } straggler)
+        {
+            SessionLogMessages.NotReleased(log, straggler, session.Lease);
+            return;
+        }
+
+        // Owners that were interrupted may have left requests at their resources, as after a crash.
+        if (options.CrashDelay > TimeSpan.Zero && session.Loss != SessionLoss.Closed && session.HadOwners)
+            await timer.WaitAsync(options.CrashDelay).ConfigureAwait(false);
         if (AnnouncesLeave && session.Loss == SessionLoss.Closed && store.HasQuorum)
             await AnnounceLeaveAsync(session).ConfigureAwait(false);
         long retryUntil = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(session.TimeToLive);
@@ -256,16 +264,25 @@ internal sealed class SessionManager
     }
 
     /// <summary>
-    /// Waits until owners with <see cref="Paxtor.OnLost.FailFast"/> have stopped, at most until the node would be ended
-    /// for them. A node that leaves waits for one margin. Counter-example without the wait: the quorum comes back, and
-    /// the successor is granted the lock at once, while an owner that ignores the signal still runs.
+    /// Waits until owners with <see cref="Paxtor.OnLost.FailFast"/> have stopped, for one margin at most. The cause of
+    /// the loss does not matter: after a raise of the tokens, the session's key is gone, but the lease and its locks
+    /// are not.
     /// </summary>
-    private async ValueTask LetStopAsync(Session session, LoopAutoResetEvent timer)
+    /// <returns>
+    /// A resource whose owner has not stopped. Then the lease must not be revoked: the watchdog ends the node, but a
+    /// revocation could be faster.
+    /// </returns>
+    private async ValueTask<SessionResource?> LetStopAsync(Session session, LoopAutoResetEvent timer)
     {
-        TimeSpan timeout = session.Loss == SessionLoss.Closed ? options.Margin : options.StopGrace;
-        long until = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(timeout);
-        while (session.Loss != SessionLoss.LeaseGone && session.HasStragglers && loop.Time.GetTimestamp() < until)
+        long until = loop.Time.GetTimestamp() + session.MarginTicks;
+        while (session.Straggler is { } straggler)
+        {
+            if (loop.Time.GetTimestamp() >= until)
+                return straggler;
             await timer.WaitAsync(StragglerPause).ConfigureAwait(false);
+        }
+
+        return null;
     }
 
     /// <summary>Sends the renewals of a session, and records their results.</summary>

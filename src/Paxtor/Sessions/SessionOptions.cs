@@ -19,6 +19,15 @@ internal sealed record SessionOptions
     /// </summary>
     public TimeSpan Margin { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>See <see cref="PaxtorOptions.SessionCrashDelay"/>.</summary>
+    internal TimeSpan CrashDelay { get; init; }
+
+    /// <summary>
+    /// How much longer than the session its lease lives: <see cref="CrashDelay"/>, in whole seconds. So the store keeps
+    /// the delay by itself, also when the node's machine dies and no notice comes.
+    /// </summary>
+    internal TimeSpan LeaseExtension => TimeSpan.FromSeconds(Math.Ceiling(CrashDelay.TotalSeconds));
+
     /// <summary>
     /// The time from the lost signal until the node is ended for code that goes on (<see cref="OnLost.FailFast"/>).
     /// </summary>

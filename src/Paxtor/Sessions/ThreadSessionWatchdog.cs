@@ -8,7 +8,7 @@ namespace Paxtor.Sessions;
 /// loss is handled on a thread of its own. So it needs neither the loop nor the thread pool to notify an owner, and a
 /// node does not wait for the owners of another one.
 /// </summary>
-internal sealed class ThreadSessionWatchdog : ISessionWatchdog
+internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
 {
     /// <summary>
     /// The longest sleep. While the machine is suspended, a sleeping thread's clock stands still, but the session's
@@ -19,12 +19,14 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog
 
     private readonly object gate = new();
     private readonly List<Session> watched = [];
-    private readonly Queue<LostResources> lost = new();
-    private readonly List<(long Due, SessionResource[] Owned)> stragglers = [];
+    private readonly List<StopDeadline> deadlines = [];
     private readonly EventLoop loop;
     private readonly TimeSpan grace;
     private readonly Action<string> failFast;
-    private bool isHandling;
+
+    /// <summary>The number of its threads that notify owners or end the node.</summary>
+    private int working;
+    private bool isClosed;
     private bool disposed;
 
     /// <param name="loop">The node's loop, for its clock.</param>
@@ -50,31 +52,44 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog
 
     public void Lose(Session session, SessionLoss loss)
     {
-        if (session.TryLose(loss) is not { } owned)
-            return;
-        Notify(new LostResources(owned, grace, session.AllNotified) { Session = session });
+        lock (gate)
+        {
+            if (session.TryLose(loss) is { } owned)
+                Notify(owned, StopDeadline.Of(session, owned, loop.Time.ToTimestamp(grace)), session.AllNotified);
+        }
     }
 
-    public void Lose(SessionResource resource, TimeSpan stopTimeout, Action notified) =>
-        Notify(new LostResources([resource], stopTimeout, notified));
+    public void Lose(SessionResource resource, TimeSpan stopTimeout, Action notified)
+    {
+        long due = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(stopTimeout);
+        lock (gate)
+            Notify([resource], [new StopDeadline(due, [resource])], notified);
+    }
 
-    private void Notify(LostResources resources)
+    /// <summary>
+    /// Ends the sessions of a node that leaves, however far the loop has come with that. Waits until their owners have
+    /// stopped, or the node was ended for them. Deadlines that come later are still kept afterwards.
+    /// </summary>
+    /// <param name="margin">See <see cref="SessionOptions.Margin"/>. It waits for about that time at most.</param>
+    public async Task CloseAsync(TimeSpan margin)
     {
         lock (gate)
         {
-            if (!disposed)
-            {
-                lost.Enqueue(resources);
-                Handle();
-                return;
-            }
+            foreach (Session session in watched)
+                Lose(session, session.IsValid ? SessionLoss.Closed : SessionLoss.Expired);
         }
 
-        LostNotifier.Notify(resources.Owned, static () => { });
-        resources.Notified();
+        long soon = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(margin);
+        // The limit is for an OnFatal that waits for the end of the node.
+        long limit = soon + loop.Time.ToTimestamp(margin);
+        while (AwaitsOwners(soon) && loop.Time.GetTimestamp() < limit)
+            await Task.Delay(SessionManager.StragglerPause, loop.Time).ConfigureAwait(false);
+        lock (gate)
+            isClosed = true;
+        DeadlineThread.Wake();
     }
 
-    /// <summary>Stops to watch. The resources of sessions that are already lost are still notified.</summary>
+    /// <summary>Stops to watch, and ends the node no more. The resources that are lost are still notified.</summary>
     public void Dispose()
     {
         lock (gate)
@@ -82,34 +97,71 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog
         DeadlineThread.Remove(this);
     }
 
+    private bool AwaitsOwners(long until)
+    {
+        lock (gate)
+            return working > 0 || deadlines.Exists(d => d.Due <= until && d.Straggler is not null);
+    }
+
     /// <summary>Begins to handle what is due, and returns the time until the next deadline.</summary>
     private TimeSpan Look()
     {
         lock (gate)
         {
-            if (isHandling || disposed)
+            if (disposed)
                 return MaxSleep;
+            foreach (Session session in watched)
+            {
+                if (!session.IsValid)
+                    Lose(session, SessionLoss.Expired);
+            }
+
+            watched.RemoveAll(static s => s.IsLost);
             long now = loop.Time.GetTimestamp();
+            // While the node runs, each resource is asked only when its time is over, because an owner may be getting
+            // its handle at this moment.
+            if (isClosed)
+                deadlines.RemoveAll(static d => d.Straggler is null);
+            foreach (StopDeadline late in deadlines.FindAll(d => d.Due <= now))
+                Work(() => late.Enforce(failFast));
+            deadlines.RemoveAll(d => d.Due <= now);
+            if (isClosed && working == 0 && deadlines.Count == 0)
+                Dispose();
             long due = long.MaxValue;
             foreach (Session session in watched)
-                due = Math.Min(due, session.IsLost ? due : session.Deadline);
-            foreach ((long straggler, _) in stragglers)
-                due = Math.Min(due, straggler);
-            if (due <= now)
-                Handle();
-            else if (due < long.MaxValue && loop.Time.Until(due) is var left && left < MaxSleep)
-                return left + TimeSpan.FromMilliseconds(1);
-            return MaxSleep;
+                due = Math.Min(due, session.Deadline);
+            foreach (StopDeadline deadline in deadlines)
+                due = Math.Min(due, deadline.Due);
+            return due < long.MaxValue && loop.Time.Until(due) is var left && left < MaxSleep
+                ? left + TimeSpan.FromMilliseconds(1)
+                : MaxSleep;
         }
     }
 
-    /// <summary>Starts a thread that handles what is due, unless one runs. Under the lock.</summary>
-    private void Handle()
+    /// <summary>Begins to notify resources. Under the lock.</summary>
+    private void Notify(SessionResource[] owned, StopDeadline[] stops, Action notified) =>
+        Work(() =>
+        {
+            LostNotifier notifier = new(owned);
+            // After a long pause the time is over already. An owner that stops at once may still spare its node.
+            long earliest = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(grace / 10);
+            lock (gate)
+                deadlines.AddRange(stops.Select(d => d with { Due = Math.Max(d.Due, earliest) }));
+            DeadlineThread.Wake();
+            notifier.RunCallbacks(grace);
+            notified();
+        });
+
+    /// <summary>Runs code that may block on a thread of its own. Under the lock.</summary>
+    private void Work(Action work)
     {
-        if (isHandling)
-            return;
-        StartThread("Paxtor session watchdog", Run);
-        isHandling = true;
+        StartThread("Paxtor session watchdog", () =>
+        {
+            work();
+            lock (gate)
+                working--;
+        });
+        working++;
     }
 
     private static void StartThread(string name, ThreadStart run) =>
@@ -119,97 +171,6 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog
             Name = name,
             Priority = ThreadPriority.Highest,
         }.UnsafeStart();
-
-    private void Run()
-    {
-        while (true)
-        {
-            LostResources? taken = null;
-            SessionResource[]? late = null;
-            lock (gate)
-            {
-                if (!TryTake(ref taken, ref late))
-                {
-                    // What is due from now on starts another thread.
-                    isHandling = false;
-                    DeadlineThread.Wake();
-                    return;
-                }
-            }
-
-            if (taken is not null)
-                NotifyHere(taken);
-            if (late is not null)
-                EndFor(late);
-        }
-    }
-
-    /// <summary>Ends the node if one of these resources must be released by now, and is not.</summary>
-    private void EndFor(SessionResource[] late)
-    {
-        if (Array.Find(late, static resource => resource.MustEndNode) is { } straggler)
-            failFast(
-                $"{straggler} was lost and not released in time. Its owner requires the end of the node then (OnLost.FailFast)."
-            );
-    }
-
-    /// <summary>Finds what is due now, under the lock.</summary>
-    private bool TryTake(ref LostResources? taken, ref SessionResource[]? late)
-    {
-        watched.RemoveAll(static s => s.IsLost);
-        if (lost.TryDequeue(out taken))
-            return true;
-        if (watched.Find(static s => !s.IsValid) is { } session && session.TryLose(SessionLoss.Expired) is { } owned)
-        {
-            taken = new LostResources(owned, grace, session.AllNotified) { Session = session };
-            return true;
-        }
-
-        long now = loop.Time.GetTimestamp();
-        int due = stragglers.FindIndex(s => s.Due <= now);
-        if (due < 0)
-            return false;
-        late = stragglers[due].Owned;
-        stragglers.RemoveAt(due);
-        return true;
-    }
-
-    /// <summary>Notifies the resources, on the thread of this object.</summary>
-    private void NotifyHere(LostResources resources)
-    {
-        SessionResource[] owned = resources.Owned;
-        bool isClosed = resources.Session is { Loss: SessionLoss.Closed };
-        // The grace counts from the deadline, not from the notification. A process that was suspended until after the
-        // deadline and the grace must not go on for another grace beside its successor.
-        long now = loop.Time.GetTimestamp();
-        long stopTicks = loop.Time.ToTimestamp(resources.StopTimeout);
-        long due = Math.Min(now, resources.Session?.Deadline ?? now) + stopTicks;
-        long longest = now + stopTicks;
-        LostNotifier.Notify(owned, () =>
-        {
-            // Callbacks that block, or thousands that are slow, must not delay the end of the node, because a successor
-            // begins.
-            if (!isClosed && loop.Time.GetTimestamp() >= longest)
-                EndFor(owned);
-        });
-        resources.Notified();
-        // Each resource is asked only when the grace has passed, because an owner may be getting its handle at this
-        // moment.
-        if (owned.Length == 0 || isClosed)
-            return;
-        lock (gate)
-            stragglers.Add((due, owned));
-    }
-
-    /// <summary>Resources that are lost together.</summary>
-    /// <param name="Owned">The resources.</param>
-    /// <param name="StopTimeout">The time after which the node is ended for those that require it.</param>
-    /// <param name="Notified">Called when all of them are notified.</param>
-    private sealed record LostResources(SessionResource[] Owned, TimeSpan StopTimeout, Action Notified)
-    {
-        /// <summary>Their session, if it is lost. Null when it goes on.</summary>
-        public Session? Session { get; init; }
-    }
 
     /// <summary>
     /// The thread that looks at the deadlines of all nodes of this OS process. A thread for each node would make a

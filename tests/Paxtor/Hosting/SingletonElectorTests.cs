@@ -86,6 +86,7 @@ public sealed class SingletonElectorTests
         Assert.False(b.IsRunning);
         world.A.Loop.RunNow(a.Elector.Abandon);
         world.Until(() => b.IsRunning, 1);
+        Assert.True(a.Began[0].Tenure.Lost.IsCancellationRequested);
         Assert.Equal(SingletonPhase.Stopped, a.Phase);
     }
 

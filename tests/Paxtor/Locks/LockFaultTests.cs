@@ -478,22 +478,6 @@ public class LockFaultTests
     }
 
     [Fact]
-    public void FailFast_NodeLeaves_WaitsForTheReleaseAndDoesNotEndTheProcess()
-    {
-        Asked held = world.A.Ask("k", new LockOptions { OnLost = OnLost.FailFast });
-        world.Done(held);
-        Asked next = world.B.Ask("k");
-        world.Run(0.1);
-        world.A.Loop.RunNow(() => LoopTasks.Run(world.A.Loop, world.A.Service.CloseAsync()));
-        world.Run(0.5);
-        Assert.True(held.Handle.Lost.IsCancellationRequested);
-        Assert.False(next.IsDone);
-        world.Run(0.6);
-        Assert.True(next.IsAcquired);
-        Assert.Empty(world.A.FailFasts);
-    }
-
-    [Fact]
     public void FailFast_AllGivenUpInTime_TheNodeLivesOn()
     {
         Asked[] held =

@@ -314,8 +314,8 @@ public class SessionTests
     {
         public override bool MustEndNode => false;
 
-        public override bool IsNotified => false;
+        public override bool MarkLost() => throw new InvalidOperationException("It was never owned.");
 
-        public override void NotifyLost() => throw new InvalidOperationException("It was never owned.");
+        public override void RunLostCallbacks() => throw new InvalidOperationException("It was never owned.");
     }
 }

@@ -94,27 +94,28 @@ public sealed class ThreadSessionWatchdogTests : IDisposable
 
         // Not disposed: callbacks may still come to it.
         ManualResetEventSlim block = new();
-        Item[] items = [.. Enumerable.Range(0, 70).Select(_ => new Item(session, block) { End = true })];
+        Item[] items = [.. Enumerable.Range(0, 1_100).Select(_ => new Item(session, block) { End = true })];
         watchdog.Lose(session, SessionLoss.LeaseGone);
         Assert.True(failFasts.TryTake(out _, Bound));
+        Assert.All(items, static item => Assert.True(item.IsMarked));
         Assert.Contains(items, static item => !item.Told.IsSet);
         block.Set();
+        Assert.All(items, static item => Assert.True(item.Told.Wait(Bound)));
     }
 
-    /// <summary>As when a node has very many locks, and each callback writes a line.</summary>
     [Fact]
-    public void Watchdog_VeryManySlowCallbacks_FailsFastBeforeAllHaveRun()
+    public void Watchdog_CallbacksOfOthersFillAllThreads_AnOwnerWithFailFastIsCalledFirst()
     {
         Session session = NewSession(Bound);
-        TimeSpan slow = TimeSpan.FromMilliseconds(5);
 
         // Not disposed: callbacks may still come to it.
-        ManualResetEventSlim end = new();
-        Item[] items = [.. Enumerable.Range(0, 10_000).Select(_ => new Item(session, end, slow) { End = true })];
+        ManualResetEventSlim block = new();
+        Item urgent = new(session) { End = true };
+        Item[] others = [.. Enumerable.Range(0, 1_100).Select(_ => new Item(session, block, Bound * 2))];
         watchdog.Lose(session, SessionLoss.LeaseGone);
-        Assert.True(failFasts.TryTake(out _, Bound));
-        Assert.Contains(items, static item => !item.Told.IsSet);
-        end.Set();
+        Assert.True(urgent.Told.Wait(Bound));
+        block.Set();
+        Assert.All(others, static item => Assert.True(item.Told.Wait(Bound)));
     }
 
     [Fact]
@@ -206,9 +207,11 @@ public sealed class ThreadSessionWatchdogTests : IDisposable
 
         public override bool MustEndNode => End;
 
-        public override bool IsNotified => Told.IsSet;
+        public bool IsMarked { get; private set; }
 
-        public override void NotifyLost()
+        public override bool MarkLost() => IsMarked = true;
+
+        public override void RunLostCallbacks()
         {
             Told.Set();
             block?.Wait(longest);

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Wire;
+using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
 
@@ -15,7 +16,7 @@ internal sealed class IncomingStart(
 ) : IThreadPoolWorkItem, IIncomingRequest
 {
     private readonly ReplyAddress address = address;
-    private readonly CancellationTokenSource given = new();
+    private readonly TwoStepCancellation given = new();
 
     public void Execute() => _ = RunAsync();
 

@@ -1,3 +1,5 @@
+using Paxtor.Sessions;
+
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -12,7 +14,7 @@ internal sealed class HandlerToken(ProcessRuntime runtime) : IThreadPoolWorkItem
     private const long Active = 1;
     private const long Cancelled = 2;
 
-    private readonly CancellationTokenSource source = new();
+    private readonly TwoStepCancellation source = new();
 
     /// <summary>The number of the use times four, plus the state.</summary>
     private long word;
@@ -37,8 +39,10 @@ internal sealed class HandlerToken(ProcessRuntime runtime) : IThreadPoolWorkItem
     /// <summary>Cancels a use, unless it has ended.</summary>
     public void Cancel(long use)
     {
-        if ((use & 3) == Active && Interlocked.CompareExchange(ref word, use - Active + Cancelled, use) == use)
-            runtime.Scheduler.Queue(this);
+        if ((use & 3) != Active || Interlocked.CompareExchange(ref word, use - Active + Cancelled, use) != use)
+            return;
+        source.Mark();
+        runtime.Scheduler.Queue(this);
     }
 
     /// <summary>Runs the callbacks of the token.</summary>

@@ -1,4 +1,5 @@
 using Paxtor.Locks;
+using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
 
@@ -47,7 +48,7 @@ internal sealed partial class ProcessCell
             if (!MayFinishHandler(reason))
                 CancelHandler();
             if (!inTurn && extras.Stopping is { } stopping)
-                runtime.Scheduler.Queue(new CancelItem(runtime, stopping));
+                BeginCancel(stopping);
         }
 
         if (rest is null)
@@ -77,7 +78,7 @@ internal sealed partial class ProcessCell
                 return false;
             phase = ProcessPhase.Exiting;
             if (extras.Stopping is { } stopping)
-                runtime.Scheduler.Queue(new CancelItem(runtime, stopping));
+                BeginCancel(stopping);
         }
 
         QueueTurn();
@@ -118,9 +119,9 @@ internal sealed partial class ProcessCell
             {
                 if (Extras.Stopping is null)
                 {
-                    extras!.Stopping = new CancellationTokenSource();
+                    extras!.Stopping = new TwoStepCancellation();
                     if (phase >= ProcessPhase.Exiting)
-                        runtime.Scheduler.Queue(new CancelItem(runtime, extras.Stopping));
+                        BeginCancel(extras.Stopping);
                 }
 
                 return extras!.Stopping!.Token;
@@ -448,7 +449,14 @@ internal sealed partial class ProcessCell
         }
     }
 
-    private sealed class CancelItem(ProcessRuntime runtime, CancellationTokenSource source) : IThreadPoolWorkItem
+    /// <summary>Cancels a token at once, however busy the scheduler is. Only its callbacks wait for that.</summary>
+    private void BeginCancel(TwoStepCancellation source)
+    {
+        source.Mark();
+        runtime.Scheduler.Queue(new CancelItem(runtime, source));
+    }
+
+    private sealed class CancelItem(ProcessRuntime runtime, TwoStepCancellation source) : IThreadPoolWorkItem
     {
         public void Execute() => runtime.Cancel(source);
     }

@@ -1,4 +1,5 @@
 using Paxtor.Locks;
+using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
 
@@ -23,7 +24,7 @@ internal sealed class ProcessExtras
     /// <summary>The start that has failed and has no reply yet. Used only in the turn.</summary>
     public ClassStart? FailedStart;
 
-    public CancellationTokenSource? Stopping;
+    public TwoStepCancellation? Stopping;
 
     /// <summary>The token of the running handler, if it takes one.</summary>
     public HandlerToken? Handler;

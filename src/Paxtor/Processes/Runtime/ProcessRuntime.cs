@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Locks;
+using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
 
@@ -228,11 +229,12 @@ internal sealed partial class ProcessRuntime
         Scheduler.IsDeterministic ? FaultInfo.Of(error).WithoutStack() : FaultInfo.Of(error);
 
     /// <summary>Cancels a token that the application's code uses. Exceptions of its callbacks are logged.</summary>
-    public void Cancel(CancellationTokenSource source)
+    public void Cancel(TwoStepCancellation source)
     {
         try
         {
-            source.Cancel();
+            source.Mark();
+            source.RunCallbacks();
         }
         catch (AggregateException e)
         {

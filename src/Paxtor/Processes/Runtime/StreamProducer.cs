@@ -1,3 +1,5 @@
+using Paxtor.Sessions;
+
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -13,7 +15,7 @@ internal abstract class StreamProducer : ProcessMessage
     private volatile bool cancelled;
     private bool waitsForCredit;
 
-    protected CancellationTokenSource? Source { get; set; }
+    protected TwoStepCancellation? Source { get; set; }
 
     protected ProcessCell? Cell { get; set; }
 
@@ -76,7 +78,7 @@ internal abstract class StreamProducer : ProcessMessage
         );
     }
 
-    private sealed class CancelItem(ProcessRuntime runtime, CancellationTokenSource source) : IThreadPoolWorkItem
+    private sealed class CancelItem(ProcessRuntime runtime, TwoStepCancellation source) : IThreadPoolWorkItem
     {
         public void Execute() => runtime.Cancel(source);
     }
@@ -112,7 +114,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
         StreamHost host = cell.Streams;
         lock (cell)
             host.Add(this);
-        Source = new CancellationTokenSource();
+        Source = new TwoStepCancellation();
         Cell = cell;
         // Code that cancels sets its flag first and then looks for these fields.
         Interlocked.MemoryBarrier();

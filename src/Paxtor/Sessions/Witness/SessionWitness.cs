@@ -65,12 +65,20 @@ internal sealed class SessionWitness(
             ending.Cancel();
     }
 
-    /// <summary>Ends all witnesses, and begins no more.</summary>
+    /// <summary>
+    /// Ends the witnesses, and begins no more. That of a session with an owner that has not stopped stays until the
+    /// lease has expired: it lets others take over as soon as this process exits.
+    /// </summary>
     public void Close()
     {
         isClosed = true;
         foreach (Session session in watched.Keys.ToArray())
-            End(session);
+        {
+            if (session.Straggler is null)
+                End(session);
+            else
+                watched[session].CancelAfter(session.TimeToLive + delay);
+        }
     }
 
     private async Task RunAsync(Session session, CancellationToken ending)
@@ -82,7 +90,9 @@ internal sealed class SessionWitness(
         {
             while (true)
             {
-                IReadOnlyList<(string Name, string Endpoint)> wanted = await receivers().ConfigureAwait(false);
+                IReadOnlyList<(string Name, string Endpoint)> wanted = await receivers()
+                    .WaitAsync(ending)
+                    .ConfigureAwait(false);
                 int reached = watch is { Broken.IsCompleted: false } ? watch.Receivers : 0;
                 if (reached < wanted.Count)
                 {
