@@ -50,6 +50,12 @@ internal sealed record RunPlan
     /// <summary>Whether an operator changes the voters all the time.</summary>
     public bool ChangesVoters { get; private init; }
 
+    /// <summary>Whether an operator raises the tokens, releases locks and shuts nodes down all the time.</summary>
+    public bool HasOperator { get; private init; }
+
+    /// <summary>See <see cref="PaxtorOptions.SessionCrashDelay"/>.</summary>
+    public TimeSpan CrashDelay { get; private init; }
+
     public required int LockKeys { get; init; }
 
     public required int WorkersPerNode { get; init; }
@@ -71,8 +77,8 @@ internal sealed record RunPlan
     /// </summary>
     public bool MixesLocks => Seed % 2 == 1;
 
-    /// <summary>Whether nodes share a singleton; in one seed of three.</summary>
-    public bool RunsSingleton => Seed % 3 == 0;
+    /// <summary>Whether nodes share a singleton; always with an operator, else in one seed of three.</summary>
+    public bool RunsSingleton => HasOperator || Seed % 3 == 0;
 
     /// <summary>
     /// How many keys a lease gives up at once when it ends; in one seed of two fewer than most sessions have.
@@ -103,6 +109,20 @@ internal sealed record RunPlan
             ChangesVoters = true,
             BackupAt = null,
             Cluster = plan.Cluster with { Voters = 3, Spares = 1 + (seed % 3) },
+        };
+    }
+
+    /// <summary>Makes the plan of a seed in which an operator gives commands. One in three has a crash delay.</summary>
+    public static RunPlan WithOperator(int seed)
+    {
+        RunPlan plan = Of(seed);
+        return plan with
+        {
+            HasOperator = true,
+            // A backup knows nothing of a later raise of the tokens.
+            BackupAt = null,
+            CrashDelay = seed % 3 == 1 ? plan.Cluster.SessionTimeToLive * 1.5 : TimeSpan.Zero,
+            Cluster = plan.Cluster with { Processes = new ProcessOptions() },
         };
     }
 

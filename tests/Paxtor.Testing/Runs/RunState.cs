@@ -32,7 +32,9 @@ internal sealed class RunState
         };
         Ledger = new LockLedger(Simulation, plan.ClocksKeepBound);
         Changes.OnNew = Ledger.Changed;
-        Leases = new LeaseLives(Simulation, plan.ClocksKeepBound, plan.DriftMax);
+        Leases = new LeaseLives(Simulation, plan.ClocksKeepBound, plan.DriftMax) { CrashDelay = plan.CrashDelay };
+        foreach (SimulatedNode node in Cluster.Nodes)
+            node.CrashDelay = plan.CrashDelay;
         Sessions = new SessionLives(plan.Cluster.SessionMargin);
         for (int i = 0; i < plan.LockKeys; i++)
             Registers.Add(LockKeyOf(i).ToString(), new FencedRegister());

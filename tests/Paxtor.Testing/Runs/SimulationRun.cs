@@ -25,6 +25,7 @@ internal sealed class SimulationRun
     private readonly WatchWorkload watches;
     private readonly SingletonWorkload singletons;
     private readonly MembershipFaults? members;
+    private readonly OperatorFaults? commands;
 
     private SimulationRun(RunPlan plan, Action<string>? listener)
     {
@@ -39,6 +40,17 @@ internal sealed class SimulationRun
         keeper = new NodeKeeper(run, BeginWorkloads);
         faults = new FaultInjector(run, keeper);
         members = plan.ChangesVoters ? new MembershipFaults(run, keeper) : null;
+        commands = plan.HasOperator
+            ? new OperatorFaults(run.Cluster, run.Counts)
+            {
+                Locks =
+                [
+                    SingletonWorkload.Key,
+                    .. Enumerable.Range(0, Math.Min(2, plan.LockKeys)).Select(RunState.LockKeyOf),
+                ],
+                Leave = keeper.Leave,
+            }
+            : null;
         run.Simulation.AfterEachEvent = CheckEach;
     }
 
@@ -53,6 +65,11 @@ internal sealed class SimulationRun
     /// <inheritdoc cref="Execute(int, Action{string}?)"/>
     public static RunResult ExecuteWithMembers(int seed, Action<string>? listener = null) =>
         Execute(RunPlan.WithMembers(seed), listener);
+
+    /// <summary>Runs a seed in which an operator also gives commands.</summary>
+    /// <inheritdoc cref="Execute(int, Action{string}?)"/>
+    public static RunResult ExecuteWithOperator(int seed, Action<string>? listener = null) =>
+        Execute(RunPlan.WithOperator(seed), listener);
 
     private static RunResult Execute(RunPlan plan, Action<string>? listener)
     {
@@ -81,11 +98,13 @@ internal sealed class SimulationRun
             run.Simulation.After(run.Plan.StartSpread * random.NextDouble(), () => keeper.Start(node));
         run.Simulation.After(run.Plan.FaultsFrom, faults.Begin);
         members?.Begin();
+        commands?.Begin();
         if (run.Plan.BackupAt is { } at)
             run.Simulation.After(at, new BackupFault(run, keeper).TakeBackup);
         run.Simulation.RunFor(run.Plan.SafetyPhase);
         faults.End();
         members?.End();
+        commands?.End();
         run.Finishing = true;
         Await(() => members?.IsSettled ?? true, "the voters that the operator wants");
         singletons.Finish();
@@ -161,6 +180,9 @@ internal sealed class SimulationRun
         foreach (VoterProbe probe in keeper.Probes)
             probe.Look();
         foreach (SimulatedNode node in run.Cluster.Nodes)
+        {
             run.Sessions.Look(node);
+            run.Leases.Look(node);
+        }
     }
 }

@@ -18,6 +18,10 @@ public sealed class SimulationSeedsTests
         SeedSweep.RunAsked("membership ", 100, SimulationRun.ExecuteWithMembers);
 
     [Fact]
+    public void An_operator_gives_commands_among_all_faults_and_owners_stop_first() =>
+        SeedSweep.RunAsked("operator ", 50, SimulationRun.ExecuteWithOperator);
+
+    [Fact]
     public void The_same_seed_gives_the_same_run_byte_for_byte()
     {
         for (int seed = 5_001; seed <= 5_010; seed++)

@@ -5,10 +5,12 @@ namespace Paxtor.Testing.Tests.Runs.Checks;
 /// <summary>
 /// A lease ends before its time to live only if its node has revoked it, or another node after the end of its process.
 /// The time to live is reckoned in true time from the sending of the last renewal that was answered, and shortened by
-/// the most that a leader's clock may run too fast.
+/// the most that a leader's clock may run too fast. With a crash delay, a lease also outlives the last moment of its session
+/// by that delay, unless its own node revokes it.
 /// </summary>
 internal sealed class LeaseLives(Simulation simulation, bool clocksKeepBound, long driftMax)
 {
+    private readonly Dictionary<LeaseId, TimeSpan> lastValid = [];
     private readonly Dictionary<LeaseId, SimulatedLoop> owners = [];
     private readonly Dictionary<LeaseId, (TimeSpan Sent, TimeSpan TimeToLive)> renewals = [];
     private readonly HashSet<LeaseId> revoked = [];
@@ -19,6 +21,16 @@ internal sealed class LeaseLives(Simulation simulation, bool clocksKeepBound, lo
 
     /// <summary>How many leases of a process that had ended were revoked by another node.</summary>
     public int EndedByOthers { get; private set; }
+
+    /// <summary>See <see cref="PaxtorOptions.SessionCrashDelay"/>.</summary>
+    public TimeSpan CrashDelay { get; init; }
+
+    /// <summary>Called after every event.</summary>
+    public void Look(SimulatedNode node)
+    {
+        if (CrashDelay > TimeSpan.Zero && node is { IsRunning: true, LockService.Sessions.Valid: { } session })
+            lastValid[session.Lease] = simulation.Now;
+    }
 
     /// <summary>A process asks for a lease.</summary>
     public void Asked(LeaseId lease, SimulatedLoop by) => owners[lease] = by;
@@ -45,6 +57,8 @@ internal sealed class LeaseLives(Simulation simulation, bool clocksKeepBound, lo
         SimulatedLoop owner = owners[lease];
         if (owner != by && owner.IsAlive)
             throw new SimulationException($"{by.Name} revokes the lease {lease} of {owner.Name}, whose process lives.");
+        if (owner == by)
+            lastValid.Remove(lease);
         if (revoked.Add(lease) && owner != by)
             EndedByOthers++;
     }
@@ -52,6 +66,10 @@ internal sealed class LeaseLives(Simulation simulation, bool clocksKeepBound, lo
     /// <summary>A lease is gone from the state of a voter.</summary>
     public void Ended(LeaseId lease)
     {
+        if (lastValid.Remove(lease, out TimeSpan valid) && IsShorter(simulation.Now - valid, CrashDelay))
+            throw new SimulationException(
+                $"Lease {lease} ended {simulation.Now - valid} after its session was last valid; the crash delay is {CrashDelay}."
+            );
         if (revoked.Contains(lease) || !renewals.Remove(lease, out (TimeSpan Sent, TimeSpan TimeToLive) last))
             return;
         Expired++;
@@ -59,9 +77,12 @@ internal sealed class LeaseLives(Simulation simulation, bool clocksKeepBound, lo
         CheckLife(lease, last.Sent, last.TimeToLive, simulation.Now);
     }
 
+    private bool IsShorter(TimeSpan passed, TimeSpan promised) =>
+        clocksKeepBound && passed < promised / (1 + (driftMax / 1_000_000.0));
+
     private void CheckLife(LeaseId lease, TimeSpan sent, TimeSpan timeToLive, TimeSpan end)
     {
-        if (clocksKeepBound && end - sent < timeToLive / (1 + (driftMax / 1_000_000.0)))
+        if (IsShorter(end - sent, timeToLive))
             throw new SimulationException(
                 $"Lease {lease} ended {end - sent} after a renewal was sent that was answered; its time to live is {timeToLive}."
             );

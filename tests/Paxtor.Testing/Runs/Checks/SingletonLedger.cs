@@ -43,12 +43,9 @@ internal sealed class SingletonLedger(Simulation simulation, bool clocksKeepBoun
     }
 
     /// <summary>
-    /// A node that was paused meanwhile ends what it runs when it wakes, and one that leaves is about to end: until
-    /// then only the clock keeps them from acting.
+    /// A node that was paused meanwhile ends what it runs when it wakes. Until then only the clock keeps it from acting.
     /// </summary>
-    private static bool RunsBeside(Act act) =>
-        act.Tenure.IsHeld
-        || (act.Loop.Pauses == act.Pauses && act.Node.LockService?.Sessions.State != SessionState.Closed);
+    private static bool RunsBeside(Act act) => act.Tenure.IsHeld || act.Loop.Pauses == act.Pauses;
 
     /// <summary>What runs in one tenure.</summary>
     internal sealed class Act(SimulatedNode node, SimulatedLoop loop, SingletonTenure tenure, int pauses)

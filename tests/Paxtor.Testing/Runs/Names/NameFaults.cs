@@ -37,15 +37,7 @@ internal sealed class NameFaults(SimulatedCluster cluster, Random random, string
                 client.Pause(TimeSpan.FromMilliseconds(random.Next(100, 25_000)));
                 break;
             case 4 when AnyClient is { IsRunning: true } client:
-                long incarnation = client.Incarnation;
-                Paxtor.Names.NameHost leaving = client.NameService!.Host;
-                client.Leave();
-                cluster.Simulation.After(TimeSpan.FromSeconds(6), () =>
-                {
-                    counts.Add("names moved when their node left", leaving.Metrics.Moves);
-                    OnEnded(client.Name, incarnation);
-                });
-                StartLater(client);
+                Leave(client);
                 break;
             case 5:
                 string alone = clients[random.Next(clients.Length)];
@@ -61,6 +53,20 @@ internal sealed class NameFaults(SimulatedCluster cluster, Random random, string
         }
 
         return true;
+    }
+
+    /// <summary>Shuts a node down gracefully. It starts again later.</summary>
+    public void Leave(SimulatedNode node)
+    {
+        long incarnation = node.Incarnation;
+        Paxtor.Names.NameHost leaving = node.NameService!.Host;
+        node.Leave();
+        cluster.Simulation.After(TimeSpan.FromSeconds(6), () =>
+        {
+            counts.Add("names moved when their node left", leaving.Metrics.Moves);
+            OnEnded(node.Name, incarnation);
+        });
+        StartLater(node);
     }
 
     /// <summary>Kills a node. It starts again later.</summary>

@@ -1,5 +1,6 @@
 using Paxtor.Loop;
 using Paxtor.Node;
+using Paxtor.Testing.Tests.Runs.Faults;
 using Paxtor.Transport;
 
 namespace Paxtor.Testing.Tests.Runs.Names;
@@ -21,6 +22,7 @@ internal sealed class NameRun
     private readonly SimulatedCluster cluster;
     private readonly Tenancy tenancy;
     private readonly NameFaults faults;
+    private readonly OperatorFaults? commands;
 
     /// <summary>Decides when an operator moves the names of which node. Null in runs without that.</summary>
     private readonly Random? maintenance;
@@ -31,7 +33,7 @@ internal sealed class NameRun
     private int answered;
     private string problem = "nothing was asked";
 
-    private NameRun(int seed, Action<string>? listener)
+    private NameRun(int seed, bool hasOperator, Action<string>? listener)
     {
         random = new Random(seed);
         Simulation simulation = new(seed);
@@ -75,23 +77,33 @@ internal sealed class NameRun
             restricted = settings.Next(2) == 0 ? Clients[^1] : null;
         }
 
-        tenancy = new Tenancy($"names {seed}", cluster);
+        tenancy = new Tenancy($"names {seed} {hasOperator}", cluster)
+        {
+            Slowness = hasOperator ? simulation.CreateRandom() : null,
+        };
         faults = new NameFaults(cluster, random, Clients, tenancy.Counts)
         {
             OnStarted = Begin,
             OnEnded = tenancy.Forget,
         };
+        commands = hasOperator ? new OperatorFaults(cluster, tenancy.Counts) { Leave = faults.Leave } : null;
         cluster.OnNodeFailed = faults.OnNodeFailed;
     }
 
     /// <summary>Runs one seed.</summary>
     /// <exception cref="SimulationFailure">Something went wrong.</exception>
-    public static RunResult Execute(int seed, Action<string>? listener = null)
+    public static RunResult Execute(int seed, Action<string>? listener = null) => Execute(seed, false, listener);
+
+    /// <summary>Runs one seed in which an operator gives commands, and handlers are slow.</summary>
+    /// <inheritdoc cref="Execute(int, Action{string}?)"/>
+    public static RunResult ExecuteWithOperator(int seed, Action<string>? listener) => Execute(seed, true, listener);
+
+    private static RunResult Execute(int seed, bool hasOperator, Action<string>? listener)
     {
         NameRun? run = null;
         try
         {
-            run = new NameRun(seed, listener);
+            run = new NameRun(seed, hasOperator, listener);
             run.Execute();
             Simulation simulation = run.cluster.Simulation;
             return new RunResult(simulation.TraceHash, simulation.EventCount, simulation.Now, run.tenancy.Counts);
@@ -113,6 +125,7 @@ internal sealed class NameRun
             Begin(cluster[client]);
         if (maintenance is not null)
             Maintain(maintenance);
+        commands?.Begin();
         TimeSpan end = cluster.Simulation.Now + Safety;
         while (cluster.Simulation.Now < end)
         {
@@ -123,6 +136,7 @@ internal sealed class NameRun
 
         isCalm = true;
         faults.End();
+        commands?.End();
         if (tenancy.Broken is { } broken)
         {
             // It stays so, and the names of another node look for a new place.
@@ -195,10 +209,10 @@ internal sealed class NameRun
             cluster.Simulation.RunUntil(
                 () =>
                     cluster.Nodes.All(static n => n is { IsRunning: true, IsLeaving: false })
-                    && Permanent.All(tenancy.Runs),
+                    && !Permanent.Any(tenancy.IsMissing),
                 Liveness
             ),
-            $"not every permanent name runs: {string.Join(", ", Permanent.Where(k => !tenancy.Runs(k)))}"
+            $"not every permanent name runs: {string.Join(", ", Permanent.Where(tenancy.IsMissing))}"
         );
 
     /// <summary>

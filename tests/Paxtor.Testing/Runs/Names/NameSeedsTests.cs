@@ -12,6 +12,10 @@ public sealed class NameSeedsTests
     public void Names_under_faults_keep_their_invariants() => SeedSweep.RunAsked("name ", 50, NameRun.Execute);
 
     [Fact]
+    public void Slow_handlers_stop_first_whatever_an_operator_does() =>
+        SeedSweep.RunAsked("name operator ", 30, NameRun.ExecuteWithOperator);
+
+    [Fact]
     public void Orderly_restarts_interrupt_no_call() => SeedSweep.RunAsked("restart ", 10, RestartRun.Execute);
 
     [Fact]

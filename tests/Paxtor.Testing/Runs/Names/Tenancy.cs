@@ -13,6 +13,10 @@ internal sealed class Tenancy : IDisposable
     private readonly SimulatedCluster cluster;
     private readonly Dictionary<LockKey, (long Token, Pid Pid)> last = [];
     private readonly HashSet<(LockKey Key, Pid Pid)> running = [];
+    private readonly HashSet<LockKey> claimed = [];
+
+    /// <summary>The handlers that have begun and not returned, with the number of pauses of their nodes before.</summary>
+    private readonly Dictionary<Pid, (LockKey Key, SimulatedLoop Loop, int Pauses)> working = [];
 
     public Tenancy(string id, SimulatedCluster cluster)
     {
@@ -28,11 +32,28 @@ internal sealed class Tenancy : IDisposable
     /// <summary>The node on which no tenant starts; null for none.</summary>
     public string? Broken { get; set; }
 
+    /// <summary>Decides how long handlers take. Null in runs in which they return at once.</summary>
+    public Random? Slowness { get; init; }
+
     public static Tenancy Of(string id) => All[id];
 
-    /// <summary>Whether the one that was given a name last runs.</summary>
-    public bool Runs(LockKey key) =>
-        last.TryGetValue(key, out (long Token, Pid Pid) holder) && running.Contains((key, holder.Pid));
+    /// <summary>
+    /// Whether a name was claimed and its last process does not run. A name that no use has reached need not run.
+    /// </summary>
+    public bool IsMissing(LockKey key) =>
+        claimed.Contains(key)
+        && !(last.TryGetValue(key, out (long Token, Pid Pid) holder) && running.Contains((key, holder.Pid)));
+
+    /// <summary>Keeps a handler busy, now and then for longer than any stop waits. It heeds no signal.</summary>
+    public async ValueTask WorkAsync(NameTenure tenure, Pid pid)
+    {
+        if (Slowness is not { } random)
+            return;
+        SimulatedNode node = cluster[pid.Node];
+        working.Add(pid, (tenure.Key, node.Loop!, node.Loop!.Pauses));
+        await node.Delay(TimeSpan.FromMilliseconds(random.Next(random.Next(20) == 0 ? 8_000 : 300)));
+        working.Remove(pid);
+    }
 
     /// <summary>Forgets the processes of one incarnation of a node, which was killed or has left.</summary>
     public void Forget(string node, long incarnation) =>
@@ -42,6 +63,14 @@ internal sealed class Tenancy : IDisposable
     /// <exception cref="InvalidOperationException">No tenant starts on this node.</exception>
     public void Begin(NameTenure tenure, Pid pid)
     {
+        claimed.Add(tenure.Key);
+        foreach ((Pid other, (LockKey key, SimulatedLoop loop, int pauses)) in working)
+        {
+            // A node that was paused ends when it wakes.
+            if (key == tenure.Key && loop.IsAlive && loop.Pauses == pauses)
+                Fail($"Two have a name: {pid} begins as {key} while a handler of {other} runs.");
+        }
+
         if (pid.Node == Broken)
         {
             Counts.Add("starts that failed");

@@ -24,10 +24,11 @@ internal sealed class Tenant : ITenant, IDisposable
         this.tenancy.Begin(tenure, context.Self);
     }
 
-    public ValueTask<long> UseAsync()
+    public async ValueTask<long> UseAsync()
     {
         tenancy.Act(tenure, context.Self);
-        return new(tenure.Token);
+        await tenancy.WorkAsync(tenure, context.Self);
+        return tenure.Token;
     }
 
     public ValueTask ExitAsync()

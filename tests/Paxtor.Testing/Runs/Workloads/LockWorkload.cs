@@ -224,6 +224,11 @@ internal sealed class LockWorkload(RunState run)
                 noQuorumCheck.Check(node, askedAt, pauses);
             return;
         }
+        catch (LockLostException) when (run.Plan.HasOperator)
+        {
+            run.Counts.Add("locks: waiters removed");
+            return;
+        }
 
         run.Counts.Add($"locks: {result.Status}");
         if (result.Status == LockStatus.NoQuorum)

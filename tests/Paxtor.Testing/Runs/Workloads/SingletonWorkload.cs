@@ -13,6 +13,8 @@ namespace Paxtor.Testing.Tests.Runs.Workloads;
 /// </summary>
 internal sealed class SingletonWorkload(RunState run)
 {
+    public static readonly LockKey Key = "singleton";
+
     private static readonly ClusterSingletonOptions Options = new()
     {
         BackOff = TimeSpan.FromMilliseconds(300),
@@ -20,7 +22,7 @@ internal sealed class SingletonWorkload(RunState run)
         WhenCompleted = SingletonCompletion.HandOver,
     };
 
-    private static readonly SingletonRegistration Singleton = new("", "singleton", typeof(BackgroundService), Options);
+    private static readonly SingletonRegistration Singleton = new("", Key, typeof(BackgroundService), Options);
 
     private readonly SingletonLedger ledger = new(run.Simulation, run.Plan.ClocksKeepBound);
     private readonly Dictionary<SimulatedLoop, SingletonElector> electors = [];
