@@ -12,8 +12,9 @@ public enum OnLost
     /// <summary>
     /// The node is ended if the lock is not released soon after the signal. The limit is two fifths of the session's
     /// margin, 400 ms by default. So the node ends before another owner is granted the lock. The other three fifths
-    /// allow for clocks that drift apart within one time to live. A node that leaves in order waits for a whole margin,
-    /// and then releases the lock itself.
+    /// allow for clocks that drift apart within one time to live. A node that is disposed waits for a whole margin. If
+    /// the lock is still not released, it stays held until the program exits or the session expires, and a program that
+    /// still holds it at the session's deadline is ended.
     /// </summary>
     FailFast,
 }

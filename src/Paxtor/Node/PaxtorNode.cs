@@ -306,7 +306,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>
     /// Leaves the cluster in order. The node releases its locks and names, so that others get them at once, hands over
     /// leadership, and closes its connections. It takes at most <see cref="PaxtorOptions.StopTimeout"/>, and a little
-    /// more for files and sockets.
+    /// more for files and sockets. A handler with <see cref="OnLost.FailFast"/> that still runs then gets the lost
+    /// signal and one <see cref="PaxtorOptions.SessionMargin"/> to return. If it does not,
+    /// <see cref="PaxtorOptions.OnFatal"/> is called before this method returns.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
