@@ -1,7 +1,9 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
+using Microsoft.EntityFrameworkCore.Update;
 
 namespace Paxtor.EntityFrameworkCore;
 
@@ -19,6 +21,7 @@ public static class FenceExtensions
     public static DbContextOptionsBuilder UseFences(this DbContextOptionsBuilder options)
     {
         ArgumentNullException.ThrowIfNull(options);
+        ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new FenceOptionsExtension());
         return options.AddInterceptors(FenceInterceptor.Instance);
     }
 
@@ -53,7 +56,7 @@ public static class FenceExtensions
     public static EntityTypeBuilder HasFence(this EntityTypeBuilder entity, string property = "Fence")
     {
         ArgumentNullException.ThrowIfNull(entity);
-        entity.Property<long>(property).IsConcurrencyToken().HasAnnotation(FenceInterceptor.Annotation, true);
+        entity.Property<long>(property).IsConcurrencyToken().HasAnnotation(EntityTokens.Annotation, true);
         return entity;
     }
 
@@ -113,7 +116,9 @@ public static class FenceExtensions
     /// </summary>
     /// <param name="context">The context.</param>
     /// <param name="held">The lock that guards the entities. It must be exclusive.</param>
-    /// <returns>Dispose it when the lock no longer guards what the context saves.</returns>
+    /// <returns>
+    /// Dispose it when the lock no longer guards what the context saves. A return to the pool ends it too.
+    /// </returns>
     /// <exception cref="InvalidOperationException">
     /// The context was set up without <c>UseFences</c>, or no entity has a fence.
     /// </exception>
@@ -134,7 +139,9 @@ public static class FenceExtensions
     /// </summary>
     /// <param name="context">The context.</param>
     /// <param name="token">The fencing token.</param>
-    /// <returns>Dispose it when the lock no longer guards what the context saves.</returns>
+    /// <returns>
+    /// Dispose it when the lock no longer guards what the context saves. A return to the pool ends it too.
+    /// </returns>
     /// <exception cref="InvalidOperationException">
     /// The context was set up without <c>UseFences</c>, or no entity has a fence.
     /// </exception>
@@ -155,10 +162,24 @@ public static class FenceExtensions
             throw new InvalidOperationException(
                 $"{context.GetType().Name} does not check fences. Call UseFences() on its options, beside UseNpgsql() or the like."
             );
-        if (!context.Model.GetEntityTypes().Any(static e => FenceInterceptor.FindToken(e) is not null))
+        if (!context.Model.GetEntityTypes().Any(static e => EntityTokens.FindToken(e) is not null))
             throw new InvalidOperationException(
                 $"No entity of {context.GetType().Name} has a fence, so the lock would guard nothing. Call HasFence() in OnModelCreating for those that the lock guards."
             );
+        if (CanChangeUnseen(context, interceptors))
+            throw new InvalidOperationException(
+                $"{context.GetType().Name} has its own service provider or ICommandBatchPreparer, so fences cannot see what changes late in a save. Call UseFences() after AddInterceptors(), and do not use CascadeTiming.OnSaveChanges."
+            );
         return new FenceScope(context, token, held);
     }
+
+    /// <summary>Whether entities can change after <see cref="FenceInterceptor"/>, with nothing to check them.</summary>
+    private static bool CanChangeUnseen(DbContext context, IEnumerable<IInterceptor> interceptors) =>
+        (
+            interceptors.OfType<ISaveChangesInterceptor>().Last() is not FenceInterceptor
+            || context.ChangeTracker.CascadeDeleteTiming == CascadeTiming.OnSaveChanges
+            || context.ChangeTracker.DeleteOrphansTiming == CascadeTiming.OnSaveChanges
+        )
+        && context.Database.IsRelational()
+        && context.GetService<ICommandBatchPreparer>() is not FenceBatchPreparer;
 }
