@@ -1,4 +1,3 @@
-using System.Data;
 using System.Data.Common;
 using Npgsql;
 
@@ -85,7 +84,8 @@ public static class FenceExtensions
     {
         try
         {
-            await RunAsync(
+            await Statements
+                .RunAsync(
                     connection,
                     "DO $$ BEGIN RAISE EXCEPTION 'Paxtor refuses this transaction: its lock has another owner'; END $$"
                 )
@@ -104,14 +104,19 @@ public static class FenceExtensions
     /// <param name="command">The statement. It must be the command of a connection, not of a data source.</param>
     /// <param name="held">The lock that guards the rows. It must be exclusive.</param>
     /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>The number of rows that were changed. 0 if there is no such row, whatever its token.</returns>
+    /// <returns>The row count, as Npgsql reports it. A row that does not exist is no refusal.</returns>
     /// <remarks>
-    /// If no row was changed, the statement runs again with the greatest token and is rolled back. That shows whether
-    /// the token was the reason.
+    /// A trial shows whether the token is refused: the statement runs with the greatest token and is rolled back. An
+    /// UPDATE or DELETE by key, as in the example, needs the trial only if it has changed no row.
     /// </remarks>
     /// <exception cref="StaleTokenException">Another owner of the lock has changed the rows since.</exception>
     /// <exception cref="LockLostException">The lock is not held any more. Nothing was sent.</exception>
-    /// <exception cref="ArgumentException">The statement does not use <c>@token</c>.</exception>
+    /// <exception cref="ArgumentException">
+    /// The statement does not use <c>@token</c> as a parameter, or begins or ends a transaction.
+    /// </exception>
+    /// <exception cref="NpgsqlException">
+    /// The statement has failed, or its commit was cancelled while it waited for a synchronous replica.
+    /// </exception>
     public static async Task<int> ExecuteNonQueryAsync(
         this NpgsqlCommand command,
         LockHandle held,
@@ -120,60 +125,8 @@ public static class FenceExtensions
     {
         ArgumentNullException.ThrowIfNull(command);
         Check(held);
-        if (!command.CommandText.Contains("@token", StringComparison.Ordinal))
-            throw new ArgumentException(
-                "The statement does not use @token, so no old token would be refused. Write it as: UPDATE … SET …, token = @token WHERE … AND token <= @token",
-                nameof(command)
-            );
-        if (!command.Parameters.Contains("token"))
-            command.Parameters.Add(new NpgsqlParameter { ParameterName = "token" });
-        command.Parameters["token"].Value = held.Token;
-        NpgsqlConnection connection = command.Connection!;
-        int changed = await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-        if (changed != 0)
-            return changed;
-        command.Parameters["token"].Value = long.MaxValue;
-        return await TryAsync(command, connection, cancellationToken).ConfigureAwait(false) == 0
-            ? 0
-            : throw Stale(held.Key.ToString(), held.Token);
-    }
-
-    /// <summary>Runs a statement and undoes it.</summary>
-    /// <returns>The number of rows that it would change.</returns>
-    private static async Task<int> TryAsync(
-        NpgsqlCommand command,
-        NpgsqlConnection connection,
-        CancellationToken cancellationToken
-    )
-    {
-        string undo = "ROLLBACK TO SAVEPOINT paxtor";
-        try
-        {
-            await RunAsync(connection, "SAVEPOINT paxtor").ConfigureAwait(false);
-        }
-        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.NoActiveSqlTransaction)
-        {
-            await RunAsync(connection, "BEGIN").ConfigureAwait(false);
-            undo = "ROLLBACK";
-        }
-
-        try
-        {
-            return await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            // Also after a cancellation. Otherwise the caller could commit the greatest token.
-            if (connection.State == ConnectionState.Open)
-                await RunAsync(connection, undo).ConfigureAwait(false);
-        }
-    }
-
-    private static async Task RunAsync(NpgsqlConnection connection, string sql)
-    {
-        NpgsqlCommand command = new(sql, connection);
-        await using (command.ConfigureAwait(false))
-            await command.ExecuteNonQueryAsync(CancellationToken.None).ConfigureAwait(false);
+        return await new GuardedCommand(command, held.Token).ExecuteAsync(cancellationToken).ConfigureAwait(false)
+            ?? throw Stale(held.Key.ToString(), held.Token);
     }
 
     private static void Check(LockHandle held)

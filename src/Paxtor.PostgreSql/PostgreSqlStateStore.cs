@@ -149,17 +149,21 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
         NpgsqlConnection connection = await ConnectAsync().ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
-            string? warning = null;
-            connection.Notice += (_, e) => warning = IsUndone(e.Notice) ? e.Notice.MessageText : warning;
-            NpgsqlCommand command = new(text, connection) { CommandTimeout = StatementTimeout };
-            await using (command.ConfigureAwait(false))
+            using ReplicaWait replicas = new(connection);
+            NpgsqlBatchCommand command = new(text);
+            NpgsqlBatch batch = new(connection)
+            {
+                BatchCommands = { command, new(Statements.CommitDurably) },
+                Timeout = StatementTimeout,
+            };
+            await using (batch.ConfigureAwait(false))
             {
                 foreach (object parameter in parameters)
                     command.Parameters.Add(new NpgsqlParameter { Value = parameter });
                 T? result = default;
                 try
                 {
-                    NpgsqlDataReader reader = await command.ExecuteReaderAsync().ConfigureAwait(false);
+                    NpgsqlDataReader reader = await batch.ExecuteReaderAsync().ConfigureAwait(false);
                     await using (reader.ConfigureAwait(false))
                     {
                         if (await reader.ReadAsync().ConfigureAwait(false))
@@ -173,7 +177,8 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
                     throw new StateStoreException($"PostgreSQL refuses it: {e.MessageText} ({e.SqlState}).", e);
                 }
 
-                return warning is null ? result : throw new NpgsqlException(warning);
+                replicas.ThrowIfCancelled();
+                return result;
             }
         }
     }
@@ -199,12 +204,6 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
             );
         }
     }
-
-    /// <summary>
-    /// Whether the server no longer waits for the replicas, because the statement was cancelled at that point. It
-    /// reports success all the same.
-    /// </summary>
-    private static bool IsUndone(PostgresNotice notice) => notice.Routine == "SyncRepWaitForLSN";
 
     /// <summary>
     /// Whether the transaction has certainly not committed. Errors that end the connection, and those of a proxy

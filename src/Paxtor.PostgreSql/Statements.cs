@@ -1,3 +1,5 @@
+using Npgsql;
+
 namespace Paxtor.PostgreSql;
 
 /// <summary>The statements for one table. The row of a name is never deleted, because its token is the fence.</summary>
@@ -5,6 +7,16 @@ internal sealed class Statements
 {
     /// <summary>The name of the row that has the id of the table. No key has this text.</summary>
     public const string IdRow = "id of this table";
+
+    /// <summary>
+    /// Follows each statement in its transaction, so that the commit waits for the replicas and reports if it has not.
+    /// The settings of the role or the server can change at any time.
+    /// </summary>
+    public const string CommitDurably = $"""
+        SELECT {ReplicaWait.ShowWarnings},
+          CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
+            THEN set_config('synchronous_commit', 'on', true) END
+        """;
 
     public Statements(string table)
     {
@@ -41,6 +53,14 @@ internal sealed class Statements
             '.',
             table.Split('.').Select(static p => $"\"{p.Replace("\"", "\"\"", StringComparison.Ordinal)}\"")
         );
+
+    /// <summary>Runs statements that must not be cancelled half way, such as a rollback.</summary>
+    public static async Task RunAsync(NpgsqlConnection connection, string sql)
+    {
+        NpgsqlCommand command = new(sql, connection);
+        await using (command.ConfigureAwait(false))
+            await command.ExecuteNonQueryAsync(CancellationToken.None).ConfigureAwait(false);
+    }
 
     public string Table { get; }
 

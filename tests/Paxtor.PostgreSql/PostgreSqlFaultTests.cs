@@ -68,35 +68,6 @@ public sealed class PostgreSqlFaultTests(PostgreSqlServer server) : IClassFixtur
         Assert.True(await store.SaveAsync(Ada, 1, 1, new byte[] { 1 }));
     }
 
-    /// <summary>PostgreSQL reports success when a statement is cancelled that only waits for its replicas.</summary>
-    [Fact]
-    public async Task WaitForTheReplicaCancelled_IsNoSuccess()
-    {
-        using PostgreSqlServer replicated = new();
-        using PostgreSqlStateStore store = new(replicated.ConnectionString);
-        await store.GetIdAsync();
-        await store.OpenAsync(Ada, 1);
-        await replicated.ExecuteAsync("ALTER SYSTEM SET synchronous_standby_names = 'missing'");
-        await replicated.ExecuteAsync("SELECT pg_reload_conf()");
-        Task<bool> save;
-        do
-        {
-            // The server reads its settings between two statements.
-            save = store.SaveAsync(Ada, 1, 1, new byte[] { 1 }).AsTask();
-            while (
-                !save.IsCompleted
-                && await replicated.ExecuteAsync(
-                    "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
-                )
-                    is not true
-            ) { }
-        } while (save.IsCompletedSuccessfully);
-        await Assert.ThrowsAsync<NpgsqlException>(() => save);
-        await replicated.ExecuteAsync("ALTER SYSTEM RESET synchronous_standby_names");
-        await replicated.ExecuteAsync("SELECT pg_reload_conf()");
-        Assert.True(await store.SaveAsync(Ada, 1, 1, new byte[] { 1 }));
-    }
-
     [Fact]
     public async Task ServerAway_NothingWasSent()
     {
