@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Locks;
 using Paxtor.Quorum.Storage;
 
 namespace Paxtor;
@@ -15,10 +16,13 @@ namespace Paxtor;
 /// the task has completed, the content is on the disk.</para>
 /// <para>The token is kept beside the file, in <c>name.fence</c>. That file is also locked during the replacement. So
 /// the storage must support file locks, as NFS from version 4 on does.</para>
+/// <para>Symbolic links are followed: the file that they lead to is replaced, and its token is kept beside it.</para>
 /// </remarks>
 public static partial class FencedFile
 {
     private const int TokenDigits = 19;
+
+    private const string FenceSuffix = ".fence";
 
     /// <summary>LOCK_EX and LOCK_NB.</summary>
     private const int ExclusiveWithoutWaiting = 2 | 4;
@@ -115,10 +119,13 @@ public static partial class FencedFile
         ArgumentNullException.ThrowIfNull(write);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(token);
         path = Path.GetFullPath(path);
-        string draft = $"{path}.{Digits(token)}.{Path.GetRandomFileName()}";
+        FencedPath.Inspect(path);
+        FencedPath target = FencedPath.Resolve(path);
+        string draft = $"{target.File}.{Digits(token)}.{Path.GetRandomFileName()}";
+        List<FileStream> fences = [];
         try
         {
-            FileStream file = CreateDraft(draft, path);
+            FileStream file = CreateDraft(draft, target.File);
             await using (file.ConfigureAwait(false))
             {
                 await write(file, cancellationToken).ConfigureAwait(false);
@@ -127,14 +134,33 @@ public static partial class FencedFile
             }
 
             // The long part is done. A process that is suspended from here on blocks the next owner.
-            using FileStream fence = await LockAsync(path + ".fence", cancellationToken).ConfigureAwait(false);
-            Replace(path, draft, fence, token);
+            foreach (string fence in FencesOf(target))
+                fences.Add(await LockAsync(fence, cancellationToken).ConfigureAwait(false));
+            if (FencedPath.Resolve(path).File != target.File)
+                throw new IOException(
+                    $"A symbolic link has changed during the write, so {path} no longer leads to {target.File}. No file was replaced. Repeat the write."
+                );
+            Replace(target.File, draft, fences, token);
         }
         finally
         {
+            fences.ForEach(static f => f.Dispose());
             File.Delete(draft);
         }
     }
+
+    /// <summary>
+    /// Returns the files that have the token, in one order for all writers. Programs that do not follow links keep it
+    /// beside the link, so a file there counts too.
+    /// </summary>
+    private static IEnumerable<string> FencesOf(FencedPath target) =>
+        target
+            .Links.Select(static link => link + FenceSuffix)
+            .Where(File.Exists)
+            .Append(target.File + FenceSuffix)
+            .Select(static fence => FencedPath.Resolve(fence).File)
+            .Distinct(StringComparer.Ordinal)
+            .Order(StringComparer.Ordinal);
 
     /// <summary>Creates a file with the rights of the one that it will replace.</summary>
     private static FileStream CreateDraft(string draft, string path)
@@ -150,25 +176,36 @@ public static partial class FencedFile
         return file;
     }
 
-    private static void Replace(string path, string draft, FileStream fence, long token)
+    private static void Replace(string path, string draft, List<FileStream> fences, long token)
     {
-        long last = ReadToken(fence);
+        long[] tokens = [.. fences.Select(ReadToken)];
+        long last = tokens.Max();
+        // With a token here, the other names are taken for backups, which keep the old content.
+        if (last == 0 && FencedPath.Inspect(path) > 1)
+            throw new IOException(
+                $"{path} has other hard links and no {FenceSuffix} file, so its token may be kept under another name. Write to that name, or use a symbolic link. If there is no such name, replace the file with a copy of itself."
+            );
+        if (token > last)
+            DeleteDraftsBefore(path, token);
+        // Also for a refused write, so that a token beside a link counts for the file's other names.
+        long greatest = Math.Max(token, last);
+        for (int i = 0; i < fences.Count; i++)
+        {
+            if (tokens[i] == greatest)
+                continue;
+            fences[i].Position = 0;
+            fences[i].Write(Encoding.ASCII.GetBytes(Digits(greatest)));
+            // Before the file changes. Otherwise an earlier owner could replace it after a crash of the machine.
+            fences[i].Flush(flushToDisk: true);
+            if (tokens[i] == 0)
+                SyncDirectory(fences[i].Name);
+        }
+
         if (token < last)
             throw new StaleTokenException(
                 $"The file {path} was written with the token {last}, so a write with token {token} is refused: another owner has got the lock.",
                 token
             );
-        if (token > last)
-        {
-            DeleteDraftsBefore(path, token);
-            fence.Position = 0;
-            fence.Write(Encoding.ASCII.GetBytes(Digits(token)));
-            // Before the file changes. Otherwise an earlier owner could replace it after a crash of the machine.
-            fence.Flush(flushToDisk: true);
-            if (last == 0)
-                SyncDirectory(path);
-        }
-
         File.Move(draft, path, overwrite: true);
         SyncDirectory(path);
     }
