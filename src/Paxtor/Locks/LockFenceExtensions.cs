@@ -1,3 +1,5 @@
+using Paxtor.Locks;
+
 namespace Paxtor;
 
 /// <summary>Checks fences that other programs have sent.</summary>
@@ -11,45 +13,40 @@ public static class LockFenceExtensions
     /// <param name="fence">The fence that was sent.</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <remarks>
-    /// The lock can be lost just after the check. So also pass the token to the database that is written to.
+    /// <para>The lock can be lost just after the check. So also pass the token to your database.</para>
+    /// <para>It reads a few entries, however many wait for the lock. With your own implementation of
+    /// <see cref="ILocks"/>, it reads the whole queue.</para>
     /// </remarks>
     /// <exception cref="StaleTokenException">The lock has another owner, or none.</exception>
     /// <exception cref="ArgumentException">The lock is not exclusive, so others may write too.</exception>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    public static async Task ThrowIfStaleAsync(
+    public static Task ThrowIfStaleAsync(
         this ILocks locks,
         LockFence fence,
         CancellationToken cancellationToken = default
     )
     {
         ArgumentNullException.ThrowIfNull(locks);
+        return locks is IFenceChecker checker
+            ? checker.CheckAsync(fence, cancellationToken)
+            : CheckQueuesAsync(locks, fence, cancellationToken);
+    }
+
+    private static async Task CheckQueuesAsync(ILocks locks, LockFence fence, CancellationToken cancellationToken)
+    {
         foreach (LockKey key in fence.Keys)
         {
-            LockQueueEntry owner = await FindOwnerAsync(locks, key, fence.Token, cancellationToken).ConfigureAwait(true)
-                ?? throw new StaleTokenException(
-                    $"The lock {key} is not held with the token {fence.Token} any more: it has another owner, or none.",
-                    fence.Token
-                );
-            if (owner.Mode != LockMode.Exclusive)
-                throw new ArgumentException(
-                    $"The mode of the lock {key} is {owner.Mode}, so others may use the data too. Acquire it exclusively, or upgrade it."
-                );
+            IReadOnlyList<LockQueueEntry> queue = await locks
+                .GetQueueAsync(key, cancellationToken)
+                .ConfigureAwait(false);
+            FenceCheck.ThrowUnlessExclusive(key, fence.Token, FindOwner(queue, fence.Token)?.Mode);
         }
     }
 
-    private static async Task<LockQueueEntry?> FindOwnerAsync(
-        ILocks locks,
-        LockKey key,
-        long token,
-        CancellationToken cancellationToken
-    )
-    {
-        IReadOnlyList<LockQueueEntry> queue = await locks.GetQueueAsync(key, cancellationToken).ConfigureAwait(true);
-        // A lock goes from one owner to the next on the same node before the entry of the first is removed.
-        return
-            queue.FirstOrDefault(e => e.Token == token) is { } entry
-            && (entry.IsHolder || queue.TakeWhile(e => e != entry).All(e => e.Pid.Node == entry.Pid.Node))
+    /// <summary>On one node, a lock goes to the next owner before the entry of the first is removed.</summary>
+    private static LockQueueEntry? FindOwner(IReadOnlyList<LockQueueEntry> queue, long token) =>
+        queue.FirstOrDefault(e => e.Token == token) is { } entry
+        && (entry.IsHolder || queue.TakeWhile(e => e != entry).All(e => e.Pid.Node == entry.Pid.Node))
             ? entry
             : null;
-    }
 }
