@@ -1,10 +1,12 @@
+using Paxtor.Locks;
+
 namespace Paxtor.Testing.Cluster;
 
 /// <summary>
 /// Wraps the locks of a simulated node for the code of a test. Awaits on them continue in the simulation. Awaits on the
 /// real ones continue on the thread pool.
 /// </summary>
-internal sealed class SimulatedLocks(ILocks inner) : ILocks
+internal sealed class SimulatedLocks(ILocks inner) : ILocks, IFenceChecker
 {
     public Task<LockResult> LockAsync(
         LockKey key,
@@ -52,6 +54,13 @@ internal sealed class SimulatedLocks(ILocks inner) : ILocks
         return inner.GetQueueAsync(key, CancellationToken.None);
     }
 
+    public Task CheckAsync(LockFence fence, CancellationToken cancellationToken)
+    {
+        AssertContext();
+        cancellationToken.ThrowIfCancellationRequested();
+        return inner.ThrowIfStaleAsync(fence, CancellationToken.None);
+    }
+
     public LockOwner CreateOwner() => new Owner(this, inner.CreateOwner());
 
     private static async Task<LockHandle> Acquire(
@@ -93,7 +102,7 @@ internal sealed class SimulatedLocks(ILocks inner) : ILocks
             );
     }
 
-    private sealed class Owner(SimulatedLocks locks, LockOwner inner) : LockOwner
+    private sealed class Owner(SimulatedLocks locks, LockOwner inner) : LockOwner, IFenceChecker
     {
         public override Pid Pid => inner.Pid;
 
@@ -136,6 +145,9 @@ internal sealed class SimulatedLocks(ILocks inner) : ILocks
             LockKey key,
             CancellationToken cancellationToken = default
         ) => locks.GetQueueAsync(key, cancellationToken);
+
+        public Task CheckAsync(LockFence fence, CancellationToken cancellationToken) =>
+            locks.CheckAsync(fence, cancellationToken);
 
         public override LockOwner CreateOwner() => locks.CreateOwner();
 

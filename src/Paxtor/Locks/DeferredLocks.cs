@@ -8,7 +8,7 @@ namespace Paxtor.Locks;
 /// The locks of a node that may not have started yet. Calls wait for the start. After that, they go directly to the
 /// node's locks. A request for a lock waits for the start no longer than it would for a quorum.
 /// </summary>
-internal sealed partial class DeferredLocks(ILogger log) : ILocks
+internal sealed partial class DeferredLocks(ILogger log) : ILocks, IFenceChecker
 {
     private readonly TaskCompletionSource<ILocks> start = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ILocks? started;
@@ -86,6 +86,11 @@ internal sealed partial class DeferredLocks(ILogger log) : ILocks
         CancellationToken cancellationToken = default
     ) =>
         started is { } locks ? locks.GetQueueAsync(key, cancellationToken) : GetQueueLaterAsync(key, cancellationToken);
+
+    public Task CheckAsync(LockFence fence, CancellationToken cancellationToken) =>
+        started is { } locks
+            ? locks.ThrowIfStaleAsync(fence, cancellationToken)
+            : CheckLaterAsync(fence, cancellationToken);
 
     /// <exception cref="InvalidOperationException">The node has not started, so it has no pids yet.</exception>
     public LockOwner CreateOwner() =>
@@ -188,6 +193,12 @@ internal sealed partial class DeferredLocks(ILogger log) : ILocks
     {
         ILocks locks = await StartedAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
         return await locks.GetQueueAsync(key, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task CheckLaterAsync(LockFence fence, CancellationToken cancellationToken)
+    {
+        ILocks locks = await StartedAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+        await locks.ThrowIfStaleAsync(fence, cancellationToken).ConfigureAwait(false);
     }
 
     private Task<ILocks> StartedAsync(TimeSpan timeout, CancellationToken cancellationToken)

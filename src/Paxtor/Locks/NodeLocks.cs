@@ -9,7 +9,7 @@ namespace Paxtor.Locks;
 /// The locks of a node, for any thread. It posts requests to the loop, and returns tasks whose continuations do not run
 /// on the loop.
 /// </summary>
-internal sealed class NodeLocks(LockService service) : ILocks
+internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
 {
     public Task<LockResult> LockAsync(
         LockKey key,
@@ -45,6 +45,13 @@ internal sealed class NodeLocks(LockService service) : ILocks
     {
         service.Check(key, null);
         return ReadAsync(() => service.GetQueueAsync(key), key, cancellationToken);
+    }
+
+    public Task CheckAsync(LockFence fence, CancellationToken cancellationToken)
+    {
+        foreach (LockKey key in fence.Keys)
+            service.Check(key, null);
+        return ReadAsync(() => FenceCheck.RunAsync(service.Store, fence), fence.Key, cancellationToken);
     }
 
     public LockOwner CreateOwner() => new NodeLockOwner(this, service, new LockOwnerState(service.NextPid()));
@@ -179,7 +186,9 @@ internal sealed class NodeLocks(LockService service) : ILocks
 }
 
 /// <summary>An explicit owner. Thread-safe.</summary>
-internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOwnerState state) : LockOwner
+internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOwnerState state)
+    : LockOwner,
+        IFenceChecker
 {
     private readonly TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -216,6 +225,9 @@ internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOw
         LockKey key,
         CancellationToken cancellationToken = default
     ) => locks.GetQueueAsync(key, cancellationToken);
+
+    public Task CheckAsync(LockFence fence, CancellationToken cancellationToken) =>
+        locks.CheckAsync(fence, cancellationToken);
 
     public override LockOwner CreateOwner() => locks.CreateOwner();
 

@@ -39,6 +39,9 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
     /// <summary>Requests sent by this node: transactions.</summary>
     public int Commits { get; private set; }
 
+    /// <summary>The number of keys in all responses to transactions.</summary>
+    public int ItemsRead { get; private set; }
+
     public void Disconnect(TimeSpan noticedAfter)
     {
         Connected = false;
@@ -63,7 +66,12 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
     {
         Commits++;
         return SendAsync(
-            () => data.Commit(transaction),
+            () =>
+            {
+                TransactionResult result = data.Commit(transaction);
+                ItemsRead += result.Results.Sum(static r => r.Items.Length);
+                return result;
+            },
             transaction.IsReadOnly ? Fault.None : Faults?.Invoke(transaction) ?? Fault.None,
             transaction.IsReadOnly
         );

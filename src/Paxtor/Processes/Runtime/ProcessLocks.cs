@@ -1,8 +1,10 @@
+using Paxtor.Locks;
+
 namespace Paxtor.Processes;
 
 /// <summary>The locks of a process. The process is their owner, so it can acquire a lock again that it has.</summary>
 /// <param name="cell">The process.</param>
-internal sealed class ProcessLocks(ProcessCell cell) : ILocks
+internal sealed class ProcessLocks(ProcessCell cell) : ILocks, IFenceChecker
 {
     public Task<LockResult> LockAsync(
         LockKey key,
@@ -35,6 +37,9 @@ internal sealed class ProcessLocks(ProcessCell cell) : ILocks
         LockKey key,
         CancellationToken cancellationToken = default
     ) => cell.Runtime.Locks.GetQueueAsync(key, cancellationToken);
+
+    public Task CheckAsync(LockFence fence, CancellationToken cancellationToken) =>
+        cell.Runtime.Locks.CheckAsync(fence, cancellationToken);
 
     public LockOwner CreateOwner() => cell.Runtime.Locks.CreateOwner();
 }
