@@ -30,6 +30,19 @@ public sealed partial class ReadmeTests
         Assert.All(examples, example => Assert.Contains(tests, t => t.Contains(example, StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void GuardedTransactionOfEntityFramework_IsInTheTests()
+    {
+        Match example = Assert.Single(Example().Matches(Tree.Read("docs/fences.md")), static m =>
+            m.Value.Contains("GetDbTransaction", StringComparison.Ordinal)
+        );
+        Assert.Contains(
+            WithoutIndentation("{\n" + example.Groups[1].Value + "}"),
+            WithoutIndentation(Tree.Read("tests/Paxtor.EntityFrameworkCore/PostgreSqlFenceTests.cs")),
+            StringComparison.Ordinal
+        );
+    }
+
     private static string WithoutIndentation(string code) =>
         string.Join('\n', code.Split('\n').Select(static line => line.TrimStart()));
 
