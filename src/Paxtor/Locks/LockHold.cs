@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation;
 using Paxtor.Loop;
+using Paxtor.Sessions;
 
 namespace Paxtor.Locks;
 
@@ -38,6 +39,9 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
 
     /// <summary>Whether an operator has released the lock.</summary>
     public bool IsRevoked => acquisition.IsRevoked;
+
+    /// <summary>The session that the lock is attached to.</summary>
+    public Session Session => acquisition.Session!;
 
     public override bool IsHeld => !disposed && acquisition.IsHeldNow;
 
