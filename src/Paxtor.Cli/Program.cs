@@ -2,6 +2,10 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using Paxtor.Cli;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Running;
+
+if (args is [GuardProcess.Name, var channel])
+    return GuardProcess.Run(channel);
 
 RootCommand root = new("Paxtor: cluster-wide locks, named processes, singletons and worker pools.")
 {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Running;
+using Paxtor.Locks;
 
 namespace Paxtor.Cli.Commands;
 
@@ -20,7 +21,9 @@ internal static class LockCommand
     private const string Description = """
         Runs a command while holding a cluster-wide lock.
 
-        The command finds its fencing token in PAXTOR_TOKEN. If the lock is lost, the command is ended.
+        The command finds its fencing token in PAXTOR_TOKEN. If the lock is lost, the command is ended. On Linux, the
+        command and all processes that it has started are gone before another node can own the lock, also if paxtor is
+        killed or stopped. Background processes that outlive the command are terminated.
 
         Exit codes: that of the command (128 + n if signal n ended it); 64 wrong usage; 69 no quorum; 75 held by
         another process, or timed out; 77 not allowed for this credential; 78 wrong configuration; 79 the lock was
@@ -72,6 +75,8 @@ internal static class LockCommand
                 {
                     LockOptions options = new()
                     {
+                        // The node then frees the lock only after the handle is disposed, when the command is gone.
+                        OnLost = OperatingSystem.IsLinux() ? OnLost.FailFast : OnLost.Fence,
                         Block = !parsed.GetValue(noWait),
                         NoQuorum = parsed.GetValue(noQuorum),
                         Timeout = parsed.GetValue(timeout) is { } seconds
@@ -108,6 +113,8 @@ internal static class LockCommand
         // By default, this process would end, and the command would go on. Instead the lock is lost, and the command is
         // ended.
         node.OnFatal = e => fatal.TrySetResult(e);
+        // The guard boots while the node connects.
+        using CommandGuard? guard = OperatingSystem.IsLinux() ? new CommandGuard() : null;
         PaxtorNode started = await PaxtorNode.StartAsync(node, logging, cancellationToken).ConfigureAwait(false);
         await using (started.ConfigureAwait(false))
         {
@@ -153,11 +160,18 @@ internal static class LockCommand
                     [TokenVariable] = held.Token.ToString(CultureInfo.InvariantCulture),
                     [KeyVariable] = key,
                 };
-                // The command has half of the margin to end by itself. It must be killed before another process can own
-                // the lock.
-                int code = await new GuardedCommand(command, environment)
-                    .RunAsync(held.Lost, node.SessionMargin / 2, TimeProvider.System, cancellationToken)
-                    .ConfigureAwait(false);
+                // The command has up to half of the margin to end by itself. It must be killed before another process
+                // can own the lock.
+                TimeSpan grace = node.SessionMargin / 2;
+                Task<int> run = guard is null
+                    ? new GuardedCommand(command, environment).RunAsync(
+                        held.Lost,
+                        grace,
+                        TimeProvider.System,
+                        cancellationToken
+                    )
+                    : guard.RunAsync(command, environment, (LockHold)held, grace, fatal.Task, cancellationToken);
+                int code = await run.ConfigureAwait(false);
                 if (code == ExitCodes.LockLost)
                     await EndAsync(code, $"'{key}' was lost; the command was ended").ConfigureAwait(false);
                 return code;

@@ -1,18 +1,14 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 
 namespace Paxtor.Cli.Running;
 
 /// <summary>
-/// Runs a command while a lock is held. Passes signals on to it. If the lock is lost, it ends the command: first by
-/// SIGTERM and then, before another process can own the lock, by SIGKILL with all that the command has started.
+/// Runs a command as a child of this process, and relays signals to it. If its lock is lost, the command gets SIGTERM
+/// and then SIGKILL, with its descendants. On Linux, a command under a lock runs with a <see cref="CommandGuard"/>.
 /// </summary>
 internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> environment)
 {
-    private const int KillAttempts = 500;
-    private static readonly TimeSpan KillAgain = TimeSpan.FromMilliseconds(10);
-
     /// <summary>Runs the command to its end.</summary>
     /// <param name="lost">Cancelled when the lock is lost.</param>
     /// <param name="killAfter">The time from the loss to SIGKILL. It must be shorter than the session's margin.</param>
@@ -30,46 +26,27 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
     )
     {
         stop.ThrowIfCancellationRequested();
-        // The command may start a helper in the background through a shell. When that shell has ended, the helper is a
-        // child of the machine's first process. It must end with the lock all the same.
-        if (OperatingSystem.IsLinux() && !PosixSignals.AdoptOrphans())
-            await Console
-                .Error.WriteLineAsync(
-                    "paxtor: this system adopts no orphans: helpers that the command leaves in the background would outlive the lock"
-                )
-                .ConfigureAwait(false);
-        ProcessTree? tree = OperatingSystem.IsLinux() ? new ProcessTree() : null;
-        using Process process = new() { StartInfo = StartInfo() };
+        using Process process = new() { StartInfo = StartInfo(command, environment) };
         try
         {
             process.Start();
         }
         catch (Win32Exception e)
         {
-            await Console.Error.WriteLineAsync($"paxtor: cannot run '{command[0]}': {e.Message}").ConfigureAwait(false);
-            return e.NativeErrorCode == 2 ? ExitCodes.NotFound : ExitCodes.CannotRun;
+            return CannotRun(command[0], e.NativeErrorCode, e.Message);
         }
 
         int id = process.Id;
-        using PosixSignalRegistration? reaper = OperatingSystem.IsLinux()
-            ? PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => PosixSignals.ReapOrphans(id))
-            : null;
-        // Some may have ended before the handler was registered.
-        if (reaper is not null)
-            PosixSignals.ReapOrphans(id);
-        using SignalRelay relay = new(id);
-        // A signal may have come after the check above and before the relay existed. A signal that the relay has seen
-        // is not sent twice: the relay is the latest handler, and those run first.
-        using CancellationTokenRegistration onStop = stop.UnsafeRegister(
-            _ =>
+        using SignalRelay relay = new(
+            (signal, isFromTerminal) =>
             {
-                if (!relay.HasRelayed)
-                    PosixSignals.Send(id, PosixSignals.SIGTERM);
+                if (!isFromTerminal)
+                    PosixSignals.Send(id, signal);
             },
-            null
+            stop
         );
         using ITimer killer = time.CreateTimer(
-            _ => KillAll(process, tree),
+            _ => KillAll(process),
             null,
             Timeout.InfiniteTimeSpan,
             Timeout.InfiniteTimeSpan
@@ -77,14 +54,8 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
         using CancellationTokenRegistration onLost = lost.UnsafeRegister(
             _ =>
             {
-                killer.Change(
-                    OperatingSystem.IsWindows() ? TimeSpan.Zero : killAfter,
-                    tree is null ? Timeout.InfiniteTimeSpan : KillAgain
-                );
-                if (tree is null)
-                    PosixSignals.Send(id, PosixSignals.SIGTERM);
-                else
-                    tree.SignalChildren(PosixSignals.SIGTERM);
+                killer.Change(OperatingSystem.IsWindows() ? TimeSpan.Zero : killAfter, Timeout.InfiniteTimeSpan);
+                PosixSignals.Send(id, PosixSignals.SIGTERM);
             },
             null
         );
@@ -94,25 +65,24 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
 
         // It may have ended by SIGTERM and left children behind, which would go on without the lock.
         await onLost.DisposeAsync().ConfigureAwait(false);
-        for (int i = 0; KillAll(process, tree); i++)
-        {
-            if (i == KillAttempts)
-            {
-                await Console
-                    .Error.WriteLineAsync(
-                        "paxtor: the lock is lost, and something that the command has started still runs: it cannot be killed"
-                    )
-                    .ConfigureAwait(false);
-                break;
-            }
-
-            await Task.Delay(KillAgain, time, CancellationToken.None).ConfigureAwait(false);
-        }
-
+        KillAll(process);
         return ExitCodes.LockLost;
     }
 
-    private ProcessStartInfo StartInfo()
+    /// <summary>Says that a command cannot be started, and returns the exit code for that.</summary>
+    public static int CannotRun(string program, int error, string reason)
+    {
+        Console.Error.WriteLine($"paxtor: cannot run '{program}': {reason}");
+        return error == 2 ? ExitCodes.NotFound : ExitCodes.CannotRun;
+    }
+
+    /// <summary>
+    /// Describes a command with this program's environment: without credentials, and with more variables.
+    /// </summary>
+    public static ProcessStartInfo StartInfo(
+        IReadOnlyList<string> command,
+        IReadOnlyDictionary<string, string> environment
+    )
     {
         ProcessStartInfo info = new(command[0]) { UseShellExecute = false };
         for (int i = 1; i < command.Count; i++)
@@ -124,11 +94,8 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
     }
 
     /// <summary>Kills the command and all that it has started.</summary>
-    /// <returns>Whether a process was there. It may need a moment to end, or may have started another one.</returns>
-    private static bool KillAll(Process process, ProcessTree? tree)
+    private static void KillAll(Process process)
     {
-        if (tree is not null)
-            return tree.Kill() > 0;
         try
         {
             process.Kill(entireProcessTree: true);
@@ -143,39 +110,5 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
                 $"paxtor: the lock is lost, and the command or a child of it cannot be killed: {e.Message}"
             );
         }
-
-        return false;
-    }
-
-    /// <summary>Passes signals on to the command while it lives, so that they do not end this program.</summary>
-    private sealed class SignalRelay : IDisposable
-    {
-        private readonly List<PosixSignalRegistration> registrations = [];
-        private volatile bool relayed;
-
-        public SignalRelay(int processId)
-        {
-            Relay(PosixSignal.SIGTERM, PosixSignals.SIGTERM);
-            Relay(PosixSignal.SIGHUP, PosixSignals.SIGHUP);
-            Relay(PosixSignal.SIGINT, PosixSignals.SIGINT);
-            Relay(PosixSignal.SIGQUIT, PosixSignals.SIGQUIT);
-
-            void Relay(PosixSignal signal, int number) =>
-                registrations.Add(PosixSignalRegistration.Create(signal, context =>
-                    {
-                        context.Cancel = true;
-                        relayed = true;
-                        // A terminal sends Ctrl-C to the whole process group, so to the command as well.
-                        bool fromTerminal =
-                            number is PosixSignals.SIGINT or PosixSignals.SIGQUIT && !Console.IsInputRedirected;
-                        if (!fromTerminal)
-                            PosixSignals.Send(processId, number);
-                    }));
-        }
-
-        /// <summary>Whether a signal has come.</summary>
-        public bool HasRelayed => relayed;
-
-        public void Dispose() => registrations.ForEach(static r => r.Dispose());
     }
 }

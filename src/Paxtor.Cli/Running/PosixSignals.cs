@@ -12,7 +12,14 @@ internal static partial class PosixSignals
     public const int SIGPIPE = 13;
     public const int SIGTERM = 15;
 
+    /// <summary>The number on Linux.</summary>
+    public const int SIGCHLD = 17;
+
+    /// <summary>The number on Linux.</summary>
+    public const int SIGCONT = 18;
+
     private const int SetChildSubreaper = 36;
+    private const short Readable = 1;
     private const int All = 0;
     private const int NoHang = 1;
     private const int Exited = 4;
@@ -49,7 +56,7 @@ internal static partial class PosixSignals
     /// Reads the exit codes of adopted processes that have ended. Otherwise they would stay in the machine's process
     /// table. Linux only.
     /// </summary>
-    /// <param name="own">The process that .NET has started. .NET itself waits for it.</param>
+    /// <param name="own">A child that is left alone, so that its process id stays valid; 0 for none.</param>
     public static unsafe void ReapOrphans(int own)
     {
         // The process id follows three numbers, and is aligned like a pointer.
@@ -63,6 +70,43 @@ internal static partial class PosixSignals
             _ = Wait(about[at], null, NoHang);
         }
     }
+
+    /// <summary>Reaps a child that has exited. Linux only.</summary>
+    /// <param name="id">The child, or -1 for any.</param>
+    /// <param name="waits">Whether to wait until it exits.</param>
+    /// <param name="code">Its exit code as a shell reports it.</param>
+    /// <returns>Its process id; 0 if it still runs; -1 if there is no such child.</returns>
+    public static unsafe int Reap(int id, bool waits, out int code)
+    {
+        int status = 0;
+        int reaped = Wait(id, &status, waits ? 0 : NoHang);
+        code = (status & 0x7f) is > 0 and var signal ? ExitCodes.SignalBase + signal : (status >> 8) & 0xff;
+        return reaped;
+    }
+
+    /// <summary>Returns whether a descriptor has data, or has been closed at its other end.</summary>
+    public static bool IsReadable(int descriptor)
+    {
+        PollEntry entry = new() { Descriptor = descriptor, Wanted = Readable };
+        return Poll(ref entry, 1, 0) == 1;
+    }
+
+    /// <summary>
+    /// Waits until one of two descriptors is readable. A negative one is ignored. May return earlier.
+    /// </summary>
+    public static void WaitUntilReadable(int first, int second)
+    {
+        Span<PollEntry> entries =
+        [
+            new() { Descriptor = first, Wanted = Readable },
+            new() { Descriptor = second, Wanted = Readable },
+        ];
+        _ = Poll(ref entries[0], 2, -1);
+    }
+
+    /// <summary>Returns the id of this process's group.</summary>
+    [LibraryImport("libc", EntryPoint = "getpgrp")]
+    public static partial int OwnGroup();
 
     [LibraryImport("libc", EntryPoint = "prctl")]
     private static partial int Control(int option, nuint value, nuint unused3, nuint unused4, nuint unused5);

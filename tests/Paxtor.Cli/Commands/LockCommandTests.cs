@@ -229,26 +229,6 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
     }
 
     [Fact]
-    public async Task Killed_TheNextOneWaitsUntilTheCommandHasEnded()
-    {
-        string file = Path.GetTempFileName();
-        await using ChildProcess holder = await HoldWitnessedAsync("outlived", $"cat; rm {file}");
-        await using ChildProcess waiter = Start("outlived", "--", "sh", "-c", $"test -e {file} || echo alone");
-        await holder.KillAsync();
-
-        // Meanwhile, the lock of another one is handed over.
-        await using (ChildProcess other = await HoldWitnessedAsync("ended", "cat"))
-        {
-            await other.KillAsync();
-            other.Input.Close();
-            Assert.Equal(0, (await RunAsync("ended", "--", "true")).Code);
-        }
-
-        holder.Input.Close();
-        Assert.Equal("alone", await waiter.LineAsync());
-    }
-
-    [Fact]
     public async Task UnknownCommand_EndsWith127_AndTheLockIsFree()
     {
         (int code, _, string errors) = await RunAsync("nothing", "--", "/no/such/program");
@@ -294,41 +274,6 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
             ["--name", "holder@127.0.0.1", .. options, "--", "sh", "-c", "echo held; cat"]
         );
         Assert.Equal("held", await holder.LineAsync());
-        return holder;
-    }
-
-    /// <summary>
-    /// Starts a process that holds a lock for longer than a test may take, unless its witness reports its end.
-    /// </summary>
-    private async Task<ChildProcess> HoldWitnessedAsync(string key, string command)
-    {
-        ChildProcess holder = ChildProcess.Start(
-            "sh",
-            "-c",
-            "exec \"$0\" \"$@\" 2>&1",
-            Path.Combine(AppContext.BaseDirectory, "Paxtor.Cli"),
-            "lock",
-            key,
-            "--quorum",
-            nodes.Cluster.Quorum,
-            "--session-ttl",
-            "3000",
-            "--log",
-            "Debug",
-            "--",
-            "sh",
-            "-c",
-            $"echo held; {command}"
-        );
-        bool isHeld = false,
-            isWitnessed = false;
-        while (!isHeld || !isWitnessed)
-        {
-            string line = await holder.LineAsync();
-            isHeld |= line == "held";
-            isWitnessed |= line.Contains("will revoke the session", StringComparison.Ordinal);
-        }
-
         return holder;
     }
 

@@ -30,6 +30,8 @@ internal sealed partial class ChildProcess : IAsyncDisposable
 
     public int Id => process.Id;
 
+    public bool HasExited => process.HasExited;
+
     public StreamReader Output => process.StandardOutput;
 
     public StreamWriter Input => process.StandardInput;

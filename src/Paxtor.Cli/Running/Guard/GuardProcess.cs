@@ -1,0 +1,252 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Paxtor.Foundation.Time;
+using Paxtor.Sessions;
+
+namespace Paxtor.Cli.Running;
+
+/// <summary>
+/// The process between <c>paxtor lock</c> (the wrapper) and its command. It is the subreaper of the command's tree, and
+/// kills the tree when the wrapper exits or the deadline passes that the wrapper has sent last. So it needs nothing of
+/// a wrapper that is dead or stopped. It exits only when it has no child, which proves that the tree is gone.
+/// </summary>
+/// <remarks>
+/// It has one thread of its own and writes no output, which could block. It uses neither <c>Console</c> nor
+/// <c>Process</c>: they make .NET handle signals and reap children. Times are nanoseconds of CLOCK_BOOTTIME.
+/// </remarks>
+internal sealed partial class GuardProcess(GuardChannel channel)
+{
+    /// <summary>
+    /// Its first argument, and its name in the process list. Without "paxtor" in it, <c>pkill -9 paxtor</c> does not
+    /// kill the guard together with the wrapper.
+    /// </summary>
+    public const string Name = "lock-guard";
+
+    private const long Second = 1_000_000_000;
+    private const long Never = long.MaxValue;
+
+    /// <summary>
+    /// The time in which processes that outlive the command may exit by themselves, such as the one behind
+    /// <c>exec &gt; &gt;(gzip &gt; log)</c>.
+    /// </summary>
+    private const long LeftoverPause = Second;
+
+    /// <summary>The time from SIGTERM to SIGKILL for such processes, while the lock is held.</summary>
+    private const long LeftoverGrace = 5 * Second;
+
+    private const int SetName = 15;
+    private const int SetDescriptorFlags = 2;
+    private const int CloseOnExec = 1;
+
+    private readonly GuardAlarm alarm = new();
+    private readonly ProcessTree tree = new();
+    private readonly List<int> earlySignals = [];
+    private string[] arguments = [];
+    private string[] environment = [];
+    private int command;
+    private int? exitCode;
+    private long lostAt = Never;
+    private long killAt = Never;
+    private long exitedAt = Never;
+    private bool isLost;
+    private bool isTerminated;
+    private bool isUnkillable;
+    private bool isWrapperGone;
+
+    private static long Now => BootTimeProvider.Instance.GetTimestamp();
+
+    /// <summary>Runs the guard. <see cref="CommandGuard"/> starts it with signals blocked.</summary>
+    /// <param name="descriptor">The number of its socket.</param>
+    public static int Run(string descriptor)
+    {
+        if (
+            !OperatingSystem.IsLinux()
+            || !int.TryParse(descriptor, CultureInfo.InvariantCulture, out int socket)
+            || Control(socket, SetDescriptorFlags, CloseOnExec) != 0
+        )
+            return ExitCodes.Usage;
+        _ = Control(SetName, Name, 0, 0, 0);
+        // The wrapper warns if the system has no subreapers.
+        _ = PosixSignals.AdoptOrphans();
+        using GuardChannel channel = new(socket);
+        GuardProcess guard = new(channel);
+        if (guard.TryStart())
+            guard.Supervise();
+        return ExitCodes.Ok;
+    }
+
+    /// <summary>Waits for the command, and starts it if the lock is still held.</summary>
+    private bool TryStart()
+    {
+        for (Receive(); arguments.Length == 0 && !isWrapperGone; Receive())
+            alarm.Wait(channel.Descriptor);
+        alarm.Set(lostAt);
+        if (Now >= lostAt || isWrapperGone)
+        {
+            channel.Send(GuardMessageKind.Gone, ExitCodes.LockLost);
+            return false;
+        }
+
+        try
+        {
+            command = StartInWrappersGroup();
+        }
+        catch (Win32Exception e)
+        {
+            channel.Send(GuardMessageKind.CannotRun, e.NativeErrorCode);
+            return false;
+        }
+
+        channel.Send(GuardMessageKind.Started);
+        foreach (int signal in earlySignals)
+            PosixSignals.Send(command, signal);
+        return true;
+    }
+
+    /// <summary>
+    /// Starts the command in the wrapper's process group, where it can use the terminal. The guard leaves that group,
+    /// so that neither Ctrl-Z nor SIGKILL for the group reaches it.
+    /// </summary>
+    private int StartInWrappersGroup()
+    {
+        // 0 if the group's leader is outside of this PID namespace. Then the command can only inherit the group.
+        int group = PosixSignals.OwnGroup();
+        if (group != 0 && SetGroup(0, 0) == 0)
+        {
+            // It fails here, but binds the function, which would take too long between the two calls below.
+            _ = NewSession();
+        }
+
+        int id = new ProgramStart(Find(arguments[0]), arguments, environment) { Group = group }.Run();
+        // With a parent in its session, an orphaned group (ssh -t, docker run -t) would obey Ctrl-Z, and no shell would
+        // resume it. The leader of a group cannot start a session, so the guard returns to the wrapper's for a moment.
+        if (group != 0)
+            _ = SetGroup(0, group);
+        _ = NewSession();
+        return id;
+    }
+
+    /// <summary>Looks for a program where .NET does on other systems, before the path is searched.</summary>
+    private static string Find(string program)
+    {
+        string beside = Path.Combine(Path.GetDirectoryName(Environment.ProcessPath)!, program);
+        return File.Exists(beside) ? beside
+            : File.Exists(program) ? Path.Combine(Environment.CurrentDirectory, program)
+            : program;
+    }
+
+    private void Supervise()
+    {
+        while (true)
+        {
+            Receive();
+            isLost |= Now >= lostAt;
+            if (!Reap())
+                break;
+            alarm.Set(Enforce());
+            alarm.Wait(isWrapperGone ? -1 : channel.Descriptor);
+        }
+
+        channel.Send(GuardMessageKind.Gone, exitCode ?? ExitCodes.Failed);
+    }
+
+    /// <summary>Handles all messages that have arrived.</summary>
+    private void Receive()
+    {
+        while (!isWrapperGone && PosixSignals.IsReadable(channel.Descriptor))
+        {
+            if (channel.TryReceive(out GuardMessage message) && Handle(message))
+                continue;
+            // As if the session expired now. The witness sends no crash notice while this process lives.
+            isWrapperGone = true;
+            long early = Math.Max(0, lostAt - Now);
+            (lostAt, killAt) = (lostAt - early, killAt - early);
+        }
+    }
+
+    /// <returns>False if the wrapper has exited in the middle of the message.</returns>
+    private bool Handle(GuardMessage message)
+    {
+        switch (message.Kind)
+        {
+            case GuardMessageKind.Start:
+                return channel.TryReceiveCommand(message, out arguments, out environment);
+            case GuardMessageKind.Deadlines when isLost:
+                killAt = Math.Min(killAt, message.Second);
+                break;
+            case GuardMessageKind.Deadlines:
+                (lostAt, killAt) = (message.First, message.Second);
+                break;
+            case GuardMessageKind.Signal when command == 0:
+                earlySignals.Add((int)message.First);
+                break;
+            case GuardMessageKind.Signal when message.Second == 0:
+                if (exitCode is null)
+                    PosixSignals.Send(command, (int)message.First);
+                else
+                    _ = tree.Signal((int)message.First);
+                break;
+        }
+
+        return true;
+    }
+
+    /// <summary>Reaps the children that have exited, and returns whether any is left.</summary>
+    private bool Reap()
+    {
+        int id;
+        while ((id = PosixSignals.Reap(-1, waits: false, out int code)) > 0)
+        {
+            if (id == command && exitCode is null)
+                (exitCode, exitedAt) = (isLost ? ExitCodes.LockLost : code, Now);
+        }
+
+        return id == 0;
+    }
+
+    /// <summary>Sends the signals that are due, and returns the time at which to look again.</summary>
+    private long Enforce()
+    {
+        long terminate = exitCode is null ? lostAt : Math.Min(lostAt, exitedAt + LeftoverPause);
+        long kill = exitCode is null ? killAt : Math.Min(killAt, exitedAt + LeftoverPause + LeftoverGrace);
+        long now = Now;
+        if (now >= kill)
+        {
+            if (exitCode is null)
+                PosixSignals.Send(command, PosixSignals.SIGKILL);
+            _ = tree.Kill();
+            if (!isUnkillable && now - kill > LeftoverGrace)
+            {
+                isUnkillable = true;
+                channel.Send(GuardMessageKind.Unkillable);
+            }
+
+            return now + (isUnkillable ? Second : Second / 200);
+        }
+
+        if (!isTerminated && now >= terminate)
+        {
+            isTerminated = true;
+            int count = tree.Signal(PosixSignals.SIGTERM);
+            if (count == 0 && exitCode is null)
+                PosixSignals.Send(command, PosixSignals.SIGTERM);
+            if (count > 0 && !isLost)
+                channel.Send(GuardMessageKind.Leftovers, count);
+        }
+
+        return isTerminated ? kill : terminate;
+    }
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    private static partial int Control(int descriptor, int command, int argument);
+
+    [LibraryImport("libc", EntryPoint = "prctl", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Control(int option, string value, nuint unused3, nuint unused4, nuint unused5);
+
+    [LibraryImport("libc", EntryPoint = "setpgid")]
+    private static partial int SetGroup(int process, int group);
+
+    [LibraryImport("libc", EntryPoint = "setsid")]
+    private static partial int NewSession();
+}
