@@ -14,6 +14,7 @@ internal sealed partial class HostedNode : IHostedLifecycleService
 {
     private readonly PaxtorOptions options;
     private readonly string section;
+    private readonly string cluster;
     private readonly IHostEnvironment? environment;
     private readonly ILogger log;
 
@@ -30,7 +31,9 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         this.section = section;
         this.environment = environment;
         log = loggers.CreateLogger("Paxtor.Node");
-        Node = new PaxtorNode(NodeSettings.Read(options), loggers, services);
+        NodeSettings settings = NodeSettings.Read(options);
+        cluster = settings.Cluster;
+        Node = new PaxtorNode(settings, loggers, services);
     }
 
     public PaxtorNode Node { get; }
@@ -48,8 +51,6 @@ internal sealed partial class HostedNode : IHostedLifecycleService
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        if (environment?.IsDevelopment() == true && options.Quorum is [PaxtorOptions.SingleQuorum])
-            LogSingle(log, Node.Name, options.Durability == DurabilityMode.Disk ? options.DataDirectory : "memory");
         try
         {
             DevelopmentDefaults.Prepare(options, environment);
@@ -59,6 +60,9 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         {
             throw new PaxtorConfigurationException(PaxtorOptionsValidator.InSection(e.Message, section), e);
         }
+
+        if (environment?.IsDevelopment() == true && options.Quorum is [PaxtorOptions.SingleQuorum])
+            LogSingle(log, Node.Name, options.Durability == DurabilityMode.Disk ? options.DataDirectory : "memory");
     }
 
     /// <summary>Called by hosts that do not call <see cref="StartingAsync"/>.</summary>
@@ -76,7 +80,7 @@ internal sealed partial class HostedNode : IHostedLifecycleService
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Node.DisposeAsync().AsTask();
 
-    private bool IsOf([NotNullWhen(true)] ProcessCell? process) => process?.Runtime.Cluster == options.Cluster;
+    private bool IsOf([NotNullWhen(true)] ProcessCell? process) => process?.Runtime.Cluster == cluster;
 
     [LoggerMessage(
         EventId = 207,
