@@ -249,6 +249,9 @@ internal sealed class PermanentNameRestarter
     {
         foreach (PermanentName name in names.Values.ToArray())
         {
+            // The revisions of an etcd that was restored from a snapshot begin lower again.
+            if (Math.Max(name.SpecRevision, name.ClaimRevision) > revision)
+                name.SpecRevision = name.ClaimRevision = 0;
             if (name.Spec is not null && !read.ContainsKey(NameKeys.Spec(name.Key)))
                 Record(NameKeys.Spec(name.Key), null, revision);
             if (name.Claim is not null && !read.ContainsKey(NameKeys.PermanentClaim(name.Key)))
