@@ -54,6 +54,7 @@ ensure() {
 command -v dotnet >/dev/null 2>&1 || { echo "The .NET SDK 10 is needed: https://dotnet.microsoft.com/download"; exit 1; }
 ensure patch patch
 ensure etcd etcd-server
+ensure etcdctl etcd-client
 ensure postgres postgresql
 ensure sshd openssh-server
 ensure ssh openssh-client
