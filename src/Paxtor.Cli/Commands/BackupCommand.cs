@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
+using Paxtor.Node;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
 
@@ -47,9 +48,9 @@ internal static class BackupCommand
             (parsed, cancellationToken) =>
                 StorageErrors.RunAsync(async () =>
                 {
-                    string path = parsed.GetRequiredValue(file);
+                    string path = Variables.PathOf(parsed.GetRequiredValue(file));
                     long revision;
-                    if (parsed.GetValue(data) is { } directory)
+                    if (DataDirectorySetting.Read("--data", parsed.GetValue(data)) is { } directory)
                     {
                         StoreSnapshot state = VoterDirectoryReader.Read(directory).State;
                         BackupFile.Write(path, TimeProvider.System.GetUtcNow(), state.Revision, state.Encode());

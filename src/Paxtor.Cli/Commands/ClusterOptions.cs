@@ -106,30 +106,21 @@ internal sealed class ClusterOptions
     {
         PaxtorOptions options = new()
         {
-            Name = isClient ? null : result.GetValue(name) ?? FromEnvironment("PAXTOR_NAME"),
-            Cluster = result.GetValue(cluster) ?? FromEnvironment("PAXTOR_CLUSTER") ?? new PaxtorOptions().Cluster,
-            SecretFile = result.GetValue(secretFile) ?? FromEnvironment("PAXTOR_SECRET_FILE"),
-            CertificateFile = result.GetValue(certificate) ?? FromEnvironment("PAXTOR_CERTIFICATE"),
-            CertificateKeyFile = result.GetValue(certificateKey) ?? FromEnvironment("PAXTOR_CERTIFICATE_KEY"),
-            AuthorityFile = result.GetValue(authority) ?? FromEnvironment("PAXTOR_AUTHORITY"),
-            RevocationFile = result.GetValue(revocation) ?? FromEnvironment("PAXTOR_REVOCATION_FILE"),
+            Name = isClient ? null : result.GetValue(name) ?? Variables.Read("PAXTOR_NAME"),
+            Cluster = result.GetValue(cluster) ?? Variables.ReadClean("PAXTOR_CLUSTER") ?? new PaxtorOptions().Cluster,
+            SecretFile = result.GetValue(secretFile) ?? Variables.Read("PAXTOR_SECRET_FILE"),
+            CertificateFile = result.GetValue(certificate) ?? Variables.Read("PAXTOR_CERTIFICATE"),
+            CertificateKeyFile = result.GetValue(certificateKey) ?? Variables.Read("PAXTOR_CERTIFICATE_KEY"),
+            AuthorityFile = result.GetValue(authority) ?? Variables.Read("PAXTOR_AUTHORITY"),
+            RevocationFile = result.GetValue(revocation) ?? Variables.Read("PAXTOR_REVOCATION_FILE"),
         };
         if (options.SecretFile is null)
-            options.Secret = FromEnvironment(Credentials.Secret);
+            options.Secret = Variables.Read(Credentials.Secret);
         if (!isClient && result.GetValue(sessionTimeToLive) is { } timeToLive)
             options.SessionTimeToLive = Seconds("--session-ttl", timeToLive);
         if (!isClient && result.GetValue(sessionMargin) is { } margin)
             options.SessionMargin = Seconds("--session-margin", margin);
-        string[] voters =
-            result.GetValue(quorum) is { Length: > 0 } given ? given
-            : FromEnvironment("PAXTOR_QUORUM") is { } text ? [text]
-            : [];
-        foreach (
-            string voter in voters.SelectMany(static v =>
-                v.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            )
-        )
-            options.Quorum.Add(voter);
+        options.QuorumOrigin = Variables.ReadList(result, quorum, "PAXTOR_QUORUM")?.Fill(options.Quorum);
         if (isClient && options.Quorum is [PaxtorOptions.SingleQuorum])
             throw new PaxtorConfigurationException(
                 $"--quorum is '{PaxtorOptions.SingleQuorum}': list the cluster's voters. To ask a node whose own setting is '{PaxtorOptions.SingleQuorum}', start it with Paxtor:Listen, such as 127.0.0.1:47401, and use --quorum NAME=127.0.0.1:47401. The node logs its NAME when it starts."
@@ -146,7 +137,7 @@ internal sealed class ClusterOptions
     {
         PaxtorOptions options = Read(result);
         options.RequestTimeout =
-            FromEnvironment(TimeoutVariable) is not { } text ? AskingTimeout
+            Variables.ReadClean(TimeoutVariable) is not { } text ? AskingTimeout
             : int.TryParse(text, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 60
                 ? TimeSpan.FromSeconds(seconds)
             : throw new PaxtorConfigurationException(
@@ -165,7 +156,4 @@ internal sealed class ClusterOptions
             );
         return TimeSpan.FromSeconds(seconds);
     }
-
-    private static string? FromEnvironment(string variable) =>
-        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value ? value : null;
 }

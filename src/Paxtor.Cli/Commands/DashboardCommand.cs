@@ -109,7 +109,7 @@ internal static class DashboardCommand
     {
         if (directory is not null)
             return QuorumAction.ReadSigner(directory, options);
-        if (Environment.GetEnvironmentVariable("PAXTOR_DATA") is not { Length: > 0 } usual)
+        if (Variables.Read(Variables.Data) is not { } usual)
             return null;
         try
         {

@@ -84,11 +84,9 @@ internal sealed class EngineOptions
     /// <summary>Sets the engine that the command line or the environment chooses.</summary>
     public void Apply(ParseResult result, PaxtorOptions options)
     {
-        string[] members =
-            result.GetValue(endpoints) is { Length: > 0 } given ? given
-            : FromEnvironment("PAXTOR_ETCD_ENDPOINTS") is { } text ? [text]
-            : [];
-        string name = result.GetValue(engine) ?? FromEnvironment("PAXTOR_ENGINE") ?? "quorum";
+        string name = result.GetValue(engine) ?? Variables.ReadClean("PAXTOR_ENGINE")?.ToLowerInvariant() ?? "quorum";
+        if (name is not ("quorum" or Etcd))
+            throw new PaxtorConfigurationException($"PAXTOR_ENGINE is '{name}': quorum or etcd is expected.");
         if (name != Etcd)
         {
             if (result.GetValue(endpoints) is { Length: > 0 })
@@ -101,21 +99,18 @@ internal sealed class EngineOptions
         EtcdOptions etcd = new()
         {
             AllowPlainHttp =
-                result.GetValue(allowPlainHttp) || FromEnvironment("PAXTOR_ETCD_ALLOW_PLAIN_HTTP") is "true" or "1",
-            Prefix = result.GetValue(prefix) ?? FromEnvironment("PAXTOR_ETCD_PREFIX"),
-            UserName = result.GetValue(user) ?? FromEnvironment("PAXTOR_ETCD_USER"),
-            PasswordFile = result.GetValue(passwordFile) ?? FromEnvironment("PAXTOR_ETCD_PASSWORD_FILE"),
-            AuthorityFile = result.GetValue(authority) ?? FromEnvironment("PAXTOR_ETCD_AUTHORITY"),
-            CertificateFile = result.GetValue(certificate) ?? FromEnvironment("PAXTOR_ETCD_CERTIFICATE"),
-            CertificateKeyFile = result.GetValue(certificateKey) ?? FromEnvironment("PAXTOR_ETCD_CERTIFICATE_KEY"),
+                result.GetValue(allowPlainHttp) || Variables.ReadSwitch("PAXTOR_ETCD_ALLOW_PLAIN_HTTP") == true,
+            ExactPrefix = Variables.ReadSwitch("PAXTOR_ETCD_EXACT_PREFIX") == true,
+            Prefix = result.GetValue(prefix) ?? Variables.ReadExact("PAXTOR_ETCD_PREFIX"),
+            UserName = result.GetValue(user) ?? Variables.Read("PAXTOR_ETCD_USER"),
+            PasswordFile = result.GetValue(passwordFile) ?? Variables.Read("PAXTOR_ETCD_PASSWORD_FILE"),
+            AuthorityFile = result.GetValue(authority) ?? Variables.Read("PAXTOR_ETCD_AUTHORITY"),
+            CertificateFile = result.GetValue(certificate) ?? Variables.Read("PAXTOR_ETCD_CERTIFICATE"),
+            CertificateKeyFile = result.GetValue(certificateKey) ?? Variables.Read("PAXTOR_ETCD_CERTIFICATE_KEY"),
         };
         if (etcd.PasswordFile is null)
-            etcd.Password = FromEnvironment(Credentials.EtcdPassword);
-        foreach (string member in members)
-            etcd.Endpoints.Add(member);
+            etcd.Password = Variables.ReadExact(Credentials.EtcdPassword);
+        etcd.EndpointsOrigin = Variables.ReadList(result, endpoints, "PAXTOR_ETCD_ENDPOINTS")?.Fill(etcd.Endpoints);
         options.UseEtcd(etcd);
     }
-
-    private static string? FromEnvironment(string variable) =>
-        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value ? value : null;
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Node;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Cli.Commands;
@@ -48,15 +49,15 @@ internal sealed class HostOptions
         try
         {
             options.Hosts = parsed.GetValue(hosts) is { Length: > 0 } given
-                ? [.. given.Select(HostOf)]
-                : HostsFile.Read(parsed.GetValue(file));
+                ? [.. given.Select(static host => HostOf(SettingText.Clean(host) ?? host))]
+                : HostsFile.Read(SettingText.CleanPath(parsed.GetValue(file)));
         }
         catch (PoolException e)
         {
             throw new PaxtorConfigurationException(e.Message, e);
         }
 
-        options.RemoteShell = parsed.GetValue(shell) ?? options.RemoteShell;
+        options.RemoteShell = SettingText.CleanPath(parsed.GetValue(shell)) ?? options.RemoteShell;
     }
 
     /// <summary>

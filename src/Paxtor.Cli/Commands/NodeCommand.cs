@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Running;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
@@ -80,13 +81,13 @@ internal static class NodeCommand
                     PaxtorOptions options = cluster.Read(result);
                     options.Listen = result.GetValue(listen);
                     options.Advertise = result.GetValue(advertise);
-                    options.Zone = result.GetValue(zone) ?? Environment.GetEnvironmentVariable("PAXTOR_ZONE");
-                    options.Found = result.GetValue(found) ?? ReadFound();
-                    options.DataDirectory = result.GetValue(data) ?? Environment.GetEnvironmentVariable("PAXTOR_DATA");
+                    options.Zone = result.GetValue(zone) ?? Variables.Read("PAXTOR_ZONE");
+                    options.Found = result.GetValue(found) ?? Variables.ReadSwitch("PAXTOR_FOUND") ?? true;
+                    options.DataDirectory = result.GetValue(data) ?? Variables.Read(Variables.Data);
                     TaskCompletionSource<Exception> fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
                     options.OnFatal = e => fatal.TrySetResult(e);
                     using ILoggerFactory logging = Logging.Factory(result.GetValue(log));
-                    using HealthServer? probes = HealthServer.Open(result.GetValue(health));
+                    using HealthServer? probes = HealthServer.Open(SettingText.Clean(result.GetValue(health)));
                     PaxtorNode node = await PaxtorNode
                         .StartAsync(options, logging, cancellationToken)
                         .ConfigureAwait(false);
@@ -109,12 +110,4 @@ internal static class NodeCommand
         );
         return command;
     }
-
-    private static bool ReadFound() =>
-        Environment.GetEnvironmentVariable("PAXTOR_FOUND") is not { Length: > 0 } text
-        || (
-            bool.TryParse(text, out bool found)
-                ? found
-                : throw new PaxtorConfigurationException($"PAXTOR_FOUND is '{text}': true or false is expected.")
-        );
 }

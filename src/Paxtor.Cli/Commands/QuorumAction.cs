@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
+using Paxtor.Node;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
@@ -33,7 +34,7 @@ internal static class QuorumAction
                 CommandErrors.RunAsync(async () =>
                 {
                     PaxtorOptions options = cluster.ReadToAsk(parsed);
-                    string? directory = parsed.GetValue(data) ?? Environment.GetEnvironmentVariable("PAXTOR_DATA");
+                    string? directory = parsed.GetValue(data) ?? Variables.Read(Variables.Data);
                     MemberSigner? signer = null;
                     if (changes || (options.Quorum.Count == 0 && directory is not null))
                         signer = ReadSigner(directory, options);
@@ -63,6 +64,7 @@ internal static class QuorumAction
     /// <exception cref="PaxtorConfigurationException">There is no directory, or it cannot be read.</exception>
     public static MemberSigner ReadSigner(string? directory, PaxtorOptions options)
     {
+        directory = DataDirectorySetting.Read("--data", directory);
         if (directory is null)
             throw new PaxtorConfigurationException(
                 "Only a voter may change the voters. Run this on the machine of a voter, and name its data directory with --data."

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Paxtor.Node;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Storage;
 
@@ -63,7 +64,8 @@ internal static class QuorumRecoverCommand
             (parsed, _) =>
                 StorageErrors.RunAsync(async () =>
                 {
-                    string directory = parsed.GetRequiredValue(data);
+                    string directory = DataDirectorySetting.Read("--data", parsed.GetValue(data))
+                        ?? parsed.GetRequiredValue(data);
                     VoterDirectory found = VoterDirectoryReader.Read(directory);
                     await ShowAsync(found).ConfigureAwait(false);
                     if (parsed.GetValue(show))

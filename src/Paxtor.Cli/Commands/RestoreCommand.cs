@@ -61,8 +61,8 @@ internal static class RestoreCommand
                         ?? throw new PaxtorConfigurationException(
                             $"--quorum is '{PaxtorOptions.SingleQuorum}': list the voters of the new cluster, even if there is only one. Then start that one with 'single' and its name."
                         );
-                    string path = parsed.GetRequiredValue(file),
-                        directory = parsed.GetRequiredValue(to);
+                    string path = Variables.PathOf(parsed.GetRequiredValue(file)),
+                        directory = Variables.PathOf(parsed.GetRequiredValue(to));
                     (
                         DateTimeOffset takenAt,
                         long revision,

@@ -68,7 +68,7 @@ internal static class SecretCommand
             (parsed, _) =>
                 StorageErrors.RunAsync(async () =>
                 {
-                    string secret = parsed.GetValue(from) is { } source
+                    string secret = SettingText.CleanPath(parsed.GetValue(from)) is { } source
                         ? Derive(
                             source,
                             new PeerAccess(
@@ -77,7 +77,7 @@ internal static class SecretCommand
                             )
                         )
                         : ClusterSecret.New().Reveal();
-                    if (parsed.GetValue(file) is { } path)
+                    if (parsed.GetValue(file) is { } given && Variables.PathOf(given) is var path)
                         await WriteAsync(path, secret).ConfigureAwait(false);
                     else if (parsed.GetValue(json))
                         Output.Json(new { Secret = secret });

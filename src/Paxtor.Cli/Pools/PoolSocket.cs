@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Paxtor.Foundation.Files;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Pools;
 
@@ -82,7 +83,7 @@ internal sealed class PoolSocket
 
     private static string Folder()
     {
-        if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } set)
+        if (SettingText.CleanPath(Environment.GetEnvironmentVariable(Variable)) is { } set)
             return System.IO.Path.GetFullPath(set);
         if (Environment.GetEnvironmentVariable("XDG_RUNTIME_DIR") is { Length: > 0 } runtime)
             return System.IO.Path.Combine(runtime, "paxtor");

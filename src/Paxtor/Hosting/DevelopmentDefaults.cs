@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Paxtor.Node;
 
 namespace Paxtor.Hosting;
 
@@ -20,16 +21,14 @@ internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environ
             || options.Engine is not null
         )
             return;
-        if (options.Quorum.All(string.IsNullOrWhiteSpace))
-        {
-            options.Quorum.Clear();
-            options.Quorum.Add(PaxtorOptions.SingleQuorum);
-        }
-
+        if (SettingText.Split(options.Quorum).Length == 0)
+            options.QuorumOrigin = new SettingOrigin([PaxtorOptions.SingleQuorum], "the defaults for Development").Fill(
+                options.Quorum
+            );
         if (
             IsSingle(options)
             && options.Durability == DurabilityMode.Disk
-            && string.IsNullOrWhiteSpace(options.DataDirectory)
+            && SettingText.Clean(options.DataDirectory) is null
         )
             options.DataDirectory = Path.Combine(environment.ContentRootPath, Folder, name.Length > 0 ? name : "data");
     }
@@ -49,6 +48,6 @@ internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environ
     }
 
     private static bool IsSingle(PaxtorOptions options) =>
-        options.Quorum is [{ } only]
-        && only.Trim().Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase);
+        SettingText.Split(options.Quorum) is [{ } only]
+        && only.Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase);
 }

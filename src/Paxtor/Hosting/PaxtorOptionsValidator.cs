@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 using Paxtor.Node;
@@ -30,6 +31,8 @@ internal sealed class PaxtorOptionsValidator(
                 SettingNames.Locks,
                 problems
             );
+            problems.AddRange(SettingNames.FindLists(configuration, typeof(PaxtorOptions)));
+            problems.AddRange(FindByteOrderMarks());
         }
 
         try
@@ -58,6 +61,17 @@ internal sealed class PaxtorOptionsValidator(
                 .Replace(PaxtorOptions.SectionName + ":", Named, StringComparison.Ordinal)
                 .Replace(Named, section + ":", StringComparison.Ordinal);
     }
+
+    /// <summary>Finds a variable that is ignored because its name begins with the byte order mark of its file.</summary>
+    private IEnumerable<string> FindByteOrderMarks() =>
+        configuration is IConfigurationSection own && ConfigurationLayer.RootOf(own) is { } root
+            ? root.GetSection("\uFEFF" + own.Path)
+                .AsEnumerable()
+                .Where(static pair => pair.Value is not null)
+                .Select(static pair =>
+                    $"The name of {pair.Key[1..]} begins with a byte order mark, so .NET ignores it. Save the environment file as UTF-8 without BOM."
+                )
+            : [];
 
     private void FindUnknown(
         IConfiguration from,
@@ -101,6 +115,18 @@ internal static class SettingNames
     public static readonly IReadOnlyList<string> Locks = NamesOf(typeof(LockServiceOptions));
 
     public static bool IsSetting(string name) => Node.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Whether a setting of a class of options is a single text.</summary>
+    public static bool IsText(Type options, string name) =>
+        options.GetProperty(name, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase)?.PropertyType
+        == typeof(string);
+
+    /// <summary>Returns an error for each text that is set as a list, which the binder would ignore.</summary>
+    public static IEnumerable<string> FindLists(IConfiguration section, Type options) =>
+        section
+            .GetChildren()
+            .Where(child => IsText(options, child.Key) && child.GetChildren().Any())
+            .Select(static child => $"{child.Path} is set as a list, but takes a single text.");
 
     /// <summary>Returns the most similar setting, or null.</summary>
     public static string? Nearest(string name, IReadOnlyList<string> settings)

@@ -26,6 +26,9 @@ internal sealed class NodeSettings
 
     public required IReadOnlyList<VoterAddress> Voters { get; init; }
 
+    /// <summary>The voters or the servers of the engine as they were set, and their source. For the log.</summary>
+    public required SettingOrigin Origin { get; init; }
+
     /// <summary>The engine, or null for the embedded quorum.</summary>
     public required StoreEngine? Engine { get; init; }
 
@@ -87,13 +90,14 @@ internal sealed class NodeSettings
         ArgumentNullException.ThrowIfNull(options);
         List<string> warnings = [];
         TimingSetting.Check(options, warnings);
-        if (!NodeName.IsValidCluster(options.Cluster))
+        string cluster = SettingText.Clean(options.Cluster) ?? "";
+        if (!NodeName.IsValidCluster(cluster))
             throw new PaxtorConfigurationException(
-                $"Paxtor:Cluster is '{options.Cluster}': 1 to {NodeName.MaxNameChars} ASCII letters, digits, '-', '_', '.' are expected, the same on every node."
+                $"Paxtor:Cluster is '{SettingText.Show(cluster)}': 1 to {NodeName.MaxNameChars} ASCII letters, digits, '-', '_', '.' are expected, the same on every node."
             );
-        string? listen = string.IsNullOrWhiteSpace(options.Listen) ? null : options.Listen.Trim();
-        string? advertise = string.IsNullOrWhiteSpace(options.Advertise) ? null : options.Advertise.Trim();
-        string? directory = string.IsNullOrWhiteSpace(options.DataDirectory) ? null : options.DataDirectory;
+        string? listen = SettingText.Clean(options.Listen);
+        string? advertise = SettingText.Clean(options.Advertise);
+        string? directory = SettingText.Clean(options.DataDirectory);
         if (options.Durability is not (DurabilityMode.Disk or DurabilityMode.Memory))
             throw new PaxtorConfigurationException(
                 $"Paxtor:Durability has no value {(int)options.Durability}: Disk or Memory is expected."
@@ -101,20 +105,26 @@ internal sealed class NodeSettings
 
         CheckLocks(options.Locks);
         if (options.Engine is { } engine)
-            EngineSetting.Check(options, engine);
-        IReadOnlyList<VoterAddress>? named = options.Engine is null ? QuorumSetting.Read(options.Quorum) : [];
-        string? used = options.Engine is null && options.Durability == DurabilityMode.Disk ? directory : null;
+            EngineSetting.Check(options, engine, cluster);
+        SettingOrigin origin = options.Engine?.ReadServers() ?? SettingOrigin.Of(options.Quorum, options.QuorumOrigin);
+        if (origin.Warning is { } mixed)
+            warnings.Add(mixed);
+        IReadOnlyList<VoterAddress>? named = options.Engine is null ? ReadVoters(origin) : [];
+        string? used =
+            options.Engine is null && options.Durability == DurabilityMode.Disk
+                ? DataDirectorySetting.Read("Paxtor:DataDirectory", options.DataDirectory, warnings)
+                : null;
         string name = ReadName(options.Name, used, votes: named is null || used is not null);
         IReadOnlyList<VoterAddress> voters = named ?? [new VoterAddress(name, listen ?? "localhost:0")];
         VoterAddress? self = voters.FirstOrDefault(v => string.Equals(v.Name, name, StringComparison.Ordinal));
         bool votes = self is not null || used is not null || options.JoinsVoters;
         if (self is null && used is not null && listen is null)
             throw new PaxtorConfigurationException(
-                $"This node's name, {name}, is not in Paxtor:Quorum ({string.Join(", ", voters.Select(static v => v.Name))}), but Paxtor:DataDirectory is set. If this node is one of those voters, set Paxtor:Name to its name there. If it shall become a voter later, set Paxtor:Listen, such as '*:4700'. If it shall never vote, remove Paxtor:DataDirectory."
+                $"This node's name, {name}, is not in Paxtor:Quorum ({string.Join(", ", voters.Select(static v => v.Name))}), but Paxtor:DataDirectory is set. If this node is one of those voters, set Paxtor:Name to its name there. If it shall become a voter later, set Paxtor:Listen, such as '*:4700'. If it shall never vote, remove Paxtor:DataDirectory.{SourceOf(origin)}"
             );
         if (named is [_] && self is not null)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Quorum names only this node. If this node is the only voter, set Paxtor:Quorum to '{PaxtorOptions.SingleQuorum}'. If not, name all voters: otherwise each node would grant every lock by itself."
+                $"Paxtor:Quorum names only this node. If this node is the only voter, set Paxtor:Quorum to '{PaxtorOptions.SingleQuorum}'. If not, name all voters: otherwise each node would grant every lock by itself.{SourceOf(origin)}"
             );
         if (named is { Count: > 1 } && named.Count % 2 == 0)
             warnings.Add(
@@ -138,14 +148,15 @@ internal sealed class NodeSettings
         return new NodeSettings
         {
             Name = name,
-            Cluster = options.Cluster,
+            Cluster = cluster,
             Listen = listens,
             Advertise = advertise ?? (named is null ? null : self?.Endpoint),
             Voters = voters,
+            Origin = origin,
             Engine = options.Engine,
             IsVoter = votes,
             MayFound = options.Found,
-            Zone = options.Zone?.Trim() ?? "",
+            Zone = SettingText.Clean(options.Zone) ?? "",
             DataDirectory = used,
             Credentials = credentials,
             SessionTimeToLive = options.SessionTimeToLive,
@@ -165,6 +176,24 @@ internal sealed class NodeSettings
             Warnings = warnings,
         };
     }
+
+    private static IReadOnlyList<VoterAddress>? ReadVoters(SettingOrigin origin)
+    {
+        try
+        {
+            return QuorumSetting.Read(origin.Entries);
+        }
+        catch (PaxtorConfigurationException e) when (SourceOf(origin) is { Length: > 0 } source)
+        {
+            throw new PaxtorConfigurationException(e.Message + source, e);
+        }
+    }
+
+    /// <summary>Returns the end of an error about the voters, which says where they were set.</summary>
+    private static string SourceOf(SettingOrigin origin) =>
+        origin.Warning is { } warning ? $" {warning}"
+        : origin.Source == SettingOrigin.Code ? ""
+        : $" The value comes from {origin.Source}.";
 
     /// <summary>
     /// Returns the endpoint to listen on for a voter without <see cref="PaxtorOptions.Listen"/>. If its host is a DNS
@@ -268,14 +297,13 @@ internal sealed class NodeSettings
     {
         // The data belongs to a node name. The names of the program and the machine can change: a test host runs the
         // same application, and a new container uses the same volume.
-        if (string.IsNullOrWhiteSpace(setting))
+        if (SettingText.Clean(setting) is not { } name)
             return
                 directory is not null
                 && IdentityStore.FindNodeName(directory) is { } recorded
                 && NodeName.IsValid(recorded)
                 ? recorded
                 : DefaultName(votes);
-        string name = setting.Trim();
         return NodeName.IsValid(name)
             ? name
             : throw new PaxtorConfigurationException(
@@ -311,16 +339,16 @@ internal static class EngineSetting
     /// <exception cref="PaxtorConfigurationException">
     /// Another setting contradicts the engine, or a setting of the engine is wrong.
     /// </exception>
-    public static void Check(PaxtorOptions options, StoreEngine engine)
+    public static void Check(PaxtorOptions options, StoreEngine engine, string cluster)
     {
         string? other =
-            options.Quorum.Count > 0 ? "Paxtor:Quorum"
-            : !string.IsNullOrWhiteSpace(options.DataDirectory) ? "Paxtor:DataDirectory"
+            SettingText.Split(options.Quorum).Length > 0 ? "Paxtor:Quorum"
+            : SettingText.Clean(options.DataDirectory) is not null ? "Paxtor:DataDirectory"
             : null;
         if (other is not null)
             throw new PaxtorConfigurationException(
                 $"{other} and {engine.Setting} contradict each other: with the engine {engine.Name}, this node does not vote and keeps no data. Set only one of them."
             );
-        engine.Check(options.Cluster);
+        engine.Check(cluster);
     }
 }

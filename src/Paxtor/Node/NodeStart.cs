@@ -20,6 +20,7 @@ internal static partial class NodeStart
     )
     {
         ILogger logger = loggers.CreateLogger("Paxtor.Node");
+        LogOrigin(logger, settings);
         foreach (string warning in settings.Warnings)
             LogWarning(logger, warning);
         long incarnation = NewIncarnation();
@@ -83,6 +84,22 @@ internal static partial class NodeStart
         }
     }
 
+    private static void LogOrigin(ILogger logger, NodeSettings settings)
+    {
+        string listed = string.Join(", ", SettingText.Split(settings.Origin.Entries));
+        if (settings.Engine is { } engine)
+            LogEngine(
+                logger,
+                settings.Name,
+                listed.Length > 0 ? $"{engine.Name} at {listed}" : engine.Name,
+                settings.Origin.Source
+            );
+        else if (listed.Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase))
+            LogVoters(logger, settings.Name, $"{PaxtorOptions.SingleQuorum} (only itself)", settings.Origin.Source);
+        else
+            LogVoters(logger, settings.Name, listed, settings.Origin.Source);
+    }
+
     private static string Subject(NodeSettings settings) =>
         settings.Listen is { } listen ? $"Paxtor:Listen '{listen}'" : "Paxtor";
 
@@ -103,6 +120,20 @@ internal static partial class NodeStart
     private static long NewIncarnation() =>
         (BootTimeProvider.Instance.GetUtcNow().ToUnixTimeMilliseconds() << 10)
         | (uint)RandomNumberGenerator.GetInt32(1 << 10);
+
+    [LoggerMessage(
+        EventId = 230,
+        Level = LogLevel.Information,
+        Message = "The node {Node} starts with the voters {Voters}, from {Source}."
+    )]
+    private static partial void LogVoters(ILogger logger, string node, string voters, string source);
+
+    [LoggerMessage(
+        EventId = 231,
+        Level = LogLevel.Information,
+        Message = "The node {Node} starts with the engine {Engine}, from {Source}."
+    )]
+    private static partial void LogEngine(ILogger logger, string node, string engine, string source);
 
     [LoggerMessage(EventId = 200, Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);

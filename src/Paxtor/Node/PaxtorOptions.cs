@@ -1,3 +1,4 @@
+using Paxtor.Node;
 using Paxtor.Quorum.Voter;
 
 namespace Paxtor;
@@ -46,9 +47,12 @@ public sealed class PaxtorOptions
     /// <c>n1@n1.example</c> at the endpoint <c>n1.example:4700</c>. If the address has changed, write the name,
     /// <c>=</c> and the endpoint: <c>n1@10.0.0.1=10.1.0.1:4700</c>. One entry may contain several, separated by commas.
     /// The single word <c>single</c> makes this node the only voter. Required, except for another <see cref="Engine"/>.
-    /// The environment variable is <c>Paxtor__Quorum__0</c>.
+    /// In a configuration it is a text or a list, and the last source that sets it wins as a whole.
     /// </summary>
     public IList<string> Quorum { get; } = [];
+
+    /// <summary>Where <see cref="Quorum"/> was read. Null if only code has set it.</summary>
+    internal SettingOrigin? QuorumOrigin { get; set; }
 
     /// <summary>
     /// The engine, if it is not the embedded quorum. A package sets it, such as <c>Paxtor.Etcd</c> by <c>UseEtcd</c>.

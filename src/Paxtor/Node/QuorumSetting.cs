@@ -16,12 +16,7 @@ internal static class QuorumSetting
     /// <exception cref="PaxtorConfigurationException">The voters are missing or wrong.</exception>
     public static IReadOnlyList<VoterAddress>? Read(IEnumerable<string> setting)
     {
-        string[] entries =
-        [
-            .. setting.SelectMany(static e =>
-                (e ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            ),
-        ];
+        string[] entries = SettingText.Split(setting);
         if (entries.Length == 0)
             throw new PaxtorConfigurationException(
                 $"Paxtor:Quorum is missing: name all voters, such as {Example}, the same on every node. If this node is the only voter, set it to '{PaxtorOptions.SingleQuorum}'."

@@ -22,12 +22,12 @@ internal sealed class SecuritySetting
     /// <exception cref="PaxtorConfigurationException">The settings contradict each other.</exception>
     public SecuritySetting(PaxtorOptions options)
     {
-        secret = NotBlank(options.Secret);
-        secretFile = NotBlank(options.SecretFile);
-        certificateFile = NotBlank(options.CertificateFile);
-        certificateKeyFile = NotBlank(options.CertificateKeyFile);
-        authorityFile = NotBlank(options.AuthorityFile);
-        revocationFile = NotBlank(options.RevocationFile);
+        secret = SettingText.Clean(options.Secret);
+        secretFile = SettingText.CleanPath(options.SecretFile);
+        certificateFile = SettingText.CleanPath(options.CertificateFile);
+        certificateKeyFile = SettingText.CleanPath(options.CertificateKeyFile);
+        authorityFile = SettingText.CleanPath(options.AuthorityFile);
+        revocationFile = SettingText.CleanPath(options.RevocationFile);
         isLoopbackOnly = options.IsLoopbackOnly;
         Check();
     }
@@ -80,8 +80,6 @@ internal sealed class SecuritySetting
             );
         }
     }
-
-    private static string? NotBlank(string? text) => string.IsNullOrWhiteSpace(text) ? null : text;
 
     private void Check()
     {

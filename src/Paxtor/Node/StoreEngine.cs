@@ -36,6 +36,9 @@ public abstract class StoreEngine
     /// <exception cref="PaxtorConfigurationException">A setting of the engine is wrong.</exception>
     public abstract ICoordinationStore CreateStore(StoreEngineContext context);
 
+    /// <summary>The addresses of the engine's servers and their source, for the log. Null if it has none.</summary>
+    internal virtual SettingOrigin? ReadServers() => null;
+
     /// <summary>The clock of the nodes. A test cluster has its own.</summary>
     internal virtual TimeProvider Time => BootTimeProvider.Instance;
 
