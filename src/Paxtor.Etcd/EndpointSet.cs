@@ -3,6 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Etcd.Wire;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd;
 
@@ -14,6 +15,8 @@ namespace Paxtor.Etcd;
 /// or, without any, to a probe. When it fails or responds slowly, all members are probed at once, and the first that
 /// responds serves. Later the leader takes over, once it has responded to a probe too.</para>
 /// <para>A proof counts from the sending of its request, since the quorum existed at some time after that.</para>
+/// <para>At the start, no member serves until each has responded or failed. Otherwise two nodes that list the same two
+/// clusters could each take a lock in the one that responded first.</para>
 /// </remarks>
 internal sealed partial class EndpointSet : IDisposable
 {
@@ -44,6 +47,8 @@ internal sealed partial class EndpointSet : IDisposable
     private readonly EtcdEndpoint[] endpoints;
     private readonly (string Name, string Password)? user;
     private readonly byte[] probeFrame;
+    private readonly TransactionReader reader;
+    private readonly ContinuityGuard guard;
     private readonly QuorumObservers observers;
     private readonly ILogger logger;
     private readonly LoopTimer timer;
@@ -51,6 +56,9 @@ internal sealed partial class EndpointSet : IDisposable
 
     /// <summary>Whether the current member has failed since its last proof.</summary>
     private bool suspect;
+
+    /// <summary>The last member that responded to a probe, and when that was sent.</summary>
+    private (EtcdEndpoint Endpoint, long SentAt)? responder;
 
     private string? token;
 
@@ -66,6 +74,8 @@ internal sealed partial class EndpointSet : IDisposable
         EventLoop loop,
         EtcdSettings settings,
         byte[] probeFrame,
+        TransactionReader reader,
+        ContinuityGuard guard,
         QuorumObservers observers,
         ILogger logger
     )
@@ -73,6 +83,8 @@ internal sealed partial class EndpointSet : IDisposable
         this.loop = loop;
         user = settings.User;
         this.probeFrame = probeFrame;
+        this.reader = reader;
+        this.guard = guard;
         this.observers = observers;
         this.logger = logger;
         lastProof = loop.Time.GetTimestamp();
@@ -86,7 +98,7 @@ internal sealed partial class EndpointSet : IDisposable
     }
 
     /// <summary>The member that serves, or null while none is known to have a quorum.</summary>
-    public EtcdEndpoint? Ready => suspect ? null : current;
+    public EtcdEndpoint? Ready => suspect || guard.IsSplit ? null : current;
 
     /// <summary>The addresses in the settings, with the connections to them.</summary>
     public (Uri Address, GrpcChannel Channel)[] Connections =>
@@ -97,10 +109,12 @@ internal sealed partial class EndpointSet : IDisposable
 
     /// <summary>The reasons why members do not serve, for messages; empty if none has failed.</summary>
     public string Problem =>
-        string.Join(
-            "; ",
-            endpoints.Where(static e => e.Failure.Length > 0).Select(static e => $"{e.Address}: {e.Failure}")
-        );
+        guard.IsBlocked
+            ? guard.Problem
+            : string.Join(
+                "; ",
+                endpoints.Where(static e => e.Failure.Length > 0).Select(static e => $"{e.Address}: {e.Failure}")
+            );
 
     /// <summary>Called when a member begins to serve, also when it is the same one again.</summary>
     public Action? OnReady { get; set; }
@@ -112,10 +126,41 @@ internal sealed partial class EndpointSet : IDisposable
         timer.Arm(TickInterval);
     }
 
+    /// <summary>Checks a linearizable response with the <see cref="ContinuityGuard"/>.</summary>
+    /// <param name="endpoint">The member that has responded.</param>
+    /// <param name="frame">The request.</param>
+    /// <param name="expected">What was known when the request was sent.</param>
+    /// <param name="reply">The reply.</param>
+    /// <returns>The same reply, or a broken one if it must not be used.</returns>
+    public GrpcReply Check(EtcdEndpoint endpoint, byte[] frame, Expectation expected, GrpcReply reply)
+    {
+        if (!reply.IsOk)
+            return reply;
+        TokenKeys? keys;
+        try
+        {
+            keys = frame == probeFrame ? TokenKeys.Of(reader.Read(TokenKeys.Read, reply.Body)) : null;
+        }
+        catch (Exception e) when (e is WireFormatException or InvalidDataException)
+        {
+            return GrpcReply.Broken($"its response is malformed: {e.Message}", sent: true);
+        }
+
+        return
+            guard.Admit(endpoint.Address, ResponseHeader.Of(reply.Body), expected)
+            && (keys is null || guard.Admit(keys, expected))
+            ? reply
+            : GrpcReply.Broken("its response does not continue the history that this node has seen", sent: true);
+    }
+
     /// <summary>Records that a member gave a linearizable response.</summary>
     public void Prove(EtcdEndpoint endpoint, long sentAt)
     {
         endpoint.Failure = "";
+
+        // A quorum is of no use without a session. Without proofs the probes go on, and notice the remedy.
+        if (guard.IsBlocked)
+            return;
         lastProof = Math.Max(lastProof, sentAt);
         if (loop.Time.GetTimestamp() - lastProof >= loop.Time.ToTimestamp(QuorumLostAfter))
             return;
@@ -173,6 +218,7 @@ internal sealed partial class EndpointSet : IDisposable
         }
         else if (
             !observers.HasQuorum
+            && !guard.IsBlocked
             && now - lastProof >= loop.Time.ToTimestamp(QuorumLostAfter)
             && Problem != loggedProblem
         )
@@ -216,7 +262,7 @@ internal sealed partial class EndpointSet : IDisposable
 
     private void Send(EtcdEndpoint endpoint)
     {
-        Probe probe = new(loop.Time.GetTimestamp());
+        Probe probe = new(loop.Time.GetTimestamp(), guard.Expected);
         endpoint.Probe = probe;
         bool authenticates = user is not null && token is null && !tokensUnwanted;
         string method = authenticates ? GrpcMethod.Authenticate : GrpcMethod.Range;
@@ -252,6 +298,8 @@ internal sealed partial class EndpointSet : IDisposable
             return;
         }
 
+        reply = Check(endpoint, probeFrame, probe.Expected, reply);
+
         // etcd refuses a read that is not permitted only after it has reached the quorum. The calls report the refusal.
         bool proven = reply.IsOk || (reply.End == GrpcEnd.Status && reply.Code == GrpcCode.PermissionDenied);
         if (!proven)
@@ -262,9 +310,27 @@ internal sealed partial class EndpointSet : IDisposable
             return;
         }
 
-        Prove(endpoint, probe.SentAt);
         if (!endpoint.IsKnown)
             _ = AskStatusAsync(endpoint, token);
+        responder = (endpoint, probe.SentAt);
+        endpoint.Failure = "";
+        if (current is null)
+            Settle(endpoint);
+        else
+            Serve(endpoint, probe.SentAt);
+    }
+
+    /// <summary>Records that a member has responded or failed at the start. When all have, one serves.</summary>
+    private void Settle(EtcdEndpoint endpoint)
+    {
+        endpoint.IsSettled = true;
+        if (current is null && responder is { } responded && Array.TrueForAll(endpoints, static e => e.IsSettled))
+            Serve(responded.Endpoint, responded.SentAt);
+    }
+
+    private void Serve(EtcdEndpoint endpoint, long provenAt)
+    {
+        Prove(endpoint, provenAt);
         bool wanted = endpoint.IsWanted;
         endpoint.IsWanted = false;
         if (Ready is not null && !wanted)
@@ -278,6 +344,12 @@ internal sealed partial class EndpointSet : IDisposable
 
     private void OnToken(EtcdEndpoint endpoint, GrpcReply reply)
     {
+        if (reply.IsOk && !guard.Admit(endpoint.Address, ResponseHeader.Of(reply.Body)))
+        {
+            OnProbeFailed(endpoint, "it belongs to another cluster");
+            return;
+        }
+
         if (reply.IsOk)
             token = MaintenanceCodec.ReadToken(reply.Body);
         else if (reply.Message == "etcdserver: authentication is not enabled")
@@ -293,7 +365,7 @@ internal sealed partial class EndpointSet : IDisposable
 
     private void OnProbeFailed(EtcdEndpoint endpoint, string why)
     {
-        endpoint.Failure = why;
+        Settle(endpoint);
         Suspect(endpoint, why);
     }
 
@@ -322,7 +394,7 @@ internal sealed partial class EndpointSet : IDisposable
 
     private void OnStatus(EtcdEndpoint endpoint, EtcdMemberStatus status)
     {
-        if (disposed)
+        if (disposed || !guard.Admit(endpoint.Address, status.Header))
             return;
         if (!endpoint.IsKnown)
         {
@@ -381,6 +453,9 @@ internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
     /// <summary>The reason why the last call or probe failed; empty after a success.</summary>
     public string Failure { get; set; } = "";
 
+    /// <summary>Whether a probe of the member has ended.</summary>
+    public bool IsSettled { get; set; }
+
     /// <summary>Whether the member's version is known.</summary>
     public bool IsKnown { get; set; }
 
@@ -400,12 +475,14 @@ internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
 /// <summary>
 /// A linearizable read that shows whether a member has a quorum, or the request for a token before it.
 /// </summary>
-internal sealed class Probe(long sentAt) : IDisposable
+internal sealed class Probe(long sentAt, Expectation expected) : IDisposable
 {
     private readonly CancellationTokenSource cancellation = new();
 
     /// <summary>The timestamp at which it was sent.</summary>
     public long SentAt => sentAt;
+
+    public Expectation Expected => expected;
 
     public CancellationToken Token => cancellation.Token;
 

@@ -24,6 +24,7 @@ internal sealed class EtcdCallDispatcher
 
     private readonly EventLoop loop;
     private readonly EndpointSet endpoints;
+    private readonly ContinuityGuard guard;
     private readonly StoreLimits limits;
     private readonly long timeout;
 
@@ -38,10 +39,11 @@ internal sealed class EtcdCallDispatcher
     private bool sweeps;
     private bool closed;
 
-    public EtcdCallDispatcher(EventLoop loop, EndpointSet endpoints, EtcdSettings settings)
+    public EtcdCallDispatcher(EventLoop loop, EndpointSet endpoints, ContinuityGuard guard, EtcdSettings settings)
     {
         this.loop = loop;
         this.endpoints = endpoints;
+        this.guard = guard;
         limits = settings.Limits;
         timeout = loop.Time.ToTimestamp(settings.RequestTimeout);
         sweepTimer = loop.CreateTimer(static s => ((EtcdCallDispatcher)s!).OnSweep(), this);
@@ -88,6 +90,10 @@ internal sealed class EtcdCallDispatcher
     {
         if (call.Completion.IsCompleted)
             return;
+
+        // A member reports the time to live of a lease with its own revision, which may lag.
+        if (call.Method != GrpcMethod.LeaseTimeToLive)
+            call.Reply = endpoints.Check(call.Endpoint, call.Frame, call.Expected, call.Reply);
         CallVerdict verdict = EtcdErrors.Of(call.Reply);
         switch (verdict)
         {
@@ -157,6 +163,7 @@ internal sealed class EtcdCallDispatcher
         call.Send(
             endpoint,
             endpoints.Token,
+            guard.Expected,
             loop.Time.GetTimestamp(),
             limits.MaxResponseBytes + AnswerOverheadBytes,
             loop
@@ -193,7 +200,12 @@ internal sealed class EtcdCallDispatcher
                 new OutcomeUnknownException($"{call.Endpoint.Address} did not respond in time. {MayHaveHappened}")
             );
         else
-            Fail(call, new NoQuorumException($"No etcd member with a quorum responds: {why}."));
+            Fail(
+                call,
+                new NoQuorumException(
+                    guard.IsBlocked ? guard.Problem : $"No etcd member with a quorum responds: {why}."
+                )
+            );
         if (isOut)
             call.Cancel();
     }
@@ -259,6 +271,9 @@ internal sealed class EtcdCall : LoopItem
     /// <summary>The timestamp of the last attempt.</summary>
     public long SentAt { get; private set; }
 
+    /// <summary>What was known of etcd when the last attempt was sent.</summary>
+    public Expectation Expected { get; private set; }
+
     /// <summary>The user's token that the last attempt carried.</summary>
     public string? Token { get; private set; }
 
@@ -266,13 +281,14 @@ internal sealed class EtcdCall : LoopItem
     public bool IsOut => attempt is not null;
 
     /// <summary>The end of the last attempt.</summary>
-    public GrpcReply Reply { get; private set; }
+    public GrpcReply Reply { get; set; }
 
     /// <summary>Starts an attempt. It begins on the loop and goes on in the thread pool.</summary>
-    public void Send(EtcdEndpoint endpoint, string? token, long now, int maxBytes, EventLoop loop)
+    public void Send(EtcdEndpoint endpoint, string? token, Expectation expected, long now, int maxBytes, EventLoop loop)
     {
         Endpoint = endpoint;
         Token = token;
+        Expected = expected;
         SentAt = now;
         attempt = new CancellationTokenSource();
         _ = SendAsync(endpoint.Channel, maxBytes, loop, attempt.Token);

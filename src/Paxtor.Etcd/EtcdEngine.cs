@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Paxtor.Coordination;
 using Paxtor.Hosting;
+using Paxtor.Node;
 
 namespace Paxtor.Etcd;
 
@@ -37,8 +38,15 @@ internal sealed class EtcdEngine : StoreEngine
         new EtcdStore(
             context.Loop,
             Read(context.Cluster, context.RequestTimeout),
-            context.LoggerFactory.CreateLogger("Paxtor.Etcd")
+            context.LoggerFactory.CreateLogger("Paxtor.Etcd"),
+            context.Node is { } node ? node.LoseSession : null
         );
+
+    internal override SettingOrigin ReadServers()
+    {
+        EtcdOptions options = read();
+        return SettingOrigin.Of(options.Endpoints, options.EndpointsOrigin);
+    }
 
     private EtcdSettings Read(string cluster, TimeSpan requestTimeout)
     {
@@ -82,10 +90,12 @@ internal static class EtcdBinding
             );
         CheckNames(section, Settings);
         CheckNames(section.GetSection(nameof(EtcdOptions.Limits)), LimitSettings);
+        if (SettingNames.FindLists(section, typeof(EtcdOptions)).FirstOrDefault() is { } list)
+            throw new PaxtorConfigurationException(list);
         EtcdOptions options = new();
         try
         {
-            section.Bind(options);
+            ConfigurationBinding.Bind(section, options, nameof(EtcdOptions.Endpoints));
         }
         catch (InvalidOperationException e)
         {
@@ -93,8 +103,7 @@ internal static class EtcdBinding
             throw new PaxtorConfigurationException($"{section.Path}: {e.Message}", e);
         }
 
-        if (section[nameof(EtcdOptions.Endpoints)] is { Length: > 0 } text)
-            options.Endpoints.Add(text);
+        options.EndpointsOrigin = LayeredList.Read(section, nameof(EtcdOptions.Endpoints))?.Fill(options.Endpoints);
         return options;
     }
 

@@ -37,6 +37,7 @@ internal sealed class EtcdLeaseKeepAlive
     public EtcdLeaseKeepAlive(
         EventLoop loop,
         EndpointSet endpoints,
+        ContinuityGuard guard,
         EtcdCallDispatcher calls,
         LeaseCodec codec,
         byte[] probeFrame
@@ -46,7 +47,7 @@ internal sealed class EtcdLeaseKeepAlive
         this.endpoints = endpoints;
         this.calls = calls;
         this.probeFrame = probeFrame;
-        stream = new KeepAliveStream(loop, endpoints, codec);
+        stream = new KeepAliveStream(loop, endpoints, guard, codec);
         timer = loop.CreateTimer(static s => ((EtcdLeaseKeepAlive)s!).OnTimer(), this);
     }
 
@@ -133,7 +134,8 @@ internal sealed class EtcdLeaseKeepAlive
 }
 
 /// <summary>The stream that renews all leases of this store. Responses come in the order of the requests.</summary>
-internal sealed class KeepAliveStream(EventLoop loop, EndpointSet endpoints, LeaseCodec codec) : IGrpcStreamHandler
+internal sealed class KeepAliveStream(EventLoop loop, EndpointSet endpoints, ContinuityGuard guard, LeaseCodec codec)
+    : IGrpcStreamHandler
 {
     private const int MaxAnswerBytes = 1 << 16;
 
@@ -190,7 +192,10 @@ internal sealed class KeepAliveStream(EventLoop loop, EndpointSet endpoints, Lea
             return;
         }
 
-        asked.Dequeue().Completion.TrySetResult(answer);
+        if (guard.Admit(endpoint!.Address, answer.Header))
+            asked.Dequeue().Completion.TrySetResult(answer);
+        else
+            Broken("it belongs to another cluster");
     }
 
     public void OnEnded(GrpcStream from, GrpcReply reason)

@@ -6,7 +6,7 @@ using Paxtor.Foundation.Time;
 namespace Paxtor.Etcd;
 
 /// <summary>Reads the state of etcd's members, for people.</summary>
-internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, EtcdSettings settings)
+internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, ContinuityGuard guard, EtcdSettings settings)
 {
     private const int MaxAnswerBytes = 1 << 20;
 
@@ -55,15 +55,29 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, EtcdSet
         }
 
         // The list is missing if no member has answered yet, or if the user may not read it.
+        bool isSplit =
+            answers.Where(static a => a.IsReached).DistinctBy(static a => a.Status.Header.Cluster).Count() > 1;
         IReadOnlyList<ListedMember> members =
-            listed.Count > 0 ? listed : Array.ConvertAll(answers, static a => a.Member);
-        return await Task.WhenAll(
+            listed.Count > 0 && !isSplit ? listed : Array.ConvertAll(answers, static a => a.Member);
+        PaxtorVoterStatus[] voters = await Task.WhenAll(
                 members
                     .Where(static m => !m.IsLearner)
                     .OrderBy(static m => m.Name, StringComparer.Ordinal)
                     .Select(m => DescribeAsync(m, members, answers, token))
             )
             .ConfigureAwait(false);
+        string problem = guard.Problem;
+        return !isSplit && problem.Length == 0
+            ? voters
+            : Array.ConvertAll(voters, voter =>
+                voter with
+                {
+                    HasQuorum = false,
+                    Problem = isSplit
+                        ? $"The endpoints belong to different etcd clusters, this one to {voter.ClusterId ?? "an unknown one"}. List the members of one cluster."
+                        : problem,
+                }
+            );
     }
 
     private async Task<PaxtorVoterStatus> DescribeAsync(

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Node;
 
 namespace Paxtor.Etcd;
 
@@ -16,6 +17,9 @@ public sealed class EtcdOptions
     /// </summary>
     public IList<string> Endpoints { get; } = [];
 
+    /// <summary>Where <see cref="Endpoints"/> were read. Null if only code has set them.</summary>
+    internal SettingOrigin? EndpointsOrigin { get; set; }
+
     /// <summary>
     /// Whether endpoints beyond this machine may begin with <c>http://</c>. Then keys and the user's password travel
     /// unencrypted. Default false.
@@ -27,6 +31,12 @@ public sealed class EtcdOptions
     /// and no prefix may be the beginning of another one. Default: <see cref="PaxtorOptions.Cluster"/> and a slash.
     /// </summary>
     public string? Prefix { get; set; }
+
+    /// <summary>
+    /// Whether blanks, quotes and invisible characters around <see cref="Prefix"/> are part of it. Default false: such a
+    /// prefix is refused, because the node would share no locks with nodes that have the plain one.
+    /// </summary>
+    public bool ExactPrefix { get; set; }
 
     /// <summary>
     /// The user, if etcd's authentication is on. It needs permission to read and write the keys of <see

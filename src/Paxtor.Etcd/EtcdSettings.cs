@@ -33,15 +33,7 @@ internal sealed class EtcdSettings
     /// <exception cref="PaxtorConfigurationException">A setting is wrong; the message says which one.</exception>
     public static EtcdSettings Read(EtcdOptions options, string cluster, TimeSpan requestTimeout)
     {
-        Uri[] endpoints =
-        [
-            .. options
-                .Endpoints.SelectMany(static e =>
-                    (e ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                )
-                .Select(ReadEndpoint)
-                .Distinct(),
-        ];
+        Uri[] endpoints = [.. SettingText.Split(options.Endpoints).Select(ReadEndpoint).Distinct()];
         if (endpoints.Length is 0 or > MaxEndpoints)
             throw new PaxtorConfigurationException(
                 $"Paxtor:Etcd:Endpoints names {endpoints.Length} endpoints. Name the client URLs of all members, at most {MaxEndpoints}: 'https://10.0.0.1:2379, https://10.0.0.2:2379'."
@@ -57,14 +49,16 @@ internal sealed class EtcdSettings
         }
 
         bool tls = Array.Exists(endpoints, static e => e.Scheme == Uri.UriSchemeHttps);
-        if (!tls && (options.AuthorityFile ?? options.CertificateFile) is { } file)
+        if (
+            !tls && (SettingText.Clean(options.AuthorityFile) ?? SettingText.Clean(options.CertificateFile)) is { } file
+        )
             throw new PaxtorConfigurationException(
                 $"Paxtor:Etcd has the certificate file '{file}', but all Paxtor:Etcd:Endpoints begin with http://. Use https:// endpoints, or remove the certificates."
             );
         return new EtcdSettings
         {
             Endpoints = endpoints,
-            Prefix = Encoding.UTF8.GetBytes(options.Prefix ?? cluster + "/"),
+            Prefix = Encoding.UTF8.GetBytes(ReadPrefix(options) ?? cluster + "/"),
             User = ReadUser(options),
             Tls = tls ? ReadTls(options) : null,
             Limits = options.Limits,
@@ -92,37 +86,48 @@ internal sealed class EtcdSettings
         return uri;
     }
 
+    /// <summary>
+    /// Padding cannot simply be removed: earlier versions take it as part of the prefix, so their keys and their running
+    /// nodes would be left behind.
+    /// </summary>
+    private static string? ReadPrefix(EtcdOptions options) =>
+        options.Prefix is { Length: > 0 } prefix && !options.ExactPrefix && SettingText.Clean(prefix) != prefix
+            ? throw new PaxtorConfigurationException(
+                $"Paxtor:Etcd:Prefix is '{SettingText.Show(prefix)}', with blanks, quotes or invisible characters around it, so this node would share no locks with nodes that have '{SettingText.Clean(prefix)}'. Remove them. If the cluster already keeps its keys under exactly this prefix, set Paxtor:Etcd:ExactPrefix=true (paxtor: PAXTOR_ETCD_EXACT_PREFIX=true)."
+            )
+            : options.Prefix;
+
     private static (string Name, string Password)? ReadUser(EtcdOptions options)
     {
-        if (options.Password is not null && options.PasswordFile is not null)
+        // Blanks and quotes may be part of a password.
+        string? password = options.Password?.TrimEnd('\r', '\n') is { Length: > 0 } text ? text : null;
+        string? file = SettingText.CleanPath(options.PasswordFile);
+        if (password is not null && file is not null)
             throw new PaxtorConfigurationException(
                 "Paxtor:Etcd:Password and Paxtor:Etcd:PasswordFile are both set. Remove one of them."
             );
-        bool hasPassword = options.Password is not null || options.PasswordFile is not null;
-        if (string.IsNullOrEmpty(options.UserName))
+        if (SettingText.Clean(options.UserName) is not { } name)
         {
-            return hasPassword
+            return (password ?? file) is not null
                 ? throw new PaxtorConfigurationException(
                     "Paxtor:Etcd has a password, but Paxtor:Etcd:UserName is missing. Set it, or remove the password."
                 )
                 : null;
         }
 
-        if (!hasPassword)
-            throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:UserName is '{options.UserName}', and neither Paxtor:Etcd:Password nor Paxtor:Etcd:PasswordFile is set. Set one of them."
+        if (file is not null)
+            return (name, SettingFile.ReadSecret("Paxtor:Etcd:PasswordFile", file).TrimEnd('\r', '\n'));
+        return options.Password is not null
+            ? (name, password ?? "")
+            : throw new PaxtorConfigurationException(
+                $"Paxtor:Etcd:UserName is '{name}', and neither Paxtor:Etcd:Password nor Paxtor:Etcd:PasswordFile is set. Set one of them."
             );
-        return (
-            options.UserName,
-            options.Password
-                ?? SettingFile.ReadSecret("Paxtor:Etcd:PasswordFile", options.PasswordFile!).TrimEnd('\r', '\n')
-        );
     }
 
     private static SslClientAuthenticationOptions ReadTls(EtcdOptions options)
     {
         SslClientAuthenticationOptions tls = new();
-        if (options.AuthorityFile is { } authorities)
+        if (SettingText.CleanPath(options.AuthorityFile) is { } authorities)
         {
             X509ChainPolicy policy = new()
             {
@@ -149,8 +154,8 @@ internal sealed class EtcdSettings
             tls.CertificateChainPolicy = policy;
         }
 
-        if (options.CertificateFile is { } certificate)
-            tls.ClientCertificates = [ReadCertificate(certificate, options.CertificateKeyFile)];
+        if (SettingText.CleanPath(options.CertificateFile) is { } certificate)
+            tls.ClientCertificates = [ReadCertificate(certificate, SettingText.CleanPath(options.CertificateKeyFile))];
         return tls;
     }
 

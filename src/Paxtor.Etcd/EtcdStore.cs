@@ -3,6 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Etcd.Wire;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
+using Paxtor.Loop;
 using Paxtor.Node;
 
 namespace Paxtor.Etcd;
@@ -11,9 +12,10 @@ namespace Paxtor.Etcd;
 /// <remarks>
 /// Members may stop, restart, pause, lose the quorum, and respond late or never. Connections may break at any time.
 /// Members do not lie, but a malformed response counts as none. The store uses neither serializable reads nor etcd's
-/// own lock service.
+/// own lock service. While the <see cref="ContinuityGuard"/> blocks the node, the store grants and renews no lease, and
+/// attaches no key to one. Other requests pass, so that an operator can raise the tokens.
 /// </remarks>
-internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
+internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
 {
     private readonly QuorumObservers observers = new();
     private readonly EndpointSet endpoints;
@@ -24,10 +26,20 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
     private readonly LeaseCodec leaseCodec = new();
     private readonly TransactionWriter writer;
     private readonly TransactionReader reader;
+    private readonly ContinuityGuard guard;
+    private readonly LastWriteCheck lastWrite;
+    private readonly byte[] probeFrame;
+    private readonly ILogger logger;
+    private readonly Action? endSession;
+    private bool setsFloor;
     private bool disposed;
 
     /// <summary>Makes the store and begins to probe the members. On the loop.</summary>
-    public EtcdStore(EventLoop loop, EtcdSettings settings, ILogger logger)
+    /// <param name="loop">The loop of the node.</param>
+    /// <param name="settings">The settings.</param>
+    /// <param name="logger">The log.</param>
+    /// <param name="endSession">Marks the node's session as lost before it returns.</param>
+    public EtcdStore(EventLoop loop, EtcdSettings settings, ILogger logger, Action? endSession = null)
     {
         loop.AssertCurrent();
         Loop = loop;
@@ -35,12 +47,16 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
         KeySpace keys = new(settings.Prefix);
         writer = new TransactionWriter(keys);
         reader = new TransactionReader(keys);
-        byte[] probeFrame = writer.WriteProbe();
-        endpoints = new EndpointSet(loop, settings, probeFrame, observers, logger);
-        calls = new EtcdCallDispatcher(loop, endpoints, settings);
-        leases = new EtcdLeaseKeepAlive(loop, endpoints, calls, leaseCodec, probeFrame);
-        watches = new EtcdWatchMultiplexer(loop, endpoints, Limits, new WatchCodec(keys, reader), logger);
-        members = new EtcdMembers(loop, endpoints, settings);
+        this.logger = logger;
+        this.endSession = endSession;
+        probeFrame = writer.Write(TokenKeys.Read);
+        guard = new ContinuityGuard(logger) { OnChanged = OnContinuityChanged, OnFloorMissing = OnFloorMissing };
+        endpoints = new EndpointSet(loop, settings, probeFrame, reader, guard, observers, logger);
+        calls = new EtcdCallDispatcher(loop, endpoints, guard, settings);
+        leases = new EtcdLeaseKeepAlive(loop, endpoints, guard, calls, leaseCodec, probeFrame);
+        watches = new EtcdWatchMultiplexer(loop, endpoints, guard, Limits, new WatchCodec(keys, reader), logger);
+        members = new EtcdMembers(loop, endpoints, guard, settings);
+        lastWrite = new LastWriteCheck(calls, guard, writer, reader, logger);
         endpoints.OnReady = OnReady;
         endpoints.Start();
     }
@@ -55,7 +71,7 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
     public bool HasQuorum => observers.HasQuorum;
 
     /// <inheritdoc/>
-    public long KnownRevision => watches.Reached;
+    public long KnownRevision => guard.Revision;
 
     /// <inheritdoc/>
     public string Problem => observers.HasQuorum ? "" : endpoints.Problem;
@@ -77,6 +93,9 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
         byte[] frame = writer.Write(transaction);
         Check(StoreRequestValidator.ValidateSize(frame.Length - GrpcFrame.HeaderBytes, Limits));
         bool writes = !transaction.IsReadOnly;
+        if (guard.IsBlocked && UsesLease(transaction))
+            throw new NoQuorumException(guard.Problem);
+        int epoch = guard.Expected.Epoch;
         long deadline = calls.Deadline;
         CallAnswer answer = await calls
             .CallAsync(TransactionWriter.MethodOf(transaction), frame, writes, deadline)
@@ -84,7 +103,13 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
         switch (answer.Verdict)
         {
             case CallVerdict.Done:
-                return Read(transaction, answer.Body, writes);
+                if (BeginsSession(transaction))
+                    await ReadTokenKeysAsync(deadline).ConfigureAwait(false);
+                if (guard.IsBlocked && UsesLease(transaction))
+                    throw new OutcomeUnknownException(guard.Problem);
+                TransactionResult result = Read(transaction, answer.Body, writes);
+                lastWrite.Record(transaction, result, epoch);
+                return result;
             case CallVerdict.LeaseNotFound:
                 throw new LeaseNotFoundException(await FindMissingAsync(transaction, deadline).ConfigureAwait(false));
             case CallVerdict.AnswerTooLarge when writes:
@@ -101,6 +126,7 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
     {
         Loop.AssertCurrent();
         Check(StoreRequestValidator.Validate(lease, timeToLive));
+        ThrowIfBlocked();
         byte[] frame = leaseCodec.WriteGrant(lease, (long)Math.Ceiling(timeToLive.TotalSeconds));
         CallAnswer answer = await calls
             .CallAsync(GrpcMethod.LeaseGrant, frame, writes: true, calls.Deadline)
@@ -109,7 +135,6 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
             throw new LeaseExistsException(lease);
         if (answer.Verdict != CallVerdict.Done)
             throw Refused(answer);
-        ObserveRevision(answer.Body);
         return TimeSpan.FromSeconds(LeaseCodec.Read(answer.Body).TimeToLiveSeconds);
     }
 
@@ -118,7 +143,10 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
     {
         Loop.AssertCurrent();
         Check(StoreRequestValidator.Validate(lease));
-        return await leases.KeepAliveAsync(lease).ConfigureAwait(false);
+        ThrowIfBlocked();
+        TimeSpan timeToLive = await leases.KeepAliveAsync(lease).ConfigureAwait(false);
+        ThrowIfBlocked();
+        return timeToLive;
     }
 
     /// <inheritdoc/>
@@ -133,7 +161,6 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
             throw new LeaseNotFoundException(lease);
         if (answer.Verdict != CallVerdict.Done)
             throw Refused(answer);
-        ObserveRevision(answer.Body);
     }
 
     /// <inheritdoc/>
@@ -186,22 +213,79 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
     private static InvalidStoreRequestException Refused(CallAnswer answer) =>
         new($"etcd refused the request: {answer.Message}");
 
+    private static bool UsesLease(Transaction transaction) =>
+        transaction.Then.Concat(transaction.Else).Any(static o => !o.Lease.IsNone);
+
+    private static bool BeginsSession(Transaction transaction) =>
+        Array.Exists(transaction.Then, static o => o.Range.Start == WellKnownKeys.TokenBase) && UsesLease(transaction);
+
     private void OnReady()
     {
+        LoopTasks.Run(Loop, lastWrite.RunAsync());
         calls.Pump();
         leases.OnReady();
         watches.OnReady();
     }
 
-    private void ObserveRevision(byte[] body) => watches.Reach(ResponseHeader.Of(body).Revision);
+    private void ThrowIfBlocked()
+    {
+        if (guard.IsBlocked)
+            throw new NoQuorumException(guard.Problem);
+    }
+
+    private void OnContinuityChanged()
+    {
+        if (guard.IsBlocked)
+        {
+            endSession?.Invoke();
+            observers.Set(false);
+        }
+
+        watches.Invalidate();
+    }
+
+    /// <summary>
+    /// Shows the guard the token base of a new session, and a floor that was set just before the session began.
+    /// </summary>
+    private async ValueTask ReadTokenKeysAsync(long deadline)
+    {
+        try
+        {
+            await calls.CallAsync(GrpcMethod.Range, probeFrame, writes: false, deadline).ConfigureAwait(false);
+        }
+        catch (NoQuorumException e)
+        {
+            throw new OutcomeUnknownException($"etcd has carried out the transaction. {e.Message}", e);
+        }
+    }
+
+    private void OnFloorMissing(Transaction transaction)
+    {
+        if (setsFloor)
+            return;
+        setsFloor = true;
+        LoopTasks.Run(Loop, SetFloorAsync(transaction));
+    }
+
+    private async ValueTask SetFloorAsync(Transaction transaction)
+    {
+        try
+        {
+            await CommitAsync(transaction).ConfigureAwait(false);
+        }
+        catch (StoreException e)
+        {
+            LogFloorNotSet(logger, e.Message);
+        }
+
+        setsFloor = false;
+    }
 
     private TransactionResult Read(Transaction transaction, byte[] body, bool writes)
     {
         try
         {
-            TransactionResult result = reader.Read(transaction, body);
-            watches.Reach(result.Revision);
-            return result;
+            return reader.Read(transaction, body);
         }
         catch (Exception e) when (e is WireFormatException or InvalidDataException)
         {
@@ -236,4 +320,10 @@ internal sealed class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
 
         return named[0];
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Debug,
+        Message = "The other nodes were not told of the restore; the next probe tries again. {Reason}"
+    )]
+    private static partial void LogFloorNotSet(ILogger logger, string reason);
 }

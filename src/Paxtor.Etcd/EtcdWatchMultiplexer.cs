@@ -27,6 +27,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
 
     private readonly EventLoop loop;
     private readonly EndpointSet endpoints;
+    private readonly ContinuityGuard guard;
     private readonly StoreLimits limits;
     private readonly WatchCodec codec;
     private readonly ILogger logger;
@@ -40,15 +41,13 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
     private EtcdEndpoint? endpoint;
     private long lastId;
 
-    /// <summary>The highest revision that etcd is known to have reached.</summary>
-    private long reached;
-
     private bool pauses;
     private bool closed;
 
     public EtcdWatchMultiplexer(
         EventLoop loop,
         EndpointSet endpoints,
+        ContinuityGuard guard,
         StoreLimits limits,
         WatchCodec codec,
         ILogger logger
@@ -56,14 +55,12 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
     {
         this.loop = loop;
         this.endpoints = endpoints;
+        this.guard = guard;
         this.limits = limits;
         this.codec = codec;
         this.logger = logger;
         pauseTimer = loop.CreateTimer(static s => ((EtcdWatchMultiplexer)s!).OnPauseEnd(), this);
     }
-
-    /// <summary>The highest revision that etcd is known to have reached.</summary>
-    public long Reached => reached;
 
     /// <summary>Begins a watch. Its observer is never called before this method returns.</summary>
     public IWatch Begin(WatchRequest request, IWatchObserver observer)
@@ -99,8 +96,17 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
             stream?.Send(codec.WriteCancel(watch.Id));
     }
 
-    /// <summary>Records that etcd has reached a revision.</summary>
-    public void Reach(long revision) => reached = Math.Max(reached, revision);
+    /// <summary>Ends all watches as compacted, so that their observers read again: etcd has another history.</summary>
+    public void Invalidate()
+    {
+        stream?.Close();
+        stream = null;
+        foreach (EtcdWatch watch in watches.Values.ToArray())
+        {
+            if (watches.Remove(watch.Id))
+                watch.Observer.OnEnded(new CompactedException(watch.Next, watch.Next));
+        }
+    }
 
     /// <summary>Moves the watches to the member that serves.</summary>
     public void OnReady()
@@ -142,7 +148,9 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
             return;
         }
 
-        Reach(answer.Header.Revision);
+        if (!guard.Admit(endpoint!.Address, answer.Header))
+            return;
+        guard.Reach(answer.Header.Revision);
 
         // etcd confirms or refuses the creations in their order. A refusal may not name its watch.
         long id = answer.WatchId;
@@ -208,7 +216,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
     /// </remarks>
     private void SendCreate(EtcdWatch watch)
     {
-        long from = watch.Next <= reached ? Math.Max(1, watch.Next - 1) : watch.Next;
+        long from = watch.Next <= guard.Revision ? Math.Max(1, watch.Next - 1) : watch.Next;
         creating.Enqueue(watch.Id);
         stream!.Send(codec.WriteCreate(watch.Id, watch.Range, from));
     }

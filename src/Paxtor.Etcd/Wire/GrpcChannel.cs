@@ -258,6 +258,7 @@ internal static class AnswerCheck
         {
             case GrpcMethod.Authenticate:
                 MaintenanceCodec.ReadToken(answer);
+                ResponseHeader.Of(answer);
                 break;
             case GrpcMethod.Status:
                 MaintenanceCodec.ReadStatus(answer);

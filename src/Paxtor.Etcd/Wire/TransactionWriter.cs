@@ -56,11 +56,12 @@ internal sealed class TransactionWriter(KeySpace keys)
     public static bool IsOneOperation(Transaction transaction) =>
         transaction.Compares.Length == 0 && transaction.Then.Length == 1;
 
-    /// <summary>A framed linearizable read with a minimal response.</summary>
-    public byte[] WriteProbe()
+    /// <summary>A framed linearizable read of a key as it was at a revision.</summary>
+    public byte[] WriteReadAt(StoreKey key, long revision)
     {
         writer.Clear();
-        WriteRange(ReadNothing);
+        WriteRange(Operation.Get(key));
+        writer.Int64(4, revision);
         return GrpcFrame.Of(writer);
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -48,6 +49,9 @@ public sealed class ConfigurationTests(OneMember etcd)
     )]
     [InlineData("Paxtor:Etcd:PasswordFile", "/no/such/file", "UserName is missing")]
     [InlineData("Paxtor:Etcd:CertificateFile", "/no/such/file", "Use https:// endpoints")]
+    [InlineData("Paxtor:Etcd:Prefix", "app/\r", @"is 'app/\r', with blanks")]
+    [InlineData("Paxtor:Etcd:Prefix", "\"app/\"", "ExactPrefix=true")]
+    [InlineData("Paxtor:Etcd:UserName:0", "me", "takes a single text")]
     [InlineData("Paxtor:Quorum", "single", "contradict each other")]
     [InlineData("Paxtor:Etdc:Endpoints", "x", "choose that engine in code")]
     public async Task WrongSetting_EndsTheStart_AndIsNamedWithTheRemedy(string setting, string value, string remedy)
@@ -69,6 +73,35 @@ public sealed class ConfigurationTests(OneMember etcd)
     {
         EtcdOptions options = new() { Endpoints = { endpoint }, AllowPlainHttp = allowPlainHttp };
         Assert.Equal(new Uri(endpoint), Assert.Single(EtcdSettings.Read(options, "paxtor", TestTimeout).Endpoints));
+    }
+
+    [Theory]
+    [InlineData("Paxtor:Etcd:Endpoints", "Paxtor:Etcd:Endpoints:0")]
+    [InlineData("Paxtor:Etcd:Endpoints:0", "Paxtor:Etcd:Endpoints")]
+    public async Task Endpoints_OfALaterSource_ReplaceTheEarlierOnes(string earlier, string later)
+    {
+        HostApplicationBuilder builder = Builder((earlier, "not a URL"), ("Paxtor:Etcd:Prefix", "configured/"));
+        builder.Configuration.AddCommandLine([$"--{later}=\"{etcd.Members[0].ClientUrl}\"\r"]);
+        builder.AddPaxtor().UsePaxtorEtcd();
+        await HoldsAsync(builder, static s => s.GetRequiredService<ILocks>());
+    }
+
+    [Fact]
+    public void PaddedSettings_LoseTheirPadding_ButAPasswordKeepsBlanks_AndAnExactPrefixAll()
+    {
+        EtcdOptions options = new()
+        {
+            Endpoints = { Nobody + "\r" },
+            UserName = "me \r",
+            Password = " pass \r",
+            PasswordFile = "\r",
+            AuthorityFile = "\r",
+            Prefix = "app/\r",
+            ExactPrefix = true,
+        };
+        EtcdSettings settings = EtcdSettings.Read(options, "paxtor", TestTimeout);
+        Assert.Equal(("me", " pass "), settings.User);
+        Assert.Equal("app/\r"u8.ToArray(), settings.Prefix);
     }
 
     [Fact]

@@ -48,6 +48,16 @@ public class EtcdCluster : IDisposable
         return options;
     }
 
+    /// <summary>Saves a snapshot for <see cref="RestoreSnapshot"/>.</summary>
+    public void SaveSnapshot() => Members[0].SaveSnapshot(Path.Combine(directory.FullName, "snapshot"));
+
+    /// <summary>Kills all members and restores their data. With etcd's default token, the cluster keeps its id.</summary>
+    public void RestoreSnapshot(string token = "etcd-cluster")
+    {
+        foreach (EtcdMember member in Members)
+            member.RestoreSnapshot(Path.Combine(directory.FullName, "snapshot"), initialCluster, token);
+    }
+
     /// <summary>Starts the members that do not run.</summary>
     public void StartAll()
     {

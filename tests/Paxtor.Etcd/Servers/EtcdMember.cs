@@ -23,7 +23,9 @@ public sealed partial class EtcdMember(
 
     public string Scheme { get; init; } = "http";
 
-    public string ClientUrl => $"{Scheme}://127.0.0.1:{clientPort}";
+    public int ClientPort { get; set; } = clientPort;
+
+    public string ClientUrl => $"{Scheme}://127.0.0.1:{ClientPort}";
 
     public string PeerUrl => $"http://127.0.0.1:{peerPort}";
 
@@ -92,6 +94,26 @@ public sealed partial class EtcdMember(
         killed.Dispose();
     }
 
+    /// <summary>Saves a snapshot with etcdctl.</summary>
+    public void SaveSnapshot(string file) => Control("--endpoints", ClientUrl, "snapshot", "save", file);
+
+    /// <summary>Kills the member and replaces its data. The token decides the id of the cluster.</summary>
+    public void RestoreSnapshot(string file, string initialCluster, string token)
+    {
+        Kill();
+        Directory.Delete(directory, recursive: true);
+        Control(
+            "snapshot",
+            "restore",
+            file,
+            $"--name={name}",
+            $"--data-dir={directory}",
+            $"--initial-cluster={initialCluster}",
+            $"--initial-cluster-token={token}",
+            $"--initial-advertise-peer-urls={PeerUrl}"
+        );
+    }
+
     /// <summary>Pauses the member. Connections to it stay open. Returns when all of its threads have stopped.</summary>
     public void Pause()
     {
@@ -113,6 +135,17 @@ public sealed partial class EtcdMember(
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int SendSignal(int process, int signal);
+
+    private static void Control(params string[] arguments)
+    {
+        using Process control = Process.Start(
+            new ProcessStartInfo("etcdctl", arguments) { RedirectStandardError = true, RedirectStandardOutput = true }
+        )!;
+        string errors = control.StandardError.ReadToEnd();
+        control.WaitForExit();
+        if (control.ExitCode != 0)
+            throw new InvalidOperationException($"etcdctl has failed: {errors}");
+    }
 
     /// <summary>Whether a thread is stopped: the letter after its name in parentheses.</summary>
     private static bool Stands(string thread)
