@@ -101,8 +101,10 @@ internal sealed class MembershipFaults : INetworkHandler
         string[] voters = [.. view.List.Members.Where(static m => m.IsVoter).Select(static m => m.Name).Order()];
         if (finalVoters is not null)
         {
-            IsSettled = view.IsReached && voters.SequenceEqual(finalVoters);
-            if (!IsSettled && !view.List.Goal.Order().SequenceEqual(finalVoters))
+            // The names alone may be right while a voter has lost its disk, or a former one still takes itself for one.
+            bool hasNames = view.IsReached && voters.SequenceEqual(finalVoters);
+            IsSettled = hasNames && Candidates.All(n => KnowsItsPlace(n, view));
+            if (!hasNames && !view.List.Goal.Order().SequenceEqual(finalVoters))
                 Command(
                     view,
                     new MembershipCommand
@@ -162,6 +164,10 @@ internal sealed class MembershipFaults : INetworkHandler
                 break;
         }
     }
+
+    /// <summary>Whether a node takes part under the id that the list has for its name, or not at all.</summary>
+    private static bool KnowsItsPlace(SimulatedNode node, MembershipView view) =>
+        node.Voter?.Raft?.Id == view.List.Find(node.Name)?.Id;
 
     /// <summary>A voter loses its disk while all others are well; then the rest is still a majority.</summary>
     private void Wipe(MembershipView view)
