@@ -31,6 +31,7 @@ internal sealed class LeaderBatcher
     private readonly PendingReads reads;
     private readonly RefusalLogger refusals;
     private readonly StoreShares shares;
+    private readonly TokenBaseGuard tokenBase;
     private readonly ProtoWriter commands = new(4096);
     private readonly ProtoWriter own = new(256);
     private readonly LogMemory proposed = new();
@@ -73,6 +74,7 @@ internal sealed class LeaderBatcher
         this.reads = reads;
         this.refusals = refusals;
         shares = new StoreShares(machine, options.StoreBytesMax);
+        tokenBase = new TokenBaseGuard(raft, machine, responder);
         batch = writes.Rent();
         round = reads.Rent();
     }
@@ -135,7 +137,7 @@ internal sealed class LeaderBatcher
             RefuseAsFull(origin, limit);
         else if (kind == StoreRequestKind.RevokeLease)
             Revoke(origin, request, router);
-        else
+        else if (kind != StoreRequestKind.Transaction || tokenBase.Admits(origin, request))
             Append(origin, kind, request, router);
     }
 
