@@ -35,6 +35,9 @@ internal sealed class NodeSettings
     /// <summary>See <see cref="PaxtorOptions.Found"/>.</summary>
     public required bool MayFound { get; init; }
 
+    /// <summary>See <see cref="PaxtorOptions.EndsWithItsVoter"/>.</summary>
+    public bool EndsWithItsVoter { get; init; }
+
     /// <summary>See <see cref="PaxtorOptions.Zone"/>. Empty if there is none.</summary>
     public required string Zone { get; init; }
 
@@ -145,6 +148,7 @@ internal sealed class NodeSettings
             Engine = options.Engine,
             IsVoter = votes,
             MayFound = options.Found,
+            EndsWithItsVoter = options.EndsWithItsVoter,
             Zone = options.Zone?.Trim() ?? "",
             DataDirectory = used,
             Credentials = credentials,
