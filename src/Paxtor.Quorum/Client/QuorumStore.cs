@@ -98,6 +98,43 @@ internal sealed partial class QuorumStore : ICoordinationStore, INetworkHandler,
     public bool MeetsOnlyAnotherCluster =>
         !HasQuorum && Array.Exists(voters.All.ToArray(), static v => v is { IsForeign: true, Status.HasQuorum: true });
 
+    /// <summary>
+    /// Whether the cluster that this client has used turns out to have a rival. The other one may grant its locks.
+    /// </summary>
+    public bool IsSplit
+    {
+        get
+        {
+            foreach (VoterLink voter in voters.All)
+            {
+                if (voter.Status.IsSplit && voter.Status.ClusterId == voters.Choice.ClusterId)
+                    return true;
+            }
+
+            return voters.Choice.IsDisputed;
+        }
+    }
+
+    /// <summary>A sentence about the second cluster that keeps this client from a quorum; or empty.</summary>
+    public string Problem
+    {
+        get
+        {
+            if (HasQuorum)
+                return "";
+            foreach (VoterLink voter in voters.All)
+            {
+                if (voter.Status.IsSplit)
+                    return voter.Status.Problem;
+            }
+
+            return voters.Choice.Problem;
+        }
+    }
+
+    /// <summary>Whether a voter belongs to a cluster that this client does not use, or not yet.</summary>
+    public bool Refuses(VoterLink voter) => voters.Choice.Refuses(voter.Status.ClusterId);
+
     /// <summary>Whether the voter of this node is in the latest list of voters that this node knows.</summary>
     public bool IsListed => voters.Local is { IsListed: true };
 

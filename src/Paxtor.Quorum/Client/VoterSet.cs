@@ -21,6 +21,7 @@ internal sealed class VoterSet
     private readonly INetwork network;
     private readonly ILocalVoter? local;
     private readonly VoterDialer dialer;
+    private readonly ClusterChoice choice;
     private readonly IReadOnlyList<VoterAddress> seeds;
     private readonly long silenceTicks;
     private readonly long leftBehindTicks;
@@ -39,6 +40,9 @@ internal sealed class VoterSet
     /// <summary>The log entry with <see cref="list"/>; 0 for the founders.</summary>
     private ulong listIndex;
 
+    /// <summary>The cluster of the node that has told <see cref="list"/>; 0 if it has none.</summary>
+    private UInt128 listCluster;
+
     /// <summary>Whether the connections may differ from those that are needed.</summary>
     private bool isStale = true;
 
@@ -49,9 +53,6 @@ internal sealed class VoterSet
     private int fallback;
 
     private bool flushNeeded;
-
-    /// <summary>The cluster of the voters; 0 until a voter with a quorum has reported it.</summary>
-    private UInt128 clusterId;
 
     /// <summary>The latest term for which a voter has reported a quorum.</summary>
     private ulong latestTerm;
@@ -72,6 +73,7 @@ internal sealed class VoterSet
         this.network = network;
         this.local = local;
         dialer = new VoterDialer(network, seeds, logger);
+        choice = new ClusterChoice(seeds, loop.Time, logger);
         this.seeds = list = seeds;
         silenceTicks = loop.Time.ToTimestamp(silenceTimeout);
         leftBehindTicks = loop.Time.ToTimestamp(QuorumVoterOptions.LeftBehindAfter);
@@ -87,6 +89,9 @@ internal sealed class VoterSet
 
     /// <summary>The member of this node; null if it is only a client. It need not vote.</summary>
     public VoterLink? Local { get; }
+
+    /// <summary>The cluster that this client follows.</summary>
+    public ClusterChoice Choice => choice;
 
     /// <summary>Returns the voter with a peer id; null if the peer is not a voter.</summary>
     public VoterLink? Of(PeerId peer) => peer.Index < byPeer.Length ? byPeer[peer.Index] : null;
@@ -121,22 +126,13 @@ internal sealed class VoterSet
     {
         voter.OnStatus(status, now);
         isStale |= status.Voters is not null;
-        if (status.ClusterId == 0 || voter.IsForeign)
+        choice.Hear(voter.Name, status);
+        Decide(now);
+        if (choice.ClusterId == 0 || status.ClusterId == 0 || voter.IsForeign)
             return true;
-        if (clusterId == 0 && status.HasQuorum)
-            clusterId = status.ClusterId;
-        voter.IsForeign = clusterId != 0 && status.ClusterId != clusterId;
-        if (voter.IsForeign)
-            return false;
-        if (status.HasQuorum && status.Term > latestTerm)
-            (latestTerm, latestTermSince) = (status.Term, now);
-        if (clusterId != 0 && status.MembersIndex > listIndex && voter.Told.Count > 0)
-        {
-            (list, listIndex, isStale) = (voter.Told, status.MembersIndex, true);
-            local?.OnVoters(listIndex, list);
-        }
-
-        return true;
+        voter.IsForeign = status.ClusterId != choice.ClusterId;
+        Learn(voter, now);
+        return !voter.IsForeign;
     }
 
     /// <summary>
@@ -150,12 +146,11 @@ internal sealed class VoterSet
             network.InfoOf(peer).Access.Role != AccessRole.Operator
             || status.Voters is not { Count: > 0 } told
             || status.MembersIndex <= listIndex
-            || (clusterId != 0 && status.ClusterId != clusterId)
+            || (choice.ClusterId != 0 && status.ClusterId != choice.ClusterId)
             || HasQuorum(now)
         )
             return false;
-        (list, listIndex, isStale) = (told, status.MembersIndex, true);
-        local?.OnVoters(listIndex, list);
+        SetList(told, status);
         return true;
     }
 
@@ -167,20 +162,21 @@ internal sealed class VoterSet
     }
 
     /// <summary>
-    /// Opens the connections that are needed: to the voters of the latest list, and without a quorum to all nodes where
-    /// a voter may be found. A connection that is no longer needed is not closed, because its calls may still be
-    /// answered. Once it is lost, it is not opened again.
+    /// Opens the connections that are needed: to the voters of the latest list, and to all nodes where a voter may be
+    /// found while there is no quorum, or the choice of the cluster is not settled. A connection that is no longer
+    /// needed is not closed, because its calls may still be answered. Once it is lost, it is not opened again.
     /// </summary>
     public void Refresh(long now)
     {
-        bool isLost = !HasQuorum(now);
-        if (!isStale && searches == isLost)
+        Decide(now);
+        bool mustSearch = !HasQuorum(now) || !choice.IsSettled;
+        if (!isStale && searches == mustSearch)
             return;
-        (isStale, searches) = (false, isLost);
+        (isStale, searches) = (false, mustSearch);
         List<VoterLink> next = new(voters.Length);
         foreach (VoterAddress voter in list)
             Add(next, voter, isListed: true);
-        if (isLost)
+        if (searches)
         {
             foreach (VoterAddress seed in seeds)
                 Add(next, seed, isListed: false);
@@ -242,22 +238,25 @@ internal sealed class VoterSet
     {
         foreach (VoterLink voter in voters)
         {
-            if (voter.HasQuorum(now, silenceTicks))
+            if (HasQuorum(voter, now))
                 return true;
         }
 
         return false;
     }
 
-    /// <summary>Whether a voter reaches a quorum, as far as this node knows.</summary>
-    public bool HasQuorum(VoterLink voter, long now) => voter.HasQuorum(now, silenceTicks);
+    /// <summary>Whether a voter reaches a quorum of the chosen cluster, as far as this node knows.</summary>
+    public bool HasQuorum(VoterLink voter, long now) =>
+        voter.HasQuorum(now, silenceTicks) && !choice.Refuses(voter.Status.ClusterId);
 
     /// <summary>
     /// Whether a voter has missed an election: others have followed the next leader for a while, and it still reports
     /// the term before. So it hangs, or is cut off. A voter that runs reports a new term at once.
     /// </summary>
     public bool IsLeftBehind(VoterLink voter, long now) =>
-        voter.Status.HasQuorum && voter.Status.Term < latestTerm && now - latestTermSince >= leftBehindTicks;
+        voter is { IsForeign: false, Status.HasQuorum: true }
+        && voter.Status.Term < latestTerm
+        && now - latestTermSince >= leftBehindTicks;
 
     /// <summary>Returns the voter to use now, or null.</summary>
     public VoterLink? Choose(long now)
@@ -341,6 +340,41 @@ internal sealed class VoterSet
             return false;
         flushNeeded = true;
         return true;
+    }
+
+    /// <summary>Chooses the cluster if that is possible now, and then takes over what its voters have said.</summary>
+    private void Decide(long now)
+    {
+        bool hadChosen = choice.ClusterId != 0;
+        choice.Decide(voters, now);
+        if (hadChosen || choice.ClusterId == 0)
+            return;
+        if (listCluster != 0 && listCluster != choice.ClusterId)
+            (list, listIndex, isStale) = (seeds, 0, true);
+        foreach (VoterLink voter in voters)
+            Learn(voter, now);
+    }
+
+    /// <summary>Takes over the term and the list of voters from a voter, if it is of the chosen cluster.</summary>
+    private void Learn(VoterLink voter, long now)
+    {
+        VoterStatusFrame status = voter.Status;
+        if (status.ClusterId != choice.ClusterId)
+            return;
+        if (status.HasQuorum && status.Term > latestTerm)
+            (latestTerm, latestTermSince) = (status.Term, now);
+        if (status.MembersIndex > listIndex && voter.Told.Count > 0)
+            SetList(voter.Told, status);
+    }
+
+    private void SetList(IReadOnlyList<VoterAddress> told, in VoterStatusFrame status)
+    {
+        (list, listIndex, listCluster, isStale) = (told, status.MembersIndex, status.ClusterId, true);
+
+        // A voter of another cluster would pass the list on as that of its own.
+        UInt128 own = Local?.Status.ClusterId ?? 0;
+        if (own == 0 || own == status.ClusterId)
+            local?.OnVoters(listIndex, list);
     }
 
     private bool IsUsable(VoterLink voter, long now) => HasQuorum(voter, now) && voter.PausedUntil <= now;

@@ -499,7 +499,9 @@ internal sealed class FormationProtocol
             return $"{from.Name} calls itself {frame.Name}.";
         bool isFormed = identity.State == FormationState.Formed;
         if (frame.ClusterId != 0 && identity.ClusterId != 0 && frame.ClusterId != identity.ClusterId)
-            return VoterRefusals.OtherCluster(from.Name, frame.ClusterId, identity.NodeName, identity.ClusterId);
+            return isFormed && frame.State == FormationState.Formed && events.FindVoter(from.Name) is null
+                ? VoterRefusals.TwoClusters(from.Name, frame.ClusterId, identity.NodeName, identity.ClusterId)
+                : VoterRefusals.OtherCluster(from.Name, frame.ClusterId, identity.NodeName, identity.ClusterId);
         if (!isFormed && frame.State != FormationState.Formed && !frame.Voters.SequenceEqual(voters))
             return VoterRefusals.OtherVoters(Describe(voters), from.Name, Describe(frame.Voters));
         mayPass = true;

@@ -61,6 +61,31 @@ internal static class VoterRefusals
         + "own directory again. If that is lost, start it with an empty one, and run 'paxtor quorum replace' with its name. Leave the data "
         + "directories of the other voters as they are.";
 
+    /// <summary>The message about a node of another cluster that was never a voter of this one.</summary>
+    // Both sides show it, so it must not say which one gives way.
+    public static string TwoClusters(string peer, UInt128 theirs, string self, UInt128 own) =>
+        $"{peer} belongs to cluster {Hex(theirs)}, and {self} to {Hex(own)}. Two clusters would grant the same locks. Choose the cluster whose "
+        + "data you keep. Stop the nodes of every other one, move their data directories away, name all voters in their Paxtor:Quorum, and "
+        + "start them again. Then let them vote with 'paxtor quorum set', or with 'paxtor quorum replace' if they have voted in it before.";
+
+    /// <summary>The message about the only voter of a cluster that has found another cluster.</summary>
+    public static string SoleVoterStops(string peer, UInt128 theirs, string self, UInt128 own) =>
+        $"{self} is the only voter of its cluster, as after a run with Paxtor:Quorum 'single', and grants nothing. "
+        + TwoClusters(peer, theirs, self, own)
+        + $" If {peer} is gone for good, or is meant to be in another cluster, restart {self} without it in Paxtor:Quorum.";
+
+    /// <summary>The message about a voter that has founded a cluster alone, and whose settings name others.</summary>
+    public static string SoleVoterWaits(string self, string unheard) =>
+        $"{self} has founded its cluster alone, with Paxtor:Quorum 'single', and has not heard from {unheard}, which the setting names now. "
+        + "Those nodes may have founded clusters too, so it grants nothing until they answer. Start them with empty data directories, and "
+        + "run 'paxtor quorum set' with all voters. To go on alone, set Paxtor:Quorum to 'single' again.";
+
+    /// <summary>The message about a node that must not share a cluster with others as long as it can found one.</summary>
+    public static string FoundsAlone(string name) =>
+        $"{name} runs with Paxtor:Quorum 'single'. If it lost its disk, it would found a second cluster beside other voters, and both would "
+        + $"grant the same locks. Name all voters in Paxtor:Quorum on {name}, or set Paxtor:Found to false there, and restart it with its data "
+        + "directory. Only then can other nodes vote safely.";
+
     /// <summary>The message about a damaged file with the key of a voter.</summary>
     public static string DamagedKey(string directory) =>
         $"The file member.key in {directory} is damaged. It has only the key by which the other voters know this one. The data is in other "

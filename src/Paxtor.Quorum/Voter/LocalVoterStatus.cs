@@ -23,6 +23,9 @@ internal sealed record LocalVoterStatus
     /// <summary>See <see cref="VoterStatusFrame.IsLogNearlyFull"/>.</summary>
     public bool IsLogNearlyFull { get; init; }
 
+    /// <summary>See <see cref="VoterStatusFrame.IsSplit"/>.</summary>
+    public bool IsSplit { get; init; }
+
     /// <summary>
     /// A sentence that says why this voter cannot work with the others, such as a lost disk or another list of voters.
     /// Empty if it can.

@@ -92,9 +92,17 @@ internal sealed partial class MembershipLeader(
         InviteLearners(members, now);
         if (TryRecordAddresses(members) || TryReplaceDead(members, now))
             return;
-        if (members.Goal.Count > 0)
+        if (LeavesFounderBehind(members)) // its settings have changed since the command
+            waitsFor = $"Paxtor:Found=false, or all voters in Paxtor:Quorum, on {options.Name}";
+        else if (members.Goal.Count > 0)
             StepTowardsGoal(members, now);
     }
+
+    /// <summary>
+    /// Whether the goal lets the cluster outlive the disk of its only voter, whose settings would then found another.
+    /// </summary>
+    private bool LeavesFounderBehind(QuorumMembers members) =>
+        options.FoundsAlone && raft.Configuration.Voters.Length == 1 && members.Goal.Any(n => n != options.Name);
 
     /// <summary>Handles a question for the members, or a command.</summary>
     public void Accept(in RequestOrigin origin, RequestOperation operation, ReadOnlySpan<byte> request)
@@ -130,6 +138,8 @@ internal sealed partial class MembershipLeader(
         if (refusal is null && command.SeenIndex != raft.ConfigurationIndex)
             refusal = "The members have changed since you looked at them. Look again, then repeat the command.";
         refusal ??= TryApply(command, members, out members);
+        if (refusal is null && command.ChangesGoal && LeavesFounderBehind(members))
+            refusal = VoterRefusals.FoundsAlone(options.Name);
         if (refusal is not null)
         {
             responder.Answer(origin, ResponseStatus.Invalid, refusal);

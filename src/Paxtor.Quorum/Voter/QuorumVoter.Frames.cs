@@ -85,6 +85,7 @@ internal sealed partial class QuorumVoter
         // away while all others were replaced hears it from them.
         VoterStatusFrame frame = VoterStatusFrame.Read(message);
         formation.OnStatus(frame);
+        guard.OnStatus(from.Name, frame);
         formation.Introduce(from);
 
         if (from.VoterId == 0)

@@ -72,6 +72,7 @@ internal sealed partial class QuorumVoter
         {
             configuration = raft.Configuration;
             status.Members = QuorumMembers.Of(configuration, formation.Identity.Voters);
+            guard.OnMembers(status.Members, formation.Identity);
             foreach (QuorumMember member in status.Members.Members)
                 Dial(member.Name, member.Endpoint);
             formation.BindAll();

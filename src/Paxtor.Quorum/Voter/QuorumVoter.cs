@@ -64,6 +64,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
     private readonly WatchServer watches;
     private readonly FormationProblems problems;
     private readonly FormationProtocol formation;
+    private readonly SoleVoterGuard guard;
     private readonly VoterStatusBroadcaster status;
     private readonly LoopTimer ticker;
     private readonly ElectionTimer elections;
@@ -158,7 +159,8 @@ internal sealed partial class QuorumVoter : INetworkHandler
         router = new RequestRouter(options, clock, responder, outbox, this, refusals, Machine);
         watches = new WatchServer(options, loop, outbox, Machine);
         problems = new FormationProblems(clock, logger);
-        status = new VoterStatusBroadcaster(options, clock, connections, outbox, owner, logger);
+        guard = new SoleVoterGuard(options, logger);
+        status = new(options, identity.ClusterId, clock, connections, outbox, owner, guard, logger);
         worker = startWorker(new LogWorkerRelay(loop, new WorkerReports(this)));
         formation = new FormationProtocol(
             options,
@@ -496,7 +498,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         if (driver is not null)
         {
             RaftNode raft = driver.Raft;
-            router.SetLeaderless(raft.Leader == 0 || !raft.QuorumActive);
+            router.SetLeaderless(raft.Leader == 0 || !raft.QuorumActive || guard.Halts);
             driver.RunTurn(router);
             RefreshMembers();
             if (driver.WantsTurn)
@@ -516,7 +518,10 @@ internal sealed partial class QuorumVoter : INetworkHandler
             elections.Schedule(raft);
         }
 
-        string problem = problems.Current.Length > 0 ? problems.Current : DiskRoom.Problem ?? "";
+        string problem =
+            guard.Halts ? guard.Problem
+            : problems.Current.Length > 0 ? problems.Current
+            : DiskRoom.Problem ?? guard.Problem;
         status.Update(
             driver?.Raft,
             formation.ClusterId,
@@ -661,8 +666,8 @@ internal sealed partial class QuorumVoter : INetworkHandler
 
     // For the router of requests.
 
-    /// <summary>Whether this voter leads, and does not transfer its leadership.</summary>
-    internal bool CanAccept => driver is { CanAccept: true };
+    /// <summary>Whether this voter leads, does not transfer its leadership, and may serve.</summary>
+    internal bool CanAccept => driver is { CanAccept: true } && !guard.Halts;
 
     /// <summary>The connection to the leader; null if there is no leader, or it is not connected.</summary>
     internal PeerConnection? LeaderConnection =>

@@ -33,6 +33,12 @@ internal sealed record QuorumVoterOptions
     /// </summary>
     public bool MayFound { get; init; } = true;
 
+    /// <summary>Whether a node that starts again belongs to a new cluster anyway, as in a pool. Default false.</summary>
+    public bool EndsWithItsVoter { get; init; }
+
+    /// <summary>Whether this node would found a second cluster by itself, if it lost its data directory.</summary>
+    public bool FoundsAlone => MayFound && !EndsWithItsVoter && Voters is [var only] && only.Name == Name;
+
     /// <summary>The key of the data directory. Without it, the node can be a founder, but not join later.</summary>
     public MemberKey? Key { get; init; }
 

@@ -51,7 +51,7 @@ internal static partial class VoterLogMessages
     [LoggerMessage(
         24,
         LogLevel.Warning,
-        "The cluster has removed this node from its voters. The node goes on as a client. When it is started again, it can become a voter again; its old files are renamed then."
+        "The cluster has removed this node from its voters. The node goes on as a client. When it is started again, it can become a voter again; its old files are renamed then. Set Paxtor:Found to false here: with empty data directories, former voters could found a second cluster."
     )]
     public static partial void Removed(ILogger logger);
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
@@ -17,19 +18,23 @@ internal sealed class VoterStatusBroadcaster
     private readonly PeerConnections connections;
     private readonly Outbox outbox;
     private readonly IQuorumVoterEvents owner;
+    private readonly SoleVoterGuard guard;
     private readonly ILogger logger;
     private readonly long interval;
     private long nextBroadcast;
     private RaftNode? core;
     private int leases;
     private IReadOnlyList<VoterAddress> voters = [];
+    private string[]? voterNames;
 
     public VoterStatusBroadcaster(
         QuorumVoterOptions options,
+        UInt128 clusterId,
         TimeProvider clock,
         PeerConnections connections,
         Outbox outbox,
         IQuorumVoterEvents owner,
+        SoleVoterGuard guard,
         ILogger logger
     )
     {
@@ -37,15 +42,25 @@ internal sealed class VoterStatusBroadcaster
         this.connections = connections;
         this.outbox = outbox;
         this.owner = owner;
+        this.guard = guard;
         this.logger = logger;
+        Status = new LocalVoterStatus { ClusterId = clusterId }; // 0 would tell others that the directory is empty
         interval = clock.ToTimestamp(options.StatusInterval);
     }
 
     /// <summary>The status that was last sent.</summary>
-    public LocalVoterStatus Status { get; private set; } = new();
+    public LocalVoterStatus Status { get; private set; }
 
     /// <summary>The latest list of members, committed or not; null until the cluster is formed.</summary>
-    public QuorumMembers? Members { get; set; }
+    public QuorumMembers? Members
+    {
+        get;
+        set
+        {
+            field = value;
+            voterNames = value?.Members.Where(static m => m.IsVoter).Select(static m => m.Name).ToArray();
+        }
+    }
 
     /// <summary>The entry with the latest committed list of members; 0 for the founders.</summary>
     public ulong MembersIndex { get; private set; }
@@ -80,6 +95,7 @@ internal sealed class VoterStatusBroadcaster
         bool changed = raft is null
             ? Status.Role != VoterRole.Forming || Status.ClusterId != clusterId || Status.Problem != problem
             : Status.IsLogNearlyFull != isLogNearlyFull
+                || Status.IsSplit != guard.IsSplit
                 || Status.Role != RoleOf(raft)
                 || Status.Term != raft.Term
                 || Status.HasQuorum != HasQuorum(raft)
@@ -138,6 +154,8 @@ internal sealed class VoterStatusBroadcaster
             IsLogNearlyFull = Status.IsLogNearlyFull,
             MembersIndex = MembersIndex,
             Voters = connection.MembersSent == MembersIndex ? null : voters,
+            VoterNames = voterNames,
+            IsSplit = Status.IsSplit,
         };
 
     private LocalVoterStatus Describe(RaftNode? raft, UInt128 clusterId, string problem) =>
@@ -150,6 +168,7 @@ internal sealed class VoterStatusBroadcaster
                 Leader = LeaderOf(raft),
                 Term = raft.Term,
                 HasQuorum = HasQuorum(raft),
+                IsSplit = guard.IsSplit,
                 Problem = problem,
             };
 
@@ -167,7 +186,7 @@ internal sealed class VoterStatusBroadcaster
             VoterLogMessages.LeaderChanged(logger, now.Term, now.Leader);
         }
 
-        if (before.HasQuorum && !now.HasQuorum)
+        if (before.HasQuorum && !now.HasQuorum && !guard.Halts)
             VoterLogMessages.QuorumLost(
                 logger,
                 before.Role == VoterRole.Leader
@@ -178,7 +197,7 @@ internal sealed class VoterStatusBroadcaster
             VoterLogMessages.QuorumBack(logger, now.Leader, now.Term);
     }
 
-    private static bool HasQuorum(RaftNode raft) => raft.Leader != 0 && raft.QuorumActive;
+    private bool HasQuorum(RaftNode raft) => raft.Leader != 0 && raft.QuorumActive && !guard.Halts;
 
     private static VoterRole RoleOf(RaftNode raft) =>
         raft.Role switch

@@ -84,6 +84,14 @@ internal readonly record struct VoterStatusFrame
     /// </summary>
     public IReadOnlyList<VoterAddress>? Voters { get; init; }
 
+    /// <summary>
+    /// The voters of its own cluster, in its latest list. Null if it has none, and in a frame of an older version.
+    /// </summary>
+    public IReadOnlyList<string>? VoterNames { get; init; }
+
+    /// <summary>Whether it is a sole voter that serves nothing, because it has found another cluster.</summary>
+    public bool IsSplit { get; init; }
+
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
@@ -118,6 +126,10 @@ internal readonly record struct VoterStatusFrame
             writer.String(2, voter.Endpoint);
             writer.EndMessage(mark);
         }
+
+        foreach (string name in VoterNames ?? [])
+            writer.String(19, name);
+        writer.Bool(20, IsSplit);
     }
 
     /// <summary>Reads a frame, without the byte of its kind.</summary>
@@ -142,6 +154,8 @@ internal readonly record struct VoterStatusFrame
         bool isLogNearlyFull = false;
         ulong membersIndex = 0;
         List<VoterAddress>? voters = null;
+        List<string>? voterNames = null;
+        bool isSplit = false;
         ProtoReader reader = new(message);
         while (reader.Next(out int field))
         {
@@ -201,6 +215,12 @@ internal readonly record struct VoterStatusFrame
                 case 18:
                     (voters ??= []).Add(ReadVoter(reader.Bytes()));
                     break;
+                case 19:
+                    (voterNames ??= []).Add(reader.String());
+                    break;
+                case 20:
+                    isSplit = reader.Bool();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -226,6 +246,8 @@ internal readonly record struct VoterStatusFrame
             IsLogNearlyFull = isLogNearlyFull,
             MembersIndex = membersIndex,
             Voters = voters,
+            VoterNames = voterNames,
+            IsSplit = isSplit,
         };
     }
 

@@ -169,6 +169,10 @@ public sealed class SimulatedCluster
         }
     }
 
+    /// <summary>Returns a value for <see cref="SimulatedNode.Quorum"/>.</summary>
+    internal IReadOnlyList<VoterAddress> AddressesOf(params IEnumerable<string> names) =>
+        [.. names.Select(name => new VoterAddress(name, $"sim:{nodes.IndexOf(this[name]) + 1}"))];
+
     internal QuorumVoterOptions VoterOptions(string name) =>
         AdjustVoter(
             new()

@@ -41,6 +41,7 @@ public sealed class SimulatedNode
         this.cluster = cluster;
         Name = name;
         Votes = votes;
+        Quorum = cluster.VoterAddresses;
         if (votes)
             Disk = new SimulatedDisk($"/{name}", cluster.Simulation.CreateRandom());
     }
@@ -68,6 +69,12 @@ public sealed class SimulatedNode
 
     /// <summary>The clocks of the running node.</summary>
     public SimulatedTimeProvider Clock => (Loop ?? throw NotRunning()).Clock;
+
+    /// <summary>The voters in the node's settings, from its next start on. Only itself is like <c>single</c>.</summary>
+    internal IReadOnlyList<VoterAddress> Quorum { get; set; }
+
+    /// <summary>See <see cref="PaxtorOptions.Found"/>. It counts from the next start on.</summary>
+    internal bool MayFound { get; set; } = true;
 
     internal SimulatedLoop? Loop { get; private set; }
 
@@ -264,7 +271,7 @@ public sealed class SimulatedNode
                     Time = new TrueTime(cluster.Simulation),
                     FillRandom = FillRandom,
                 },
-                VoterIdentity.Configured(Name, cluster.VoterAddresses)
+                VoterIdentity.Configured(Name, Quorum)
             );
             return true;
         }
@@ -300,6 +307,8 @@ public sealed class SimulatedNode
             Voter = new QuorumVoter(
                 cluster.VoterOptions(Name) with
                 {
+                    Voters = Quorum,
+                    MayFound = MayFound,
                     Key = Storage!.Key,
                     Endpoint = () => $"{Name.Replace('@', '.')}:4700",
                 },
@@ -323,7 +332,7 @@ public sealed class SimulatedNode
         QuorumStore = new QuorumStore(
             Loop!,
             Network!,
-            cluster.VoterAddresses,
+            Quorum,
             Voter is null ? null : new LocalVoter(Voter),
             cluster.StoreOptions,
             null

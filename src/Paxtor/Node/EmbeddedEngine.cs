@@ -171,21 +171,22 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
             status is { Leader.Length: > 0 } ? status.Leader : store!.LeaderName,
             store!.HasQuorum,
             store.KnownRevision,
-            status?.Problem ?? ""
+            status is { Problem.Length: > 0 } ? status.Problem : store.Problem
         )
         {
             MeetsOnlyAnotherCluster = store.MeetsOnlyAnotherCluster,
+            IsSplit = store.IsSplit,
         };
     }
 
     /// <summary>
     /// Whether this node's voter hears a leader, and has applied all that was committed when the node started. True if
-    /// the node is not in the latest list of voters. On the loop.
+    /// the node is not in the latest list of voters, unless its voter has a second cluster. On the loop.
     /// </summary>
     /// <param name="session">The lease of the node's session. Null when it has none.</param>
     public bool IsVoterReady(LeaseId? session) =>
         Voter is not { } voter
-        || !store!.IsListed
+        || (!store!.IsListed && !voter.Status.IsSplit)
         // The lease was granted after the node's start, and a voter applies everything in order.
         || (voter.Status.HasQuorum && session is { } lease && voter.Machine.FindLease(lease) is not null);
 
@@ -195,12 +196,15 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
     /// <summary>Returns two other voters, which revoke this node's lease if it crashes. On the loop.</summary>
     public (string Name, string Endpoint)[] ChooseReceivers() => store!.ChooseTwo();
 
-    /// <summary>Reads the last status that each voter sent, in the order of the latest list of voters.</summary>
+    /// <summary>
+    /// Reads the last status that each voter sent, in the order of the latest list of voters. Then come the voters in
+    /// the settings that work in another cluster.
+    /// </summary>
     public PaxtorVoterStatus[] ReadVoters() =>
         [
             .. store!
                 .Voters.ToArray()
-                .Where(static voter => voter.IsListed)
+                .Where(voter => voter.IsListed || IsConfiguredRival(voter))
                 .Select(voter =>
                     StatusOf(voter) with
                     {
@@ -302,6 +306,7 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
             Endpoint = () => Endpoint,
             Zone = settings.Zone,
             MayFound = settings.MayFound,
+            EndsWithItsVoter = settings.EndsWithItsVoter,
         };
         options.Validate();
         return new QuorumVoter(
@@ -316,13 +321,18 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
         );
     }
 
+    private bool IsConfiguredRival(VoterLink voter) =>
+        voter is { IsForeign: true, Status.Leader.Length: > 0 } && settings.Voters.Any(v => v.Name == voter.Name);
+
     private PaxtorVoterStatus StatusOf(VoterLink voter)
     {
         bool reached = voter is { IsConnected: true, StatusCount: > 0 };
         VoterStatusFrame status = reached ? voter.Status : default;
-        string? problem = voter.IsForeign
-            ? "It belongs to another cluster than the voters that this node has used so far."
-            : Filled(status.Problem);
+        bool isRefused = store!.Refuses(voter);
+        string? problem =
+            status.IsSplit ? status.Problem
+            : voter.IsForeign ? "It belongs to another cluster than the voters that this node has used so far."
+            : Filled(status.Problem) ?? (isRefused && status.HasQuorum ? Filled(store.Problem) : null);
         return new PaxtorVoterStatus
         {
             Name = voter.Name,
@@ -330,7 +340,7 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
             IsReached = reached,
             Role = reached ? VoterRoleNames.Of(status.Role) : "",
             Leader = Filled(status.Leader),
-            HasQuorum = status.HasQuorum,
+            HasQuorum = status.HasQuorum && !isRefused,
             Term = (long)status.Term,
             Revision = status.AppliedRevision,
             CommitIndex = (long)status.CommitIndex,

@@ -8,6 +8,9 @@ internal sealed record NodeState(string Role, string Leader, bool HasQuorum, lon
 {
     /// <summary>See <see cref="Quorum.Client.QuorumStore.MeetsOnlyAnotherCluster"/>.</summary>
     public bool MeetsOnlyAnotherCluster { get; init; }
+
+    /// <summary>See <see cref="Quorum.Client.QuorumStore.IsSplit"/>.</summary>
+    public bool IsSplit { get; init; }
 }
 
 /// <summary>The values of <see cref="PaxtorNodeStatus.Role"/>.</summary>

@@ -12,7 +12,8 @@ namespace Paxtor;
 /// <param name="SessionId">The lease of the session, 16 hexadecimal digits, or null.</param>
 /// <param name="Revision">The last revision of the store that this node knows.</param>
 /// <param name="Problem">
-/// What ended the node, or keeps its voter from working with the others, as a sentence. Null when there is no problem.
+/// What ended the node, keeps its voter from working with the others, or keeps it from using a cluster, as a sentence.
+/// Null when there is no problem.
 /// </param>
 public sealed record PaxtorNodeStatus(
     string Name,

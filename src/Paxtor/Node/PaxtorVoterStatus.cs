@@ -28,7 +28,7 @@ public sealed record PaxtorVoterStatus
 
     /// <summary>
     /// Whether the voter has heard from a majority (as the leader) or from the leader (as a follower) within an
-    /// election time-out.
+    /// election time-out. False if it belongs to a cluster that this node does not use.
     /// </summary>
     public bool HasQuorum { get; init; }
 

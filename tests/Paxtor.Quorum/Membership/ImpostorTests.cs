@@ -288,6 +288,7 @@ public sealed class ImpostorTests
         SimulatedNode alone = run.Leader!;
         alone.Kill();
         alone.Disk!.Delete(MemberKey.FileName);
+        alone.MayFound = false; // otherwise it gets no other voters
         alone.Start();
         run.WaitForLeader();
         operates.SetVoters("v1@sim", "s1@sim", "s2@sim");

@@ -234,6 +234,12 @@ public sealed class GeneratedFramesTests
             )
         );
         Assert.Equal(status, VoterStatusFrame.Read(read.ToByteArray()));
+        read = Proto.VoterStatus.Parser.ParseFrom(
+            Samples.Written((status with { VoterNames = ["v1@sim", "v2@sim"], IsSplit = true }).Write).AsSpan(1)
+        );
+        Assert.Equal(["v1@sim", "v2@sim"], read.VoterNames);
+        Assert.True(read.Split);
+        Assert.Equal(read.VoterNames, VoterStatusFrame.Read(read.ToByteArray()).VoterNames!);
         Assert.Equal(
             "bye",
             Proto
