@@ -410,6 +410,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             Volatile.Write(ref localVoter, embedded.ReadLocalVoter());
             Volatile.Write(ref spareVoters, embedded.Voter?.SpareVoters ?? -1);
             Volatile.Write(ref nodeState, embedded.ReadState());
+            if (nodeState.IsSplit)
+                LoseSession(); // the other cluster does not wait for the time to live
             return;
         }
 
