@@ -15,8 +15,11 @@ internal static class QuorumChangeCommands
         copies the data to them, and then replaces one voter after the other. The cluster works on meanwhile. The part
         of a name before the @ is enough if only one node has it.
 
-        The command shows each step, and waits for the last one. If you end it earlier, the change goes on. You can
-        repeat it, and another 'set' replaces it.
+        A node with the quorum 'single' gets other voters only after a restart with all of them in its settings, or with
+        PAXTOR_FOUND=false. Otherwise it would found a second cluster after the loss of its disk.
+
+        The command shows each step, waits for the last one, and says what to set on the nodes that it removes. If you
+        end it earlier, the change goes on. You can repeat it, and another 'set' replaces it.
 
         Exit codes: 0 these nodes vote; 64 wrong usage; 65 the quorum refuses the change, and says why; 69 no quorum;
         75 not yet (--timeout), and the change goes on; 77 only a voter may do this; 78 wrong configuration.
@@ -205,7 +208,8 @@ internal static class QuorumChangeCommands
                 TimeSpan limit = parsed.GetValue(timeout) is { } seconds
                     ? ClusterOptions.Seconds("--timeout", seconds)
                     : Timeout.InfiniteTimeSpan;
-                quorum.OnProgress = new QuorumSteps(Console.Error).Report;
+                QuorumSteps steps = new(Console.Error);
+                quorum.OnProgress = steps.Report;
                 using CancellationTokenSource late = new(limit);
                 using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
                     late.Token,
@@ -225,6 +229,13 @@ internal static class QuorumChangeCommands
                     if (cancellationToken.IsCancellationRequested)
                         throw;
                     return ExitCodes.Busy;
+                }
+                finally
+                {
+                    if (steps.AdviseRemoved() is { } advice)
+                        await (parsed.GetValue(json) ? Console.Error : Console.Out)
+                            .WriteLineAsync(advice)
+                            .ConfigureAwait(false);
                 }
             },
             changes: true

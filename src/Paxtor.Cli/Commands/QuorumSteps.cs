@@ -6,6 +6,7 @@ namespace Paxtor.Cli.Commands;
 /// <param name="output">Where the lines go.</param>
 internal sealed class QuorumSteps(TextWriter output)
 {
+    private QuorumStatus? first;
     private QuorumStatus? last;
     private string said = "";
 
@@ -39,9 +40,39 @@ internal sealed class QuorumSteps(TextWriter output)
             }
         }
 
+        first ??= status;
         last = status;
         if (status is { IsReached: false, WaitsFor: not null })
             Say(QuorumCommand.Waiting(status));
+    }
+
+    /// <summary>Says what to set on the voters that the change removes; null if it removes none.</summary>
+    public string? AdviseRemoved()
+    {
+        if (first is null || last is null)
+            return null;
+        string[] removed = [.. first.Members.Where(static m => m.IsVoter).Select(static m => m.Name).Except(last.Goal)];
+        if (removed.Length == 0)
+            return null;
+        IEnumerable<string> voters = last.Goal.Select(name =>
+            last.Members.Concat(last.Willing).LastOrDefault(m => m.Name == name) is { } node ? Setting(node) : name
+        );
+        return $"""
+            Before {string.Join(
+                ", ",
+                removed
+            )} may start again, set this there. With the old settings and empty data directories, former voters can found a second cluster.
+              Paxtor:Found=false (PAXTOR_FOUND=false)
+              Paxtor:Quorum={string.Join(',', voters)} (PAXTOR_QUORUM)
+            A node that keeps its data directory also needs Paxtor:Listen (--listen).
+            """;
+    }
+
+    /// <summary>Returns the entry of a voter in <see cref="PaxtorOptions.Quorum"/>.</summary>
+    private static string Setting(QuorumMemberStatus voter)
+    {
+        string plain = voter.Name[..(voter.Name.IndexOf('@', StringComparison.Ordinal) + 1)] + voter.Endpoint;
+        return plain.StartsWith(voter.Name + ":", StringComparison.Ordinal) ? plain : $"{voter.Name}={voter.Endpoint}";
     }
 
     private void Say(string line)

@@ -14,7 +14,8 @@ internal static class StatusCommand
         Each line has the role, the term, the log, the snapshot and the sessions of a voter. The command joins as a
         client for a moment, so its own session is counted too. With --engine etcd, the voters are the members of etcd.
 
-        Exit codes: 0 there is a quorum; 69 there is none; 78 wrong configuration.
+        Exit codes: 0 there is a quorum; 69 there is none, or the voters work in several clusters; 78 wrong
+        configuration.
 
         Examples:
           paxtor status --secret-file paxtor.secret \
@@ -67,7 +68,7 @@ internal static class StatusCommand
                             Output.Json(view);
                         else
                             Print(view, isEmbedded: options.Engine is null);
-                        return view.HasQuorum ? ExitCodes.Ok : ExitCodes.NoQuorum;
+                        return view is { HasQuorum: true, IsSplit: false } ? ExitCodes.Ok : ExitCodes.NoQuorum;
                     }
                 })
         );

@@ -25,6 +25,9 @@ internal sealed record ClusterView(
     /// <summary>Which nodes accept which secret or authority. Empty without a quorum.</summary>
     public IReadOnlyList<CredentialUse> Credentials { get; init; } = [];
 
+    /// <summary>Whether the voters work in more than one cluster.</summary>
+    public bool IsSplit { get; init; }
+
     public static ClusterView Of(string cluster, IReadOnlyList<PaxtorVoterStatus> voters)
     {
         int majority = (voters.Count / 2) + 1;
@@ -34,8 +37,14 @@ internal sealed record ClusterView(
         int reached = voters.Count(static v => v.IsReached);
         PaxtorVoterStatus? newest = voters.Where(static v => v.IsReached).MaxBy(static v => v.Revision);
         PaxtorVoterStatus? leading = voters.Where(static v => v.HasQuorum).MaxBy(static v => v.Term);
+        // A directory of another cluster that has no leader grants nothing.
+        int clusters = voters
+            .Where(static v => v is { Leader: not null, ClusterId: not null })
+            .DistinctBy(static v => v.ClusterId, StringComparer.Ordinal)
+            .Count();
         string health = (healthy >= majority, leading) switch
         {
+            _ when clusters > 1 => $"SPLIT BRAIN: the voters belong to {clusters} clusters",
             (true, _) when healthy == voters.Count && !hasProblem => $"all {voters.Count} voters healthy",
             (true, _) => $"quorum of {healthy} of {voters.Count} voters; {healthy - majority} more may fail",
             (false, not null) => $"a quorum, of which only {healthy} of {voters.Count} voters are reached from here",
@@ -45,7 +54,7 @@ internal sealed record ClusterView(
         };
         return new ClusterView(
             cluster,
-            voters.FirstOrDefault(static v => v.ClusterId is not null)?.ClusterId,
+            (leading ?? voters.FirstOrDefault(static v => v.ClusterId is not null))?.ClusterId,
             leading is not null,
             health,
             leading?.Leader,
@@ -53,6 +62,9 @@ internal sealed record ClusterView(
             newest?.Revision ?? 0,
             newest?.Sessions ?? 0,
             voters
-        );
+        )
+        {
+            IsSplit = clusters > 1,
+        };
     }
 }

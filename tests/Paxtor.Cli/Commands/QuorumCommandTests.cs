@@ -110,6 +110,19 @@ public sealed class QuorumCommandTests
         );
     }
 
+    [Fact]
+    public void Steps_AdviseOnlyTheVotersThatGo()
+    {
+        QuorumSteps steps = new(TextWriter.Null);
+        steps.Report(Three);
+        Assert.Null(steps.AdviseRemoved());
+        steps.Report(Status([Voter(3, leads: true), Voter(4) with { Endpoint = "10.1.0.4:4" }], spare: 0));
+        string? advice = steps.AdviseRemoved();
+        Assert.StartsWith("Before n1@h, n2@h may start again", advice, StringComparison.Ordinal);
+        Assert.Contains("Paxtor:Found=false", advice, StringComparison.Ordinal);
+        Assert.Contains("Paxtor:Quorum=n3@h:3,n4@h=10.1.0.4:4 ", advice, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("90s", 90)]
     [InlineData("5m", 300)]

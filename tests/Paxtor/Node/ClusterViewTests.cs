@@ -47,6 +47,17 @@ public sealed class ClusterViewTests
         Assert.Equal("a quorum, of which only 1 of 3 voters are reached from here", view.Health);
     }
 
+    [Fact]
+    public void VoterOfAnotherCluster_IsASplitBrain_IfItHasALeader()
+    {
+        PaxtorVoterStatus other = Working("n3@h", "leader") with { ClusterId = "2", HasQuorum = false };
+        PaxtorVoterStatus[] two = [Working("n1@h", "leader"), Working("n2@h", "follower")];
+        ClusterView view = ClusterView.Of("c", [other, .. two]);
+        Assert.Equal((true, "1"), (view.IsSplit, view.ClusterId));
+        Assert.Equal("SPLIT BRAIN: the voters belong to 2 clusters", view.Health);
+        Assert.False(ClusterView.Of("c", [other with { Role = "candidate", Leader = null }, .. two]).IsSplit);
+    }
+
     private static PaxtorVoterStatus Working(string name, string role, string? problem = null) =>
         new()
         {
