@@ -61,6 +61,7 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
             id = view.ClusterId,
             hasVoters = voters.Count > 0,
             status.HasQuorum,
+            view.IsSplit,
             node.Engine,
             // Who votes can change the voters, and who has the key of a voter.
             changesVoters = node.Engine is null

@@ -218,6 +218,8 @@ function health() {
   const namesOf = (voters) => voters.map((voter) => shortName(voter.name));
   const away = namesOf(voters.filter((voter) => !voter.isReached));
   const majority = Math.floor(all / 2) + 1;
+  if (cluster.isSplit)
+    return ['bad', `Split brain: the ${many} belong to several clusters`, cluster.problem ?? voters.find((voter) => voter.problem)?.problem ?? ''];
   if (!cluster.hasQuorum) {
     const needed = isFormed ? majority : all;
     if (isFormed && works >= needed)
