@@ -41,6 +41,7 @@ public sealed class SimulatedNode
         this.cluster = cluster;
         Name = name;
         Votes = votes;
+        Quorum = cluster.VoterAddresses;
         if (votes)
             Disk = new SimulatedDisk($"/{name}", cluster.Simulation.CreateRandom());
     }
@@ -71,6 +72,12 @@ public sealed class SimulatedNode
 
     /// <summary>See <see cref="PaxtorOptions.SessionCrashDelay"/>. Applies from the next start on.</summary>
     internal TimeSpan CrashDelay { get; set; }
+
+    /// <summary>The voters in the node's settings, from its next start on. Only itself is like <c>single</c>.</summary>
+    internal IReadOnlyList<VoterAddress> Quorum { get; set; }
+
+    /// <summary>See <see cref="PaxtorOptions.Found"/>. It counts from the next start on.</summary>
+    internal bool MayFound { get; set; } = true;
 
     internal SimulatedLoop? Loop { get; private set; }
 
@@ -267,7 +274,7 @@ public sealed class SimulatedNode
                     Time = new TrueTime(cluster.Simulation),
                     FillRandom = FillRandom,
                 },
-                VoterIdentity.Configured(Name, cluster.VoterAddresses)
+                VoterIdentity.Configured(Name, Quorum)
             );
             return true;
         }
@@ -303,6 +310,8 @@ public sealed class SimulatedNode
             Voter = new QuorumVoter(
                 cluster.VoterOptions(Name) with
                 {
+                    Voters = Quorum,
+                    MayFound = MayFound,
                     Key = Storage!.Key,
                     Endpoint = () => $"{Name.Replace('@', '.')}:4700",
                 },
@@ -326,7 +335,7 @@ public sealed class SimulatedNode
         QuorumStore = new QuorumStore(
             Loop!,
             Network!,
-            cluster.VoterAddresses,
+            Quorum,
             Voter is null ? null : new LocalVoter(Voter),
             cluster.StoreOptions,
             null

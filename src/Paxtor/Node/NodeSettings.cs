@@ -38,6 +38,9 @@ internal sealed class NodeSettings
     /// <summary>See <see cref="PaxtorOptions.Found"/>.</summary>
     public required bool MayFound { get; init; }
 
+    /// <summary>See <see cref="PaxtorOptions.EndsWithItsVoter"/>.</summary>
+    public bool EndsWithItsVoter { get; init; }
+
     /// <summary>See <see cref="PaxtorOptions.Zone"/>. Empty if there is none.</summary>
     public required string Zone { get; init; }
 
@@ -157,6 +160,7 @@ internal sealed class NodeSettings
             IsVoter = votes,
             MayFound = options.Found,
             Zone = SettingText.Clean(options.Zone) ?? "",
+            EndsWithItsVoter = options.EndsWithItsVoter,
             DataDirectory = used,
             Credentials = credentials,
             SessionTimeToLive = options.SessionTimeToLive,
