@@ -8,8 +8,14 @@ namespace Paxtor.Locks;
 /// watches it. So a change costs one event for the node, however many of its acquisitions wait. On the loop.
 /// </summary>
 /// <remarks>
-/// What it knows may be old. That is no danger: an entry whose turn has come keeps its turn
-/// (<see cref="LockQueueScan"/>), until it is removed by its owner or with its session.
+/// <para>What it knows may be old. That is no danger: an entry whose turn has come keeps its turn
+/// (<see cref="LockQueueScan"/>), until it is removed by its owner or with its session.</para>
+/// <para>The pages of a long queue have different revisions, so the view may never have been true as a whole. But up to
+/// <see cref="Revision"/> it has every entry that existed when the last page was read, and an entry too many only
+/// delays a turn. The one value that matters and changes is the stage of an upgrade, and an upgradeable owner is the
+/// first entry that is not shared. So that entry is read again after the pages. Counter-example without that: the first
+/// page has the owner before its upgrade. The owner upgrades past a writer that waits, and the writer is cancelled. The
+/// second page has only the reader behind the writer, which is let in beside the exclusive owner.</para>
 /// </remarks>
 internal sealed class LockQueueView : IDisposable
 {
@@ -22,10 +28,15 @@ internal sealed class LockQueueView : IDisposable
     private readonly ForeignRecordLog foreign;
     private readonly StoreMirror mirror;
 
-    public LockQueueView(ICoordinationStore store, LockKey key, ForeignRecordLog foreign)
+    public LockQueueView(ICoordinationStore store, LockKey key, ForeignRecordLog foreign, int pageKeys)
     {
         this.foreign = foreign;
-        mirror = new StoreMirror(store, LockQueueKeys.QueueOf(key).Start, Read, Changed);
+        KeyRange queue = LockQueueKeys.QueueOf(key);
+        mirror = new StoreMirror(store, queue.Start, Read, Changed)
+        {
+            PageKeys = pageKeys,
+            LastRead = Operation.Get(LockQueueKeys.PartOf(queue, shared: false), SortTarget.CreateRevision, limit: 1),
+        };
         mirror.Start();
     }
 

@@ -11,11 +11,14 @@ internal sealed class LockQueueViews(ICoordinationStore store, ForeignRecordLog 
     /// <summary>The number of views, for tests.</summary>
     public int Count => views.Count;
 
+    /// <summary>The number of entries that a new view reads at once. Tests make it tiny.</summary>
+    public int PageKeys { get; set; } = StoreMirror.DefaultPageKeys;
+
     /// <summary>Returns the view of a queue. Leave it when you no longer need it.</summary>
     public LockQueueView Join(LockKey key)
     {
         if (!views.TryGetValue(key, out LockQueueView? view))
-            views.Add(key, view = new LockQueueView(store, key, foreign));
+            views.Add(key, view = new LockQueueView(store, key, foreign, PageKeys));
         view.Users++;
         return view;
     }

@@ -23,12 +23,20 @@ internal sealed class StoreMirror(
 ) : IWatchObserver, IDisposable
 {
     /// <summary>Keys for each page: much less than a response of the store can hold.</summary>
-    private const int PageKeys = 500;
+    public const int DefaultPageKeys = 500;
 
     private readonly LoopAutoResetEvent timer = new(store.Loop);
     private RetryBackoff refusals = new(store.Loop.Random);
     private IWatch? watch;
     private bool disposed;
+
+    public int PageKeys { get; init; } = DefaultPageKeys;
+
+    /// <summary>
+    /// A read of keys that must be no older than any page. If there were several pages, it follows the last one, and
+    /// its keys replace theirs.
+    /// </summary>
+    public Operation? LastRead { get; init; }
 
     /// <summary>Begins to read and to watch. Needs no quorum.</summary>
     public void Start() => LoopTasks.Run(store.Loop, ReadAsync());
@@ -93,13 +101,23 @@ internal sealed class StoreMirror(
         Dictionary<StoreKey, KeyValue> items = [];
         StorePage page = await StorePage.ReadAsync(store, KeyRange.Prefix(prefix), PageKeys).ConfigureAwait(false);
         long revision = page.Revision;
-        while (true)
+        Keep(page.Items);
+        if (page.Rest is null)
+            return (items, revision);
+        while (page.Rest is { } rest)
         {
-            foreach (KeyValue item in page.Items)
-                items[item.Key] = item;
-            if (page.Rest is not { } rest)
-                return (items, revision);
             page = await StorePage.ReadAsync(store, rest, page.Limit).ConfigureAwait(false);
+            Keep(page.Items);
+        }
+
+        if (LastRead is { } last)
+            Keep((await store.CommitAsync(Transaction.Of(last)).ConfigureAwait(false)).Results[0].Items);
+        return (items, revision);
+
+        void Keep(KeyValue[] read)
+        {
+            foreach (KeyValue item in read)
+                items[item.Key] = item;
         }
     }
 }
