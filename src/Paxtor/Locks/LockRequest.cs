@@ -22,7 +22,7 @@ internal abstract class LockRequest : LoopItem
     /// <summary>Whether a quorum has ever answered that the lock is not free.</summary>
     private bool isSeenHeld;
 
-    /// <summary>Whether its time-out has passed, and it only waits to find out whether there is a quorum.</summary>
+    /// <summary>Whether its time-out has passed, and it only waits for an answer of the store.</summary>
     private bool isLate;
 
     protected LockRequest(LockService service, LockOwnerState? owner, Pid pid, LockKey key, LockOptions options)
@@ -56,8 +56,8 @@ internal abstract class LockRequest : LoopItem
     /// <summary>The timestamp of the call.</summary>
     public long AskedAt { get; }
 
-    /// <summary>Whether it waits in the queue. A request with a time-out of zero does not.</summary>
-    public bool Blocks => Options.Block && Options.Timeout != TimeSpan.Zero;
+    /// <summary>Whether it waits in the queue. It does not with a time-out of zero, or after its time-out.</summary>
+    public bool Blocks => Options.Block && Options.Timeout != TimeSpan.Zero && !isLate;
 
     /// <summary>The activity of the call. Null unless a listener is registered.</summary>
     public Activity? Trace { get; set; }
@@ -117,7 +117,8 @@ internal abstract class LockRequest : LoopItem
     }
 
     /// <summary>
-    /// Ends the wait. If no other request shares the acquisition, its entry is removed in the background. On the loop.
+    /// Ends the wait. If no other request shares the acquisition, the answer waits for the removal of its entry. On the
+    /// loop.
     /// </summary>
     public void Cancel() => Fail(new OperationCanceledException("The wait for a lock was cancelled.", cancellation));
 
@@ -142,8 +143,6 @@ internal abstract class LockRequest : LoopItem
         expectsQuorum = false;
         isSeenHeld = true;
         quorumTimer?.Cancel();
-        if (isLate)
-            Fail(TimedOut());
     }
 
     /// <summary>Answers the request if it does not wait for a quorum, because there is none.</summary>
@@ -186,11 +185,15 @@ internal abstract class LockRequest : LoopItem
 
     public void Fail(Exception error)
     {
+        LockAcquisition? left = Acquisition;
         if (!End())
             return;
         LockMetrics.Failed(error);
         CallerLock?.End();
-        SetException(error);
+        if (error is OperationCanceledException && left is not null)
+            left.AfterLeaving(() => SetException(error));
+        else
+            SetException(error);
     }
 
     protected abstract void SetResult(LockResult result);
@@ -223,17 +226,21 @@ internal abstract class LockRequest : LoopItem
     }
 
     /// <summary>
-    /// Ends the wait. A short time-out may pass before a quorum has answered. Then it is unknown whether another owner
-    /// holds the lock or there is no quorum, whose loss the node notices only after a while. So such a time-out is
-    /// extended until a quorum must have answered.
+    /// Ends the wait for other owners. From then on the request is a try: the store says whether it gets the lock or is
+    /// refused. If no quorum has answered yet, it is unknown whether there is one, since the node notices its loss only
+    /// after a while. So a short time-out is extended until a quorum must have answered.
     /// </summary>
     private void OnTimeout()
     {
-        TimeSpan left = LockService.QuorumTimeout - service.Loop.Time.GetElapsedTime(AskedAt);
-        if (left > TimeSpan.Zero && service.Store.HasQuorum && !isSeenHeld && Acquisition is { IsWithoutQuorum: true })
+        TimeSpan left =
+            !isSeenHeld && Acquisition is { IsWithoutQuorum: true }
+                ? LockService.QuorumTimeout - service.Loop.Time.GetElapsedTime(AskedAt)
+                : DelayedAnswer.Limit;
+        if (!isLate && Options.Timeout != TimeSpan.Zero && left > TimeSpan.Zero && service.Store.HasQuorum)
         {
             isLate = true;
             timeoutTimer!.Arm(left);
+            Acquisition?.AnswerTries();
             return;
         }
 

@@ -92,6 +92,8 @@ internal sealed class LockService
     /// <summary>The slots of this node's acquisitions in their queues.</summary>
     public LockQueueSlots Slots { get; } = new();
 
+    public LockLeftovers Leftovers { get; } = new();
+
     /// <summary>The queues in which acquisitions of this node wait, other than exclusive ones.</summary>
     public LockQueueViews Views { get; }
 
