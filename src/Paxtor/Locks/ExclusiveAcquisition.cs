@@ -75,9 +75,9 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
         }
     }
 
-    protected override StoreKey[] Entries => [entryKey];
+    public override StoreKey[] Entries => [entryKey];
 
-    protected override long CreateRevision => createRevision;
+    public override long CreateRevision => createRevision;
 
     /// <summary>The entry before this one has changed. Only its removal matters.</summary>
     void IWatchObserver.OnEvents(IReadOnlyList<WatchEvent> events, long revision)
@@ -187,12 +187,18 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
             else
                 ahead.successor = this;
             hasTurn = ahead is { isPassedOn: true };
-            while (IsWanted && !session.IsLost && !mustCheckQueue && !hasTurn)
-                await WakeUp.WaitAsync().ConfigureAwait(false);
+            while (IsInLine && !mustCheckQueue && !hasTurn)
+            {
+                if (MustAnswerTries)
+                    await AnswerTriesAsync().ConfigureAwait(false);
+                else
+                    await WakeUp.WaitAsync().ConfigureAwait(false);
+            }
+
             watch?.Dispose();
             if (ahead is not null && ReferenceEquals(ahead.successor, this))
                 ahead.successor = null;
-            if (!IsWanted || session.IsLost)
+            if (!IsInLine)
                 return false;
             if (hasTurn)
                 return true;
@@ -277,19 +283,12 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     }
 
     /// <inheritdoc/>
-    protected override async ValueTask AnswerBusyAsync(LockRequest request)
-    {
-        Transaction read = Transaction.Of(Operation.Get(queue, SortTarget.CreateRevision, limit: 1));
-        TransactionResult? result = await StoreRetry
-            .CommitAsync(Service.Store, read, request, static r => !r.IsAnswered)
-            .ConfigureAwait(false);
-        if (
-            result?.Results[0].First is { } first
-            && first.Key != entryKey
-            && ReferenceEquals(request.Acquisition, this)
-        )
-            AnswerBusy(request, first);
-    }
+    public override Transaction ReadBlockers() =>
+        Transaction.Of(Operation.Get(queue, SortTarget.CreateRevision, limit: 1));
+
+    /// <inheritdoc/>
+    public override KeyValue[] FindBlockers(OperationResult[] results) =>
+        results[0].First is { } first && first.Key != entryKey ? [first] : [];
 
     private Transaction EnterLast(Session session, byte[] value) =>
         new(
@@ -383,7 +382,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
         RetryBackoff backoff = new(Loop.Random);
         bool mayComeLate = false;
         KeyValue? first = null;
-        while (!session.IsLost)
+        while (!session.IsLost && Withdrawal != Withdrawal.Done)
         {
             try
             {
@@ -409,6 +408,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
             {
                 mayComeLate |= e is OutcomeUnknownException;
                 firstTry?.TrySetResult(false);
+                BecomeLeftover();
                 await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }
         }

@@ -43,7 +43,15 @@ internal abstract class LockAcquisition : SessionResource
 
     /// <summary>What the entries say about the caller. Null before <see cref="callTimer"/> has fired.</summary>
     private LockCall? call;
+
+    /// <summary>Its places in <see cref="LockLeftovers"/>, while no request needs its entries.</summary>
+    private LinkedListNode<LockAcquisition?>[]? leftover;
+    private DelayedAnswer? lastAnswer;
     private Phase phase = Phase.Contacting;
+    private int slotsTaken;
+
+    /// <summary>Whether a request that was granted has asked for <see cref="LockMode.Upgradeable"/>.</summary>
+    private bool mayUpgrade;
     private long heldSince;
     private long enteredAt;
     private int holds;
@@ -130,6 +138,10 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>Whether no quorum has answered yet, or there is none now.</summary>
     public bool IsWithoutQuorum => phase == Phase.Contacting || !HasQuorum;
 
+    /// <summary>Whether it has requests, and all of them end by themselves if the lock is not free.</summary>
+    public bool CanBeRefused =>
+        IsWanted && requests.TrueForAll(static r => !r.Blocks || r.Options.Timeout.GetValueOrDefault() > TimeSpan.Zero);
+
     public bool HasQuorum => service.Store.HasQuorum;
 
     /// <summary>Whether the lock is held now, by the clock. Thread-safe.</summary>
@@ -199,7 +211,7 @@ internal abstract class LockAcquisition : SessionResource
                 if (!service.Store.HasQuorum || !request.Blocks)
                     request.ExpectQuorum();
                 if (!request.Blocks)
-                    LoopTasks.Run(loop, AnswerBusyAsync(request));
+                    AnswerTries();
                 break;
             default:
                 throw new InvalidOperationException("A request joined an acquisition that ends.");
@@ -214,7 +226,27 @@ internal abstract class LockAcquisition : SessionResource
         if (!requests.Remove(request) || phase is Phase.Held or Phase.Ending)
             return;
         if (requests.Count == 0)
+        {
             End();
+            BecomeLeftover();
+        }
+
+        wake.Set();
+    }
+
+    /// <summary>Gives the answer to its last request when its entries are removed, or cannot be at present.</summary>
+    public void AfterLeaving(Action answer)
+    {
+        if (phase == Phase.Ending && leftover is not null && HasQuorum && !IsLost)
+            lastAnswer = new DelayedAnswer(loop, answer);
+        else
+            answer();
+    }
+
+    /// <summary>Has the requests answered that do not wait, or wait no longer.</summary>
+    public void AnswerTries()
+    {
+        MustAnswerTries = true;
         wake.Set();
     }
 
@@ -239,6 +271,7 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>Answers the requests that do not wait for a quorum, because it was lost.</summary>
     public void QuorumLost()
     {
+        lastAnswer?.Give();
         if (phase == Phase.Waiting)
         {
             foreach (LockRequest request in requests.ToArray())
@@ -302,6 +335,7 @@ internal abstract class LockAcquisition : SessionResource
     /// <param name="makeError">Makes the error of one request, from the pid of the owner.</param>
     public void Abandon(Func<Pid, Exception> makeError)
     {
+        lastAnswer?.Give();
         foreach (LockRequest request in requests.ToArray())
             request.Fail(makeError(Pid));
     }
@@ -312,7 +346,12 @@ internal abstract class LockAcquisition : SessionResource
     {
         Abandon(makeError);
         if (phase != Phase.Held)
-            return ValueTask.CompletedTask;
+        {
+            LoopCompletion<bool> left = new(loop);
+            AfterLeaving(() => left.TrySetResult(true));
+            return new ValueTask(left, 0);
+        }
+
         holds = 1;
         return ReleaseAsync(new LockHold(this, mustEndNode: false));
     }
@@ -387,12 +426,20 @@ internal abstract class LockAcquisition : SessionResource
         );
 
     /// <summary>Makes the lock exclusive, and answers the request.</summary>
-    public virtual void Upgrade(LockUpgrade request) =>
-        request.Fail(
-            new InvalidOperationException(
-                $"The lock {Key} was not acquired with {nameof(LockMode)}.{nameof(LockMode.Upgradeable)}, so it cannot be upgraded."
-            )
-        );
+    public virtual void Upgrade(LockUpgrade request)
+    {
+        // An exclusive owner that has asked again as upgradeable has all that an upgrade gives.
+        if (!mayUpgrade)
+            request.Fail(
+                new InvalidOperationException(
+                    $"The lock {Key} was not acquired with {nameof(LockMode)}.{nameof(LockMode.Upgradeable)}, so it cannot be upgraded."
+                )
+            );
+        else if (IsHeldNow)
+            request.Succeed();
+        else
+            request.Fail(MakeLost());
+    }
 
     /// <summary>Adds a reason to end the node, until <see cref="ReleaseFailFast"/>. Thread-safe.</summary>
     public void DemandFailFast() => Interlocked.Increment(ref mustEndNode);
@@ -413,11 +460,23 @@ internal abstract class LockAcquisition : SessionResource
 
     protected bool IsWanted => phase != Phase.Ending;
 
+    /// <summary>Whether <see cref="AnswerTriesAsync"/> is due.</summary>
+    protected bool MustAnswerTries { get; private set; }
+
+    /// <summary>What <see cref="AnswerTriesAsync"/> has done to the entries.</summary>
+    protected Withdrawal Withdrawal { get; private set; }
+
+    /// <summary>Whether a request needs the entries, and they can still get the lock.</summary>
+    protected bool IsInLine => IsWanted && !IsLost && Withdrawal == Withdrawal.None;
+
     /// <summary>The trace of the oldest request that is not answered yet.</summary>
     protected Activity? Trace => requests.Count > 0 ? requests[0].Trace : null;
 
+    /// <summary>Whether a request wants an answer at once.</summary>
+    public bool AnyoneTries => requests.Exists(static r => !r.Blocks);
+
     /// <summary>Whether a request waits in the queue. Otherwise all of them want an answer at once.</summary>
-    protected bool AnyoneWaits
+    public bool AnyoneWaits
     {
         get
         {
@@ -438,6 +497,8 @@ internal abstract class LockAcquisition : SessionResource
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask RunAsync()
     {
+        if (!service.Leftovers.IsEmpty)
+            await service.Leftovers.WaitAsync(this, wake).ConfigureAwait(false);
         while (IsWanted)
         {
             if (service.Sessions.Valid is not { } session)
@@ -447,6 +508,7 @@ internal abstract class LockAcquisition : SessionResource
             }
 
             Session = session;
+            Withdrawal = Withdrawal.None;
             enteredAt = loop.Time.GetTimestamp();
             if (await EnterAsync(session).ConfigureAwait(false) is { } entered)
             {
@@ -509,11 +571,25 @@ internal abstract class LockAcquisition : SessionResource
     /// <param name="mayComeLate">Whether a copy of their removal may still arrive.</param>
     protected abstract void ReturnSlots(bool mayComeLate);
 
-    /// <summary>
-    /// Answers a request that does not wait with the present owner, unless this acquisition becomes the owner
-    /// meanwhile.
-    /// </summary>
-    protected abstract ValueTask AnswerBusyAsync(LockRequest request);
+    /// <summary>Makes the read that shows which entries before its own exclude it.</summary>
+    public abstract Transaction ReadBlockers();
+
+    /// <summary>Finds entries that together exclude it: none if its turn has come, null to read again.</summary>
+    /// <param name="results">The results of <see cref="ReadBlockers"/>.</param>
+    public abstract KeyValue[]? FindBlockers(OperationResult[] results);
+
+    protected async ValueTask AnswerTriesAsync()
+    {
+        MustAnswerTries = false;
+        Withdrawal = await LockWithdrawal.RunAsync(this, service.Store, wake).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes later tries of this node wait until the entries are removed, if it has any.</summary>
+    protected void BecomeLeftover()
+    {
+        if (slotsTaken > 0)
+            leftover ??= service.Leftovers.Add(Keys);
+    }
 
     /// <summary>Begins to write a new value into the entries, which says since when the owner has the lock.</summary>
     protected abstract void RecordOwnership(LockQueueRecord owned);
@@ -525,7 +601,7 @@ internal abstract class LockAcquisition : SessionResource
     protected virtual void HoldEnded() { }
 
     /// <summary>Fails all requests, because the store refuses the entries.</summary>
-    protected void Refused(InvalidStoreRequestException error) =>
+    public void Refused(InvalidStoreRequestException error) =>
         Abandon(_ =>
             error is PermissionDeniedException
                 ? new AccessDeniedException(error.Message)
@@ -537,12 +613,11 @@ internal abstract class LockAcquisition : SessionResource
     {
         phase = Phase.Waiting;
         service.ArmInspection();
-        foreach (LockRequest request in requests.ToArray())
+        foreach (LockRequest request in requests)
         {
             if (service.Store.HasQuorum)
                 request.QuorumAnswered();
-            if (!request.Blocks)
-                LoopTasks.Run(loop, AnswerBusyAsync(request));
+            MustAnswerTries |= !request.Blocks;
         }
 
         if (callTimer is not null || !requests.Exists(static r => r.Call is not null))
@@ -559,7 +634,7 @@ internal abstract class LockAcquisition : SessionResource
             request.ExpectQuorum();
     }
 
-    protected static void AnswerBusy(LockRequest request, KeyValue holder)
+    private static void AnswerBusy(LockRequest request, KeyValue holder)
     {
         try
         {
@@ -580,15 +655,27 @@ internal abstract class LockAcquisition : SessionResource
             Call = call?.FindName(),
         };
 
-    protected void SlotTaken() => owner?.SlotTaken();
+    protected void SlotTaken()
+    {
+        slotsTaken++;
+        owner?.SlotTaken();
+    }
 
-    protected void SlotReturned() => owner?.SlotReturned();
+    protected void SlotReturned()
+    {
+        owner?.SlotReturned();
+        if (--slotsTaken > 0 || leftover is null)
+            return;
+        service.Leftovers.Remove(Keys, leftover);
+        leftover = null;
+        lastAnswer?.Give();
+    }
 
     /// <summary>The keys of its entries.</summary>
-    protected abstract StoreKey[] Entries { get; }
+    public abstract StoreKey[] Entries { get; }
 
     /// <summary>The revision at which the entries were created.</summary>
-    protected abstract long CreateRevision { get; }
+    public abstract long CreateRevision { get; }
 
     /// <summary>Writes into the entries which other locks the caller has, because the wait is long.</summary>
     private void RecordCall()
@@ -650,6 +737,7 @@ internal abstract class LockAcquisition : SessionResource
         if (failFast)
             Interlocked.Increment(ref mustEndNode);
         holds++;
+        mayUpgrade |= request.Options.Mode == LockMode.Upgradeable;
         LockMetrics.Waited(loop.Time.GetElapsedTime(request.AskedAt).TotalSeconds);
         request.Acquisition = null;
         LockHold hold = new(this, failFast) { Trace = request.Trace, CallerLock = request.CallerLock };

@@ -12,7 +12,8 @@ namespace Paxtor.Locks;
 /// <remarks>
 /// <para>An upgrade first tries to become exclusive at once, on condition that there are no shared entries. If there
 /// are some, it announces itself (<see cref="UpgradeStage.Waiting"/>). Shared requests that come later wait for it.
-/// Those before it may still get the lock, and it waits for them.</para>
+/// Those before it may still get the lock, and it waits for them. An upgrade that does not wait reads the queue
+/// instead.</para>
 /// <para>It need not wait for shared entries behind an exclusive one that waits, W. They cannot have the lock. But W
 /// can be cancelled, so the last step compares that W exists. Counter-example without that: the upgrade sees W and a
 /// reader behind it. W is cancelled, and the reader gets the lock. Then the owner becomes exclusive beside it.</para>
@@ -32,6 +33,12 @@ internal sealed partial class LockSetAcquisition
 
     /// <summary>The revision of the last change of its entries.</summary>
     private long modRevision;
+
+    /// <summary>
+    /// The <see cref="modRevision"/> at which a change was last sent more than once. Until the entries are written
+    /// again, a late copy could still make the lock exclusive after its upgrade has given up.
+    /// </summary>
+    private long unsettledAt;
 
     /// <summary>Whether it holds the lock, and waits for shared owners to make it exclusive.</summary>
     public bool Upgrades => IsHeld && upgrade == UpgradeStage.Waiting;
@@ -53,8 +60,9 @@ internal sealed partial class LockSetAcquisition
             return;
         }
 
+        asked?.Undone();
         asked = request;
-        request.OnAnswered = writes.Set;
+        request.OnChanged = writes.Set;
         BeginToWrite();
     }
 
@@ -89,7 +97,7 @@ internal sealed partial class LockSetAcquisition
             }
             else if (asked is not { IsAnswered: false })
             {
-                if (isUpgraded || upgrade == UpgradeStage.None)
+                if (isUpgraded || (upgrade == UpgradeStage.None && unsettledAt != modRevision))
                     break;
                 // The wait for the upgrade has ended. Shared owners are let in again.
                 await PutAsync(UpgradeStage.None, condition: null).ConfigureAwait(false);
@@ -108,6 +116,8 @@ internal sealed partial class LockSetAcquisition
                 Compare noneShared = Compare.NoneIn(LockQueueKeys.PartOf(queues[0], shared: true));
                 if (await PutAsync(UpgradeStage.Exclusive, noneShared).ConfigureAwait(false))
                     continue;
+                if (asked.IsAnswered || (!asked.Blocks && await TryPastSharedAsync(asked).ConfigureAwait(false)))
+                    continue;
                 record = record with { CallerPids = asked.Call?.CallerPids, Call = asked.Call?.FindName() };
                 await PutAsync(UpgradeStage.Waiting, condition: null).ConfigureAwait(false);
             }
@@ -116,7 +126,34 @@ internal sealed partial class LockSetAcquisition
         isWriting = false;
         if (!IsOwner)
             asked?.Fail(MakeLost());
+        asked?.Undone();
         asked = null;
+    }
+
+    /// <summary>
+    /// Makes the lock exclusive if all shared entries wait behind an exclusive one, and fails the request if a reader
+    /// holds the lock. It announces nothing, so it keeps out no reader unless it succeeds.
+    /// </summary>
+    /// <returns>False if too many upgradeable entries stand before the first shared one to tell.</returns>
+    private async ValueTask<bool> TryPastSharedAsync(LockUpgrade request)
+    {
+        TransactionResult? result = await StoreRetry
+            .CommitAsync(Service.Store, Transaction.Of(ReadsOf(0)), request, r => IsOwner && !r.IsAnswered, writes)
+            .ConfigureAwait(false);
+        if (result?.Results[1].First is not { } reader)
+            return true;
+        KeyValue[] before = Array.FindAll(result.Results[0].Items, e => e.CreateRevision < reader.CreateRevision);
+        if (
+            Array.Find(before, e => LockQueueRecord.Read(e, Service.ForeignRecords).Mode == LockMode.Exclusive) is
+            { } writer
+        )
+            await PutAsync(UpgradeStage.Exclusive, Compare.CreateIs(writer.Key, writer.CreateRevision))
+                .ConfigureAwait(false);
+        else if (before.Length < ReadEntries)
+            request.TimeOut();
+        else
+            return false;
+        return true;
     }
 
     /// <summary>Waits for the shared owners that asked before the upgrade, and makes the lock exclusive.</summary>
@@ -167,9 +204,12 @@ internal sealed partial class LockSetAcquisition
         );
         try
         {
+            int attempts = 0;
             TransactionResult? result = await StoreRetry
-                .CommitAsync(Service.Store, transaction, this, static a => a.IsOwner, writes)
+                .CommitAsync(Service.Store, transaction, this, a => a.IsOwner && ++attempts > 0, writes)
                 .ConfigureAwait(false);
+            if (attempts > 1)
+                unsettledAt = modRevision;
             if (result is null)
                 return false;
             if (result.Succeeded)

@@ -29,7 +29,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     /// </summary>
     private const int ReadEntries = 8;
 
-    /// <summary>As <see cref="ReadEntries"/>, for a request that is in the queue and does not wait.</summary>
+    /// <summary>As <see cref="ReadEntries"/>, if those were too few for a try that is in the queue.</summary>
     private const int ReadEntriesAgain = 1_000;
 
     private readonly LockKey[] keys;
@@ -39,6 +39,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     private readonly long[] slots;
     private readonly LockQueueView?[] views;
     private long createRevision;
+    private int readLimit = ReadEntries;
 
     /// <summary>The number of queues in which its turn has not come yet.</summary>
     private int turnsLeft;
@@ -61,9 +62,9 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
 
     public override Compare Fence => Compare.CreateIs(entries[0], createRevision);
 
-    protected override StoreKey[] Entries => entries;
+    public override StoreKey[] Entries => entries;
 
-    protected override long CreateRevision => createRevision;
+    public override long CreateRevision => createRevision;
 
     /// <summary>Whether <see cref="SemaphoreTries"/> has found a place for it.</summary>
     public bool HasPlace { get; set; }
@@ -148,9 +149,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
                 case FencedOutcome.Committed:
                     createRevision = modRevision = commit.Result!.Revision;
                     bool isSure = true;
-                    KeyValue? before = waits ? FindBlocking(commit.Result.Results, out isSure) : null;
-                    if (before is not null)
-                        AnswerBusy(before, askedAt);
+                    KeyValue? before = waits ? FindBlocking(commit.Result.Results, out isSure).FirstOrDefault() : null;
                     // If it is no longer wanted, it leaves its place to the next one.
                     bool isFull = IsWanted && isSure && mode.Limit - 1 == (waits ? commit.Result.Results[1].Count : 0);
                     tries?.Found(
@@ -167,7 +166,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
 
                 case FencedOutcome.Refused:
                     OperationResult[] seen = commit.Result!.Results[1..];
-                    KeyValue? holder = FindBlocking(seen, out _);
+                    KeyValue? holder = FindBlocking(seen, out _).FirstOrDefault();
                     if (holder is not null)
                         AnswerBusy(holder, askedAt);
                     else
@@ -206,32 +205,42 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     protected override async ValueTask<bool> WaitForTurnAsync(Session session)
     {
         BeginToWait();
+        // A try that has lost the race for a place needs no view.
+        if (MustAnswerTries)
+            await AnswerTriesAsync().ConfigureAwait(false);
+        if (!IsInLine)
+            return false;
         turnsLeft = keys.Length;
         for (int i = 0; i < keys.Length; i++)
             views[i] = Service.Views.Join(keys[i]);
         // The turn can come at once, which leaves the view.
         for (int i = 0; i < keys.Length; i++)
             views[i]!.Add(createRevision, this);
-        while (IsWanted && !session.IsLost && turnsLeft > 0)
-            await WakeUp.WaitAsync().ConfigureAwait(false);
+        while (IsInLine && turnsLeft > 0)
+        {
+            if (MustAnswerTries)
+                await AnswerTriesAsync().ConfigureAwait(false);
+            else
+                await WakeUp.WaitAsync().ConfigureAwait(false);
+        }
+
         for (int i = 0; i < keys.Length; i++)
             Leave(i);
-        return turnsLeft == 0 && IsWanted && !session.IsLost;
+        return IsInLine;
     }
 
     /// <inheritdoc/>
-    protected override async ValueTask AnswerBusyAsync(LockRequest request)
+    public override Transaction ReadBlockers() =>
+        Transaction.Of([.. keys.SelectMany((_, i) => ReadsOf(i, createRevision))]);
+
+    /// <inheritdoc/>
+    public override KeyValue[]? FindBlockers(OperationResult[] results)
     {
-        Transaction read = Transaction.Of([.. keys.SelectMany((_, i) => ReadsOf(i, createRevision))]);
-        TransactionResult? result = await StoreRetry
-            .CommitAsync(Service.Store, read, request, static r => !r.IsAnswered)
-            .ConfigureAwait(false);
-        if (
-            result is not null
-            && ReferenceEquals(request.Acquisition, this)
-            && FindBlocking(result.Results, out _, createRevision) is { } holder
-        )
-            AnswerBusy(request, holder);
+        KeyValue[] blockers = FindBlocking(results, out bool isSure, createRevision);
+        if (blockers.Length > 0 || isSure || readLimit == ReadEntriesAgain)
+            return blockers;
+        readLimit = ReadEntriesAgain;
+        return null;
     }
 
     /// <inheritdoc/>
@@ -248,7 +257,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             Trace = trace,
             Ordered = firstTry,
         };
-        while (!session.IsLost)
+        while (!session.IsLost && Withdrawal != Withdrawal.Done)
         {
             try
             {
@@ -259,6 +268,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             {
                 mayComeLate |= e is OutcomeUnknownException;
                 firstTry?.TrySetResult(false);
+                BecomeLeftover();
                 await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }
         }
@@ -326,7 +336,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     }
 
     /// <summary>
-    /// Reads what can exclude an entry of a queue: the first entries that are not shared, and the first shared one.
+    /// Reads what can exclude an entry of a queue: the first entries that are not shared, and the first shared ones.
     /// </summary>
     /// <param name="i">The index of the queue.</param>
     /// <param name="own">The create revision of the entry; 0 if it is not in the queue yet.</param>
@@ -335,22 +345,22 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             Operation.Get(
                 LockQueueKeys.PartOf(queues[i], shared: false),
                 SortTarget.CreateRevision,
-                limit: own == 0 ? ReadEntries : ReadEntriesAgain,
+                limit: own == 0 ? ReadEntries : readLimit,
                 maxCreateRevision: Math.Max(0, own - 1)
             ),
             Operation.Get(
                 LockQueueKeys.PartOf(queues[i], shared: true),
                 SortTarget.CreateRevision,
-                limit: 1,
+                limit: own == 0 ? 1 : Math.Clamp(mode.Limit, 1, LockWithdrawal.MaxBlockers),
                 maxCreateRevision: Math.Max(0, own - 1)
             ),
         ];
 
-    /// <summary>Finds an entry that excludes this acquisition.</summary>
+    /// <summary>Finds entries that exclude this acquisition: one, or the owners of a semaphore.</summary>
     /// <param name="results">The results of the operations of all queues, as <see cref="ReadsOf"/> made them.</param>
     /// <param name="isSure">Whether no other entry can exclude it. Not so if there are more than were read.</param>
     /// <param name="own">The create revision of this acquisition; 0 if they are not in the queues yet.</param>
-    private KeyValue? FindBlocking(OperationResult[] results, out bool isSure, long own = 0)
+    private KeyValue[] FindBlocking(OperationResult[] results, out bool isSure, long own = 0)
     {
         isSure = true;
         long createdAt = own == 0 ? long.MaxValue : own;
@@ -364,16 +374,20 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
                 LockQueueRecord its = LockQueueRecord.Read(other, Service.ForeignRecords);
                 scan.Pass(its.Mode, its.Upgrade, other.ModRevision);
                 if (!scan.Admits(mode, createdAt))
-                    return other;
+                    return [other];
             }
 
-            // For a semaphore, the store counts all shared entries, also this one and those behind it.
-            scan.PassShared(mode.Limit == 0 ? shared.Items.Length : shared.Count - (own == 0 ? 0 : 1));
+            // The store counts all shared entries, also this one and those behind it. So its count serves only for a
+            // semaphore whose entries before this one were not all read.
+            bool isCut =
+                own == 0
+                || (mode.Limit > LockWithdrawal.MaxBlockers && shared.Items.Length == LockWithdrawal.MaxBlockers);
+            scan.PassShared(mode.Limit > 0 && isCut ? shared.Count - (own == 0 ? 0 : 1) : shared.Items.Length);
             if (!scan.Admits(mode, createdAt))
-                return shared.First;
-            isSure &= others.Count == others.Items.Length;
+                return shared.Items;
+            isSure &= own == 0 ? others.Count == others.Items.Length : others.Items.Length < readLimit;
         }
 
-        return null;
+        return [];
     }
 }

@@ -12,18 +12,25 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
     private CancellationTokenRegistration registration;
     private CancellationToken cancellation;
     private LoopTimer? timer;
+    private DelayedAnswer? delayed;
+
+    /// <summary>Whether its time-out has passed, and it only waits for an answer of the store.</summary>
+    private bool isLate;
 
     public Task Task => completion.Task;
 
     public LockCall? Call => call;
 
-    /// <summary>Whether it waits for shared owners. With a time-out of zero it does not.</summary>
-    public bool Blocks => timeout != TimeSpan.Zero;
+    /// <summary>Whether it waits for shared owners. Not with a time-out of zero, or after its time-out.</summary>
+    public bool Blocks => timeout != TimeSpan.Zero && !isLate;
 
     public bool IsAnswered { get; private set; }
 
-    /// <summary>Called on the loop when it is answered.</summary>
-    public Action? OnAnswered { get; set; }
+    /// <summary>
+    /// Called on the loop when it is answered or stops waiting. Whoever sets it must call <see cref="Undone"/> in the
+    /// end.
+    /// </summary>
+    public Action? OnChanged { get; set; }
 
     /// <summary>Hands the request to the loop. Thread-safe.</summary>
     public void Post(CancellationToken cancellationToken)
@@ -55,29 +62,57 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
 
     public void Fail(Exception error)
     {
-        if (!End())
-            return;
+        if (End())
+            SetError(error);
+    }
+
+    /// <summary>Fails the request, because shared owners hold the lock.</summary>
+    public void TimeOut() => GiveUp(TimedOut(hasQuorum: acquisition.HasQuorum));
+
+    /// <summary>Called when the store no longer shows an upgrade that has given up, so that readers get in.</summary>
+    public void Undone() => delayed?.Give();
+
+    private void GiveUp(Exception error)
+    {
+        if (OnChanged is null || !acquisition.HasQuorum)
+            Fail(error);
+        else if (End())
+            delayed = new DelayedAnswer(acquisition.Loop, () => SetError(error));
+    }
+
+    private void SetError(Exception error)
+    {
         if (error is OperationCanceledException)
             completion.SetCanceled(cancellation);
         else
             completion.SetException(error);
     }
 
-    /// <summary>Fails the request, because shared owners hold the lock, or the store has not answered.</summary>
-    public void TimeOut(bool isAnswered = true) =>
-        Fail(
-            new TimeoutException(
-                $"The lock {acquisition.Key} was not upgraded within {timeout}. It is held as before.",
-                isAnswered && acquisition.HasQuorum
-                    ? null
-                    : new QuorumUnavailableException($"There is no quorum to upgrade the lock {acquisition.Key}.")
-            )
+    private TimeoutException TimedOut(bool hasQuorum) =>
+        new(
+            $"The lock {acquisition.Key} was not upgraded within {timeout}. It is held as before.",
+            hasQuorum
+                ? null
+                : new QuorumUnavailableException($"There is no quorum to upgrade the lock {acquisition.Key}.")
         );
 
-    private void OnTimeout() => TimeOut(isAnswered: Blocks);
+    /// <summary>The time-out limits the wait for shared owners, not the round trip that finds none.</summary>
+    private void OnTimeout()
+    {
+        if (!Blocks || !acquisition.HasQuorum)
+        {
+            Fail(TimedOut(hasQuorum: false));
+            return;
+        }
+
+        isLate = true;
+        TimeSpan left = LockService.QuorumTimeout - timeout!.Value;
+        timer!.Arm(left > DelayedAnswer.Limit ? left : DelayedAnswer.Limit);
+        OnChanged?.Invoke();
+    }
 
     private void PostCancel() =>
-        acquisition.Loop.Post(static u => u.Fail(new OperationCanceledException(u.cancellation)), this);
+        acquisition.Loop.Post(static u => u.GiveUp(new OperationCanceledException(u.cancellation)), this);
 
     private bool End()
     {
@@ -86,7 +121,7 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
         IsAnswered = true;
         registration.Unregister();
         timer?.Dispose();
-        OnAnswered?.Invoke();
+        OnChanged?.Invoke();
         return true;
     }
 }

@@ -77,6 +77,7 @@ internal sealed class RandomModeRun
         Assert.All(world.Nodes, static n => Assert.Equal(0, n.Service.Views.Count));
         Assert.All(world.Nodes, static n => Assert.Equal(0, n.Service.Slots.Queues));
         Assert.All(world.Nodes, static n => Assert.Empty(n.Service.Tries));
+        Assert.All(world.Nodes, static n => Assert.True(n.Service.Leftovers.IsEmpty));
         Assert.All(world.Nodes, static n => Assert.Equal(1, n.Store.OpenWatches));
         Assert.Equal(Nodes, world.Data.All.Count());
     }

@@ -75,6 +75,34 @@ public abstract class LockConformance : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Try_RightAfterACancelledRequest_IsNeverRefused()
+    {
+        for (int i = 0; i < 30; i++)
+        {
+            using CancellationTokenSource cancel = new();
+            Task<LockHandle> request = A.AcquireAsync("k", Modes[i % Modes.Length], cancellationToken: cancel.Token);
+            await cancel.CancelAsync();
+            await ((Task)request).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+            if (!request.IsCanceled)
+                await (await request).DisposeAsync();
+            await using LockHandle? handle = await A.TryAcquireAsync("k");
+            Assert.NotNull(handle);
+        }
+    }
+
+    [Fact]
+    public async Task Upgrade_WithATinyTimeout_SucceedsWithoutReaders()
+    {
+        for (int i = 0; i < 10; i++)
+        {
+            await using LockHandle held = await A.AcquireAsync("k", Upgradeable);
+            Assert.True(await held.TryUpgradeAsync(TimeSpan.FromTicks(1)));
+        }
+    }
+
+    [Fact]
     public async Task Try_InALoop_GivesEachCallerAPlaceInASemaphore()
     {
         int owners = 0;
