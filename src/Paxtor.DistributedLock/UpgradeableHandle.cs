@@ -7,6 +7,9 @@ internal sealed class UpgradeableHandle(LockHandle held)
     : SynchronizationHandle(held),
         IDistributedLockUpgradeableHandle
 {
+    /// <summary>Whether its owner had the write lock already when it asked for this handle.</summary>
+    private readonly bool isNested = held.Mode == LockMode.Exclusive;
+
     public bool TryUpgradeToWriteLock(TimeSpan timeout = default, CancellationToken cancellationToken = default)
     {
         Task request = StartAsync(timeout, cancellationToken);
@@ -41,7 +44,7 @@ internal sealed class UpgradeableHandle(LockHandle held)
     {
         TimeSpan limit = Timeouts.Check(timeout);
         LockHandle now = Held;
-        return now.Mode == LockMode.Upgradeable
+        return now.Mode == LockMode.Upgradeable || isNested
             ? now.UpgradeAsync(limit, cancellationToken)
             : throw new InvalidOperationException($"The lock {now.Key} is a write lock already. Upgrade it only once.");
     }

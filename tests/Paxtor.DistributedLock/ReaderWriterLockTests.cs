@@ -30,6 +30,18 @@ public sealed class ReaderWriterLockTests(MemoryNode node)
     }
 
     [Fact]
+    public async Task OwnerOfTheWriteLock_AsksAgainAsUpgradeable_AndUpgrades()
+    {
+        await using LockOwner owner = node.Locks.CreateOwner();
+        IDistributedUpgradeableReaderWriterLock nested = new PaxtorSynchronizationProvider(
+            owner
+        ).CreateUpgradeableReaderWriterLock("nested");
+        await using IDistributedSynchronizationHandle outer = await nested.AcquireWriteLockAsync();
+        await using IDistributedLockUpgradeableHandle inner = await nested.AcquireUpgradeableReadLockAsync();
+        Assert.True(await inner.TryUpgradeToWriteLockAsync());
+    }
+
+    [Fact]
     public async Task WriterWaits_LaterReadersDoNotPassIt()
     {
         IDistributedReaderWriterLock both = node.Provider.CreateReaderWriterLock("writer waits");
