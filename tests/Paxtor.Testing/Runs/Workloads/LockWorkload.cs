@@ -38,6 +38,9 @@ internal sealed class LockWorkload(RunState run)
     {
         SimulatedLoop loop = node.Loop!;
         noQuorumCheck.Observe(node);
+        // Every second incarnation reads queues in tiny pages.
+        if (node.Starts % 2 == 0)
+            node.LockService!.Views.PageKeys = 2;
         running[loop] = running.GetValueOrDefault(loop) + 1;
         run.Follow(RunWorker(node, loop));
     }
