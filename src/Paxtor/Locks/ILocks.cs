@@ -15,8 +15,8 @@ public interface ILocks
     /// <param name="key">The key of the lock.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the wait. The request's entry is removed from the queue, in the background if need be. A cancelled request
-    /// is never granted the lock.
+    /// Ends the wait. The call completes when the request has left the queue, or after 1 s if the quorum does not
+    /// answer. A cancelled request is never granted the lock.
     /// </param>
     /// <returns>
     /// Acquired, with the handle. Held by another owner, only if the request does not wait. Or no quorum, only if
@@ -74,7 +74,7 @@ public interface ILocks
     /// How long to wait in the queue at most. Zero, the default: do not wait and do not queue.
     /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The handle, or null when another owner holds the lock.</returns>
+    /// <returns>The handle, or null when another owner held the lock during the call, or was next in line.</returns>
     /// <exception cref="QuorumUnavailableException">
     /// There is no quorum. Thrown within 2 s, or when a longer time-out has passed. The lock is not acquired.
     /// </exception>

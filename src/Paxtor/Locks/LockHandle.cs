@@ -52,7 +52,7 @@ public abstract class LockHandle : IAsyncDisposable
     /// Makes an upgradeable lock exclusive: waits until all shared owners have released it, and lets no new ones in.
     /// It stays exclusive until it is released. Returns at once if it is exclusive already.
     /// </summary>
-    /// <param name="timeout">How long to wait at most; null for no limit.</param>
+    /// <param name="timeout">How long to wait for shared owners at most; null for no limit.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="TimeoutException">The time has passed. The lock is held as before, and upgradeable.</exception>
     /// <exception cref="OperationCanceledException">As for <see cref="TimeoutException"/>.</exception>

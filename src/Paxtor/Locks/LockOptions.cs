@@ -29,7 +29,8 @@ public sealed record LockOptions
     /// <summary>
     /// The longest wait, counted from the call. After it, <see cref="TimeoutException"/> is thrown. Null, the default,
     /// and <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> mean no limit. A request that no quorum has answered
-    /// yet waits for up to 2 s, even if this is shorter. So the exception can say whether there is a quorum.
+    /// yet waits for up to 2 s, even if this is shorter. So the exception can say whether there is a quorum. A
+    /// request in the queue takes up to 1 s more to leave it, and gets the lock if its turn has come by then.
     /// </summary>
     public TimeSpan? Timeout { get; init; }
 
