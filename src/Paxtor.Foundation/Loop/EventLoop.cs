@@ -51,6 +51,9 @@ public abstract class EventLoop
     /// <typeparam name="TState">The type of the state.</typeparam>
     public void Post<TState>(Action<TState> action, TState state) => Post(new DelegateItem<TState>(action, state));
 
+    /// <summary>Queues a delegate for a request of the application. See <see cref="LoopItem.IsPaced"/>.</summary>
+    internal void PostPaced<TState>(Action<TState> action, TState state) => Post(new PacedItem<TState>(action, state));
+
     /// <summary>Throws if the calling code does not run on this loop.</summary>
     /// <exception cref="InvalidOperationException">The calling code does not run on this loop.</exception>
     public void AssertCurrent()
@@ -59,8 +62,13 @@ public abstract class EventLoop
             throw new InvalidOperationException("This state belongs to an event loop, and the caller is not on it.");
     }
 
-    private sealed class DelegateItem<TState>(Action<TState> action, TState state) : LoopItem
+    private class DelegateItem<TState>(Action<TState> action, TState state) : LoopItem
     {
-        public override void Run() => action(state);
+        public sealed override void Run() => action(state);
+    }
+
+    private sealed class PacedItem<TState>(Action<TState> action, TState state) : DelegateItem<TState>(action, state)
+    {
+        internal override bool IsPaced => true;
     }
 }

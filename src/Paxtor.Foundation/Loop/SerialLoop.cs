@@ -14,6 +14,9 @@ public sealed class SerialLoop : EventLoop, IDisposable
     /// </summary>
     private const int TurnsPerRun = 64;
 
+    /// <summary>The maximum number of items with <see cref="LoopItem.IsPaced"/> in one turn.</summary>
+    private const int PacedPerTurn = 1024;
+
     private static readonly LoopItem Idle = new Sentinel();
     private static readonly LoopItem Running = new Sentinel();
 
@@ -26,6 +29,9 @@ public sealed class SerialLoop : EventLoop, IDisposable
     private readonly List<Action> hooks = [];
     private readonly TimerQueue timers;
     private readonly Turns turns;
+
+    /// <summary>The paced items that are left for later turns, the oldest first.</summary>
+    private readonly Queue<LoopItem> postponed = new();
 
     /// <summary>
     /// A stack of the posted items, the latest first. The last element is <see cref="Idle"/> or <see cref="Running"/>.
@@ -135,7 +141,8 @@ public sealed class SerialLoop : EventLoop, IDisposable
             current = outer;
         }
 
-        return !ReferenceEquals(Interlocked.CompareExchange(ref head, Idle, Running), Running);
+        return (postponed.Count > 0 && !failed)
+            || !ReferenceEquals(Interlocked.CompareExchange(ref head, Idle, Running), Running);
     }
 
     /// <summary>Runs turns until the queue is empty, or the maximum number is reached.</summary>
@@ -168,12 +175,18 @@ public sealed class SerialLoop : EventLoop, IDisposable
             return;
         try
         {
+            int paced = 0;
+            for (; paced < PacedPerTurn && postponed.TryDequeue(out LoopItem? earlier); paced++)
+                earlier.Run();
             while (oldest is not null)
             {
                 LoopItem item = oldest;
                 oldest = item.Next;
                 item.Next = null;
-                item.Run();
+                if (item.IsPaced && ++paced > PacedPerTurn)
+                    postponed.Enqueue(item);
+                else
+                    item.Run();
             }
 
             for (int i = 0; i < hooks.Count; i++)

@@ -8,7 +8,8 @@ namespace Paxtor;
 /// <see cref="OnLost.FailFast"/>. Nor does it for a <see cref="LockOwner"/> or a process, which release their locks
 /// when they end.</para>
 /// <para>As soon as the handle is disposed, <see cref="IsHeld"/> is false. <see cref="DisposeAsync"/> then waits until
-/// all nodes find the lock free, but at most about 2 s. Without a quorum, the release goes on in the background
+/// all nodes find the lock free, but at most about 2 s, plus the time that it queues behind a burst of other
+/// requests. Without a quorum, the release goes on in the background
 /// until it is certain, or the session ends. It does not throw.</para>
 /// <para>A <see cref="LockOwner"/> can have several handles of one lock. The lock is released with the last one.</para>
 /// </remarks>

@@ -78,6 +78,20 @@ internal abstract class LockRequest : LoopItem
     /// <summary>The acquisition that it waits for; null before and after.</summary>
     public LockAcquisition? Acquisition { get; set; }
 
+    internal sealed override bool IsPaced => true;
+
+    /// <summary>How long it may wait. One that does not wait in the queue still waits for the store's answer.</summary>
+    private TimeSpan Limit => Options.Timeout == TimeSpan.Zero ? LockService.QuorumTimeout : Options.Timeout!.Value;
+
+    /// <summary>
+    /// The time that counts against a request which the store has not answered yet. While it queues in this node, that
+    /// is only the time in which the store has answered no other request either.
+    /// </summary>
+    private TimeSpan Stalled =>
+        TimeSpan.FromTicks(
+            Math.Min(service.Loop.Time.GetElapsedTime(AskedAt).Ticks, service.Store.SinceQueueAdvanced.Ticks)
+        );
+
     /// <summary>
     /// Finds out which locks the caller has, and adds this one. On the caller's thread, and not in an async method: the
     /// caller would not see the lock then.
@@ -113,7 +127,7 @@ internal abstract class LockRequest : LoopItem
             return;
         service.Submit(this);
         if (!IsAnswered && Options.Timeout is { } timeout && timeout != Timeout.InfiniteTimeSpan)
-            ArmDeadline(timeout);
+            ArmDeadline();
     }
 
     /// <summary>
@@ -134,6 +148,15 @@ internal abstract class LockRequest : LoopItem
             : LockService.QuorumTimeout;
         quorumTimer ??= service.Loop.CreateTimer(static r => ((LockRequest)r!).OnQuorumTimeout(), this);
         quorumTimer.Arm(limit);
+    }
+
+    /// <summary>Starts its time-out anew, because it has queued in this node until now.</summary>
+    public void Admitted()
+    {
+        if (isSeenHeld || timeoutTimer is null)
+            return;
+        isLate = false;
+        timeoutTimer.Arm(Limit - Stalled);
     }
 
     /// <summary>Records that a quorum has answered, and that another owner holds the lock.</summary>
@@ -212,32 +235,32 @@ internal abstract class LockRequest : LoopItem
         return true;
     }
 
-    private void ArmDeadline(TimeSpan timeout)
+    private void ArmDeadline()
     {
-        TimeSpan left = timeout - service.Loop.Time.GetElapsedTime(AskedAt);
-        // A request that does not wait in the queue still waits for the answer of the store.
-        if (timeout == TimeSpan.Zero)
-            left = LockService.QuorumTimeout;
         timeoutTimer = service.Loop.CreateTimer(static r => ((LockRequest)r!).OnTimeout(), this);
-        timeoutTimer.Arm(left);
+        timeoutTimer.Arm(Options.Timeout == TimeSpan.Zero ? Limit : Limit - Stalled);
     }
 
     /// <summary>
     /// Ends the wait. A short time-out may pass before a quorum has answered. Then it is unknown whether another owner
     /// holds the lock or there is no quorum, whose loss the node notices only after a while. So such a time-out is
-    /// extended until a quorum must have answered.
+    /// extended until a quorum must have answered. Time in which the request queues in this node does not count.
     /// </summary>
     private void OnTimeout()
     {
-        TimeSpan left = LockService.QuorumTimeout - service.Loop.Time.GetElapsedTime(AskedAt);
-        if (left > TimeSpan.Zero && service.Store.HasQuorum && !isSeenHeld && Acquisition is { IsWithoutQuorum: true })
+        TimeSpan left = TimeSpan.Zero;
+        if (!isSeenHeld && Acquisition is { IsQueued: true } && Limit > LockService.QuorumTimeout)
+            left = Limit - Stalled;
+        else if (service.Store.HasQuorum && (!Blocks || (!isSeenHeld && Acquisition is { IsWithoutQuorum: true })))
+            left = LockService.QuorumTimeout - Stalled;
+        if (left <= TimeSpan.Zero)
         {
-            isLate = true;
-            timeoutTimer!.Arm(left);
+            Fail(TimedOut());
             return;
         }
 
-        Fail(TimedOut());
+        isLate = Blocks;
+        timeoutTimer!.Arm(left);
     }
 
     private TimeoutException TimedOut() =>
@@ -255,12 +278,19 @@ internal abstract class LockRequest : LoopItem
 
     private void OnQuorumTimeout()
     {
+        TimeSpan left = LockService.QuorumTimeout - service.Store.SinceQueueAdvanced;
+        if (left > TimeSpan.Zero && service.Store.HasQuorum)
+        {
+            quorumTimer!.Arm(left);
+            return;
+        }
+
         expectsQuorum = false;
         if (Acquisition is not { } acquisition || acquisition.IsWithoutQuorum)
             NoQuorumNow();
     }
 
-    private void PostCancel() => service.Loop.Post(static r => r.Cancel(), this);
+    private void PostCancel() => service.Loop.PostPaced(static r => r.Cancel(), this);
 }
 
 /// <summary>A request from code that runs on the loop, which awaits it there.</summary>

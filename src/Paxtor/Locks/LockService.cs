@@ -59,14 +59,15 @@ internal sealed class LockService
     {
         options.Validate();
         store.Loop.AssertCurrent();
-        Store = store;
+        Store = new AdmittingStore(store, log);
+        Admission = new AdmissionGate(Store);
         Sessions = sessions;
         this.node = new Pid(node, incarnation, 0).Node;
         this.incarnation = incarnation;
         this.options = options;
         Log = log;
         ForeignRecords = new ForeignRecordLog(store.Loop, log);
-        Views = new LockQueueViews(store, ForeignRecords);
+        Views = new LockQueueViews(Store, ForeignRecords);
         inspectionTimer = Loop.CreateTimer(static s => ((LockService)s!).Inspect(), this);
         quorumLostAt = Loop.Time.GetTimestamp();
         quorumRegistration = store.ObserveQuorum(QuorumChanged);
@@ -74,7 +75,11 @@ internal sealed class LockService
         sessions.OnLost = SessionLost;
     }
 
-    public ICoordinationStore Store { get; }
+    /// <summary>The store behind admission control. Names and states share it with the locks.</summary>
+    public AdmittingStore Store { get; }
+
+    /// <summary>Limits the number of acquisitions that are putting their entries into queues.</summary>
+    public AdmissionGate Admission { get; }
 
     public EventLoop Loop => Store.Loop;
 

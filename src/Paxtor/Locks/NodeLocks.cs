@@ -222,7 +222,7 @@ internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOw
     public override ValueTask DisposeAsync()
     {
         if (state.TryDispose())
-            service.Loop.Post(static owner => LoopTasks.Run(owner.Loop, owner.CloseAsync()), this);
+            service.Loop.PostPaced(static owner => LoopTasks.Run(owner.Loop, owner.CloseAsync()), this);
         return new ValueTask(closed.Task);
     }
 

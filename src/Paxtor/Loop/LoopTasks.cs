@@ -23,7 +23,7 @@ internal static class LoopTasks
     public static Task<T> RunOnLoopAsync<T>(this EventLoop loop, Func<ValueTask<T>> action)
     {
         TaskCompletionSource<T> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        loop.Post(static s => _ = CompleteAsync(s.Action, s.Done), (Action: action, Done: done));
+        loop.PostPaced(static s => _ = CompleteAsync(s.Action, s.Done), (Action: action, Done: done));
         return done.Task;
     }
 

@@ -8,7 +8,7 @@ namespace Paxtor.Tests.Fakes;
 /// </summary>
 internal sealed class FakeData(Simulation simulation)
 {
-    private readonly SortedDictionary<StoreKey, KeyValue> keys = [];
+    private readonly SortedList<StoreKey, KeyValue> keys = [];
     private readonly Dictionary<LeaseId, TimeSpan> leases = [];
     private readonly Dictionary<LeaseId, TimeSpan> expiries = [];
     private readonly List<(long Revision, WatchEvent[] Events)> history = [];
@@ -33,7 +33,16 @@ internal sealed class FakeData(Simulation simulation)
     public IEnumerable<(long Revision, WatchEvent[] Events)> HistoryFrom(long revision) =>
         history.Where(h => h.Revision >= revision);
 
-    public KeyValue[] In(KeyRange range) => [.. keys.Values.Where(k => range.Contains(k.Key.Span))];
+    public KeyValue[] In(KeyRange range)
+    {
+        if (range.IsSingle)
+            return keys.TryGetValue(range.Start, out KeyValue? only) ? [only] : [];
+        int first = CountBefore(range.Start);
+        KeyValue[] found = new KeyValue[Math.Max(0, (range.IsUnbounded ? keys.Count : CountBefore(range.End)) - first)];
+        for (int i = 0; i < found.Length; i++)
+            found[i] = keys.GetValueAtIndex(first + i);
+        return found;
+    }
 
     public TransactionResult Commit(Transaction transaction)
     {
@@ -89,6 +98,18 @@ internal sealed class FakeData(Simulation simulation)
         });
     }
 
+    private int CountBefore(StoreKey key)
+    {
+        (int low, int high) = (0, keys.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = keys.GetKeyAtIndex(middle).CompareTo(key) < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
     private bool Holds(Compare compare)
     {
         KeyValue[] found = In(compare.Range);
@@ -128,6 +149,12 @@ internal sealed class FakeData(Simulation simulation)
                 items = operation.SortBy switch
                 {
                     SortTarget.Key => items,
+                    SortTarget.CreateRevision when operation.Limit == 1 => new[]
+                    {
+                        operation.Descending
+                            ? items.MaxBy(static k => k.CreateRevision)
+                            : items.MinBy(static k => k.CreateRevision),
+                    }.OfType<KeyValue>(),
                     SortTarget.CreateRevision => items.OrderBy(static k => k.CreateRevision),
                     _ => throw new NotSupportedException("The recipes sort by key or create revision."),
                 };

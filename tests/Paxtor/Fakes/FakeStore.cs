@@ -13,6 +13,7 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
     private readonly Random random = simulation.CreateRandom();
     private readonly List<Action<bool>> observers = [];
     private readonly List<FakeWatch> watches = [];
+    private TimeSpan busyUntil;
 
     public EventLoop Loop => loop;
 
@@ -25,6 +26,9 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
 
     /// <summary>How late a late request arrives after it was sent.</summary>
     public Func<TimeSpan> Lateness { get; set; } = static () => TimeSpan.FromSeconds(3);
+
+    /// <summary>How long the store works on each request of this node. It serves and answers them in order.</summary>
+    public TimeSpan ServiceTime { get; set; }
 
     public int OpenWatches => watches.Count;
 
@@ -105,6 +109,14 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
 
     private TimeSpan Delay() => TimeSpan.FromMicroseconds(random.Next(100, 3000));
 
+    private TimeSpan TimeUntilServed()
+    {
+        if (ServiceTime == TimeSpan.Zero)
+            return Delay();
+        busyUntil = (busyUntil > simulation.Now ? busyUntil : simulation.Now) + ServiceTime;
+        return busyUntil - simulation.Now;
+    }
+
     private ValueTask<T> SendAsync<T>(Func<T> apply, Fault fault, bool safe)
     {
         loop.AssertCurrent();
@@ -127,7 +139,7 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
         );
         if (!Connected || fault == Fault.Dropped)
             return completion.Task;
-        simulation.After(fault == Fault.Late ? Lateness() : Delay(), () =>
+        simulation.After(fault == Fault.Late ? Lateness() : TimeUntilServed(), () =>
         {
             (T Result, StoreException? Error) outcome;
             try
@@ -141,7 +153,7 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
 
             if (fault != Fault.None)
                 return;
-            simulation.After(Delay(), () =>
+            simulation.After(ServiceTime == TimeSpan.Zero ? Delay() : TimeSpan.Zero, () =>
             {
                 if (!Connected)
                     return;

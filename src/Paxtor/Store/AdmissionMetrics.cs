@@ -1,0 +1,14 @@
+using System.Diagnostics.Metrics;
+using Paxtor.Foundation;
+
+namespace Paxtor.Store;
+
+/// <summary>The instruments of admission control, under the meter "Paxtor".</summary>
+internal static class AdmissionMetrics
+{
+    public static readonly UpDownCounter<int> Queued = PaxtorTelemetry.Meter.CreateUpDownCounter<int>(
+        "paxtor.client.requests.queued",
+        "{request}",
+        "Requests that queue in this node, because the store has as many as it can answer in time."
+    );
+}
