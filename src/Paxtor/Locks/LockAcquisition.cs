@@ -130,6 +130,9 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>Whether no quorum has answered yet, or there is none now.</summary>
     public bool IsWithoutQuorum => phase == Phase.Contacting || !HasQuorum;
 
+    /// <summary>Whether it waits for admission, before it asks the store. See <see cref="AdmissionGate"/>.</summary>
+    public bool IsQueued { get; private set; }
+
     public bool HasQuorum => service.Store.HasQuorum;
 
     /// <summary>Whether the lock is held now, by the clock. Thread-safe.</summary>
@@ -446,9 +449,13 @@ internal abstract class LockAcquisition : SessionResource
                 continue;
             }
 
+            if (!service.Admission.TryEnter() && !await WaitForAdmissionAsync(session).ConfigureAwait(false))
+                continue;
             Session = session;
             enteredAt = loop.Time.GetTimestamp();
-            if (await EnterAsync(session).ConfigureAwait(false) is { } entered)
+            Entered? found = await EnterAsync(session).ConfigureAwait(false);
+            service.Admission.Leave();
+            if (found is { } entered)
             {
                 bool isTurn =
                     entered == Entered.AsOwner || (IsWanted && await WaitForTurnAsync(session).ConfigureAwait(false));
@@ -589,6 +596,20 @@ internal abstract class LockAcquisition : SessionResource
 
     /// <summary>The revision at which the entries were created.</summary>
     protected abstract long CreateRevision { get; }
+
+    /// <returns>False when no request waits any more, or the session is lost.</returns>
+    private async ValueTask<bool> WaitForAdmissionAsync(Session session)
+    {
+        Session = session;
+        IsQueued = true;
+        bool isAdmitted = await service
+            .Admission.WaitAsync(wake, this, static a => a.IsWanted && !a.IsLost)
+            .ConfigureAwait(false);
+        IsQueued = false;
+        foreach (LockRequest request in requests)
+            request.Admitted();
+        return isAdmitted;
+    }
 
     /// <summary>Writes into the entries which other locks the caller has, because the wait is long.</summary>
     private void RecordCall()

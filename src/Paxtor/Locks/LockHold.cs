@@ -101,7 +101,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
             return new ValueTask(earlier.Task);
         MarkDisposed();
         Activity? span = PaxtorTelemetry.Activities.HasListeners() ? Trace = LockSpan.Begin(this) : null;
-        acquisition.Loop.Post(static hold => hold.Finish(), this);
+        acquisition.Loop.PostPaced(static hold => hold.Finish(), this);
         // A lost lock needs no release. So the caller does not wait for the loop, which may have stopped.
         Task released = acquisition.IsLost ? Task.CompletedTask : done.Task;
         if (span is not null)

@@ -135,7 +135,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             try
             {
                 Transaction transaction = waits ? EnterLast(session, value) : EnterIfFree(session, value);
-                commit = await session.Fence.CommitAsync(transaction).ConfigureAwait(false);
+                commit = await session.Fence.CommitAsync(Service.Store, transaction).ConfigureAwait(false);
             }
             catch (InvalidStoreRequestException e)
             {

@@ -55,7 +55,7 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
             }
 
             FencedResult commit = await session
-                .Fence.CommitAsync(ClaimIn(session, key, restart, value, spec, specRevision, movesFrom, reads))
+                .Fence.CommitAsync(store, ClaimIn(session, key, restart, value, spec, specRevision, movesFrom, reads))
                 .ConfigureAwait(false);
             switch (commit.Outcome)
             {

@@ -141,7 +141,7 @@ internal sealed class NameService : IClusterNames
 
         ValueTask<Pid> found = lookup.Begin(Runtime.Sweeper, timeout, cancellationToken);
         Runtime.Sweeper.Wake();
-        Loop.Post(static s => s.Service.Resolver.Submit(s.Lookup), (Service: this, Lookup: lookup));
+        Loop.PostPaced(static s => s.Service.Resolver.Submit(s.Lookup), (Service: this, Lookup: lookup));
         return found;
     }
 

@@ -76,7 +76,7 @@ internal sealed class NodeServices
             Access = options.Access,
         };
         Processes.Remoting = Remoting;
-        Names = new NameService(store, Sessions, Members, Processes, loggers.CreateLogger("Paxtor.Names"));
+        Names = new NameService(LockService.Store, Sessions, Members, Processes, loggers.CreateLogger("Paxtor.Names"));
         Names.Host.Access = options.Access;
         Remoting.Commands = Commands = new NodeCommands(
             this,

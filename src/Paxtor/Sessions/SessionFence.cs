@@ -50,16 +50,17 @@ internal sealed class SessionFence
     /// Commits a transaction once. When its outcome is unknown, it advances the fence, so that the transaction can
     /// commit no more.
     /// </summary>
+    /// <param name="admitting">The store behind admission control. Only the fence's own rewrite bypasses it.</param>
     /// <param name="transaction">
     /// Made just now. It has the condition <see cref="Compare"/>, and its else branch first reads the session's key.
     /// </param>
     /// <exception cref="InvalidStoreRequestException">The store refuses the request; nothing happened.</exception>
-    public async ValueTask<FencedResult> CommitAsync(Transaction transaction)
+    public async ValueTask<FencedResult> CommitAsync(ICoordinationStore admitting, Transaction transaction)
     {
         long used = Value;
         try
         {
-            return Judge(await store.CommitAsync(transaction).ConfigureAwait(false), used);
+            return Judge(await admitting.CommitAsync(transaction).ConfigureAwait(false), used);
         }
         catch (StoreException e) when (e is not InvalidStoreRequestException)
         {

@@ -32,7 +32,7 @@ internal sealed class LoopCall<TState, T>(EventLoop loop, Func<TState, ValueTask
     private void Start(ProcessRuntime runtime, CancellationToken cancellationToken)
     {
         Begin(runtime.Sweeper, long.MaxValue, cancellationToken);
-        loop.Post(static c => LoopTasks.Run(c.loop, c.FollowAsync()), this);
+        loop.PostPaced(static c => LoopTasks.Run(c.loop, c.FollowAsync()), this);
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
