@@ -17,16 +17,13 @@ open Paxtor.FSharp
 /// </summary>
 [<RequireQualifiedAccess>]
 module Paxtor =
-    // Results are awaited on the caller's context, if there is one. A process, and the simulator, keep their code on
-    // it.
-
     let private toOption (value: Nullable<'T>) =
         if value.HasValue then Some value.Value else None
 
     let private toResult (request: Task<global.Paxtor.LockResult>) : Task<LockResult> =
         task {
             try
-                let! result = request
+                let! result = request.ConfigureAwait(Context.isOwn ())
 
                 return
                     match result.Status with
@@ -130,20 +127,22 @@ module Paxtor =
     /// <param name="key">The key.</param>
     /// <param name="work">
     /// The work. It must send the handle's token with each write, and stop when <c>handle.Lost</c> is cancelled.
+    /// It does not run on the synchronization context of a user interface.
     /// </param>
     /// <param name="locks">The node's locks, or a process's own.</param>
     let withLock (key: 'Key) (work: LockHandle -> Task<'Result>) (locks: ILocks) : Task<'Result> =
-        task {
-            use! held = lock key locks
-            return! work held
-        }
+        Context.detached (fun () ->
+            task {
+                use! held = lock key locks
+                return! work held
+            })
 
     /// <summary>Returns the pid of a lock's owner. Linearizable.</summary>
     /// <param name="key">The key.</param>
     /// <param name="locks">The locks.</param>
     let owner (key: 'Key) (locks: ILocks) : Task<Pid option> =
         task {
-            let! pid = locks.WhereIsAsync(Key.from key)
+            let! pid = locks.WhereIsAsync(Key.from key).ConfigureAwait(Context.isOwn ())
             return toOption pid
         }
 
@@ -188,7 +187,7 @@ module Paxtor =
     let attempt (call: unit -> Task<'Answer>) : Task<Result<'Answer, CallError>> =
         task {
             try
-                let! answer = call ()
+                let! answer = (call ()).ConfigureAwait(Context.isOwn ())
                 return Ok answer
             with
             | :? CallFaultedException as e -> return Error(CallError.Faulted e.Fault)
@@ -212,7 +211,7 @@ module Paxtor =
     /// <param name="processes">The node's processes, or a process's own.</param>
     let whereIs (reference: ProcessRef) (processes: IProcesses) : Task<Pid option> =
         task {
-            let! pid = processes.WhereIsAsync reference
+            let! pid = processes.WhereIsAsync(reference).ConfigureAwait(Context.isOwn ())
             return toOption pid
         }
 
@@ -249,7 +248,7 @@ module Paxtor =
     /// <param name="names">The node's names.</param>
     let lookup (key: 'Key) (names: INames) : Task<Pid option> =
         task {
-            let! pid = names.LookupAsync(Key.from key)
+            let! pid = names.LookupAsync(Key.from key).ConfigureAwait(Context.isOwn ())
             return toOption pid
         }
 

@@ -71,7 +71,7 @@ module Pool =
         task {
             codec<'Output> "result" |> ignore
             let call = callOf work (Expression.Constant Array.empty<byte>)
-            let! output = pool.RunAsync<byte[]>(Expression.Lambda<Func<Task<byte[]>>> call)
+            let! output = pool.RunAsync<byte[]>(Expression.Lambda<Func<Task<byte[]>>> call).ConfigureAwait false
             return read output
         }
 
@@ -91,7 +91,19 @@ module Pool =
                 Attempts = ended.Attempts
             }
 
-        AsyncEnumerable.Select(pool.MapAsync<'Input, byte[]>(inputs, job, options), resultOf)
+        let mapped = pool.MapAsync<'Input, byte[]>(inputs, job, options)
+
+        // AsyncEnumerable.Select would continue on the context of the reader.
+        { new IAsyncEnumerable<JobResult<'Input, 'Output>> with
+            member _.GetAsyncEnumerator stop =
+                let reader = mapped.GetAsyncEnumerator stop
+
+                { new IAsyncEnumerator<JobResult<'Input, 'Output>> with
+                    member _.Current = resultOf reader.Current
+                    member _.MoveNextAsync() = reader.MoveNextAsync()
+                    member _.DisposeAsync() = reader.DisposeAsync()
+                }
+        }
 
     /// <summary>Runs a function on the node with the least load: <c>Pool.run pool (fun () -> render 42)</c>.</summary>
     /// <param name="pool">The pool.</param>
@@ -129,36 +141,39 @@ module Pool =
     /// <param name="action">The action.</param>
     /// <param name="results">The results of <c>Pool.mapWith</c>.</param>
     let iter (action: JobResult<'Input, 'Output> -> unit) (results: IAsyncEnumerable<JobResult<'Input, 'Output>>) =
-        task {
-            use reader = results.GetAsyncEnumerator()
-            let mutable isOpen = true
+        Context.detached (fun () ->
+            task {
+                use reader = results.GetAsyncEnumerator()
+                let mutable isOpen = true
 
-            while isOpen do
-                let! isThere = reader.MoveNextAsync()
+                while isOpen do
+                    let! isThere = reader.MoveNextAsync()
 
-                if isThere then action reader.Current else isOpen <- false
-        }
+                    if isThere then action reader.Current else isOpen <- false
+            })
 
     /// <summary>Waits for all jobs, and gives their results in the order of the inputs.</summary>
     /// <param name="results">The results of <c>Pool.mapWith</c>.</param>
     let results (results: IAsyncEnumerable<JobResult<'Input, 'Output>>) : Task<Result<'Output, exn>[]> =
-        task {
-            let! ended = results.ToArrayAsync()
-            return ended |> Array.sortBy _.Index |> Array.map _.Result
-        }
+        Context.detached (fun () ->
+            task {
+                let! ended = results.ToArrayAsync()
+                return ended |> Array.sortBy _.Index |> Array.map _.Result
+            })
 
     let private values (results: IAsyncEnumerable<JobResult<'Input, 'Output>>) : Task<'Output[]> =
-        task {
-            let found = ResizeArray()
+        Context.detached (fun () ->
+            task {
+                let found = ResizeArray()
 
-            let add ended =
-                match ended.Result with
-                | Ok value -> found.Add(ended.Index, value)
-                | Error e -> ExceptionDispatchInfo.Throw e
+                let add ended =
+                    match ended.Result with
+                    | Ok value -> found.Add(ended.Index, value)
+                    | Error e -> ExceptionDispatchInfo.Throw e
 
-            do! results |> iter add
-            return found |> Seq.sortBy fst |> Seq.map snd |> Seq.toArray
-        }
+                do! results |> iter add
+                return found |> Seq.sortBy fst |> Seq.map snd |> Seq.toArray
+            })
 
     /// <summary>
     /// Runs a function for each input, and gives the results in the order of the inputs: <c>inputs |> Pool.map pool

@@ -4,10 +4,6 @@ namespace Paxtor;
 /// Calls that acquire locks in other modes than exclusively, and several locks at once. All of them are short forms of
 /// <see cref="ILocks.LockAsync"/> and <see cref="ILocks.LockAllAsync"/>.
 /// </summary>
-/// <remarks>
-/// The methods await without <c>ConfigureAwait(false)</c>, because a test's code under the simulator must stay on its
-/// thread.
-/// </remarks>
 public static class LockExtensions
 {
     /// <summary>Acquires a lock in a mode. Waits for it in the queue.</summary>
@@ -102,14 +98,14 @@ public static class LockExtensions
     }
 
     private static async Task<LockHandle> HandleAsync(Task<LockResult> request) =>
-        (await request.ConfigureAwait(true)).Handle
+        (await request.ConfigureAwait(OwnContext.IsCurrent)).Handle
         ?? throw new InvalidOperationException("A request that waits was answered without a lock.");
 
     private static async Task<LockHandle?> TryAsync(Task<LockResult> request)
     {
         try
         {
-            return (await request.ConfigureAwait(true)).Handle;
+            return (await request.ConfigureAwait(OwnContext.IsCurrent)).Handle;
         }
         catch (TimeoutException e)
         {

@@ -75,7 +75,7 @@ public abstract class LockHandle : IAsyncDisposable
     {
         try
         {
-            await UpgradeAsync(timeout, cancellationToken).ConfigureAwait(true);
+            await UpgradeAsync(timeout, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
             return true;
         }
         catch (TimeoutException e)

@@ -1,0 +1,50 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Paxtor.Testing;
+
+namespace Paxtor.Contexts.Tests;
+
+/// <summary>The operation of a node, its host, and the cluster for tests.</summary>
+internal static class NodeCalls
+{
+    public static void Make(BlockedCaller caller, PaxtorNode node, string folder)
+    {
+        PaxtorQuorum quorum = node.Quorum;
+        caller.Call("PaxtorNode.GetVotersAsync", () => node.GetVotersAsync());
+        caller.Call("PaxtorNode.BackupAsync", () => node.BackupAsync(Path.Combine(folder, "backup")));
+        QuorumStatus status = caller.Call("PaxtorQuorum.GetAsync", () => quorum.GetAsync());
+        caller.Call("PaxtorQuorum.SetPolicyAsync", () => quorum.SetPolicyAsync(status.Policy));
+        caller.Call("PaxtorQuorum.SetVotersAsync", () => quorum.SetVotersAsync([node.Name]));
+        Assert.Throws<QuorumChangeException>(() =>
+            caller.Call("PaxtorQuorum.ReplaceAsync", () => quorum.ReplaceAsync("none@127.0.0.1"))
+        );
+
+        TestCluster cluster = new();
+        PaxtorNode joined = caller.Call("TestCluster.StartNodeAsync", () => cluster.StartNodeAsync());
+        caller.Call("LockExtensions.AcquireAsync", () => joined.Locks.AcquireAsync("a", LockMode.Shared));
+        Host(caller, cluster);
+        caller.Call("TestCluster.AdvanceAsync", () => cluster.AdvanceAsync(TimeSpan.FromSeconds(1)));
+        caller.Call("TestCluster.DisposeAsync", cluster.DisposeAsync);
+    }
+
+    private static void Host(BlockedCaller caller, TestCluster cluster)
+    {
+        HostApplicationBuilder builder = new(new HostApplicationBuilderSettings { DisableDefaults = true });
+        builder.AddPaxtor();
+        builder.Services.AddClusterSingleton<Singleton>("singleton").AddTestCluster(cluster);
+        IHost host = builder.Build();
+        ILocks locks = host.Services.GetRequiredService<ILocks>();
+        // A request before the start waits for it.
+        caller.Call("IHost.StartAsync", () =>
+            Task.WhenAll(locks.AcquireAsync("b", LockMode.Shared), host.StartAsync())
+        );
+        caller.Call("IHost.StopAsync", () => host.StopAsync());
+        caller.Run("IHost.Dispose", host.Dispose);
+    }
+
+    private sealed class Singleton : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            new TaskCompletionSource().Task.WaitAsync(stoppingToken);
+    }
+}
