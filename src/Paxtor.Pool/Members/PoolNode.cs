@@ -651,7 +651,7 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
 
         // At its awaits, a stream takes turns with the other messages of its process. So it must go on in the context
         // of the process.
-#pragma warning disable MA0004, VSTHRD111
+#pragma warning disable CA2007, MA0004, VSTHRD111
         await pool.Opened.WaitAsync(cancellationToken);
         // Other members must be able to find the node as soon as they learn of it.
         await pool.Node.WhenMemberAsync(node, cancellationToken);
@@ -670,7 +670,7 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
                 await changed.WaitAsync(cancellationToken);
             }
         }
-#pragma warning restore MA0004, VSTHRD111
+#pragma warning restore CA2007, MA0004, VSTHRD111
         finally
         {
             if (pool.Control is { } control)
@@ -688,9 +688,9 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
     {
         if (pool.Members.Any(m => m.Node == node && m.Incarnation == incarnation))
             throw new PoolException($"{node} is a member of the pool {pool.PoolName}.");
-#pragma warning disable MA0004, VSTHRD111 // As above.
+#pragma warning disable CA2007, MA0004, VSTHRD111 // As above.
         WorkerEnd? end = await pool.Ends.WhenEndedAsync(node, incarnation, cancellationToken);
-#pragma warning restore MA0004, VSTHRD111
+#pragma warning restore CA2007, MA0004, VSTHRD111
         yield return end?.Write() ?? "";
     }
 

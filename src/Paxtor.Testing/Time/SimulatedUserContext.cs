@@ -6,7 +6,7 @@ namespace Paxtor.Testing;
 /// Keeps the asynchronous code of a test on the loop of a simulated node. Code after an await is posted there, on
 /// whichever thread the awaited task completed. The code must not use <c>ConfigureAwait(false)</c>.
 /// </summary>
-internal sealed class SimulatedUserContext(SimulatedLoop loop) : SynchronizationContext
+internal sealed class SimulatedUserContext(SimulatedLoop loop) : OwnContext
 {
     public override void Post(SendOrPostCallback d, object? state) => loop.Post(new Work(this, d, state));
 

@@ -25,7 +25,8 @@ public static class LockFenceExtensions
         ArgumentNullException.ThrowIfNull(locks);
         foreach (LockKey key in fence.Keys)
         {
-            LockQueueEntry owner = await FindOwnerAsync(locks, key, fence.Token, cancellationToken).ConfigureAwait(true)
+            LockQueueEntry owner = await FindOwnerAsync(locks, key, fence.Token, cancellationToken)
+                .ConfigureAwait(OwnContext.IsCurrent)
                 ?? throw new StaleTokenException(
                     $"The lock {key} is not held with the token {fence.Token} any more: it has another owner, or none.",
                     fence.Token
@@ -44,7 +45,9 @@ public static class LockFenceExtensions
         CancellationToken cancellationToken
     )
     {
-        IReadOnlyList<LockQueueEntry> queue = await locks.GetQueueAsync(key, cancellationToken).ConfigureAwait(true);
+        IReadOnlyList<LockQueueEntry> queue = await locks
+            .GetQueueAsync(key, cancellationToken)
+            .ConfigureAwait(OwnContext.IsCurrent);
         // A lock goes from one owner to the next on the same node before the entry of the first is removed.
         return
             queue.FirstOrDefault(e => e.Token == token) is { } entry

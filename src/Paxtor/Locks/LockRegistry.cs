@@ -12,7 +12,7 @@ internal sealed class LockRegistry(ILocks locks) : IProcessRegistry
 {
     /// <inheritdoc/>
     public async ValueTask<Pid?> WhereIsAsync(object key, CancellationToken cancellationToken = default) =>
-        await locks.WhereIsAsync(LockKey.From(key), cancellationToken).ConfigureAwait(true);
+        await locks.WhereIsAsync(LockKey.From(key), cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 }
 
 /// <summary>References to the owners of locks.</summary>

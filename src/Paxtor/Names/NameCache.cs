@@ -142,7 +142,7 @@ internal sealed class NameWatches : IDisposable
         ExitReason reason;
         try
         {
-            reason = await runtime.WaitForExitAsync(pid, watch.Dropped).ConfigureAwait(true);
+            reason = await runtime.WaitForExitAsync(pid, watch.Dropped).ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (OperationCanceledException)
         {

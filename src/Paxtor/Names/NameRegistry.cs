@@ -71,8 +71,8 @@ public abstract class NameRegistry : IProcessRegistry
     /// <param name="cancellationToken">Ends the call.</param>
     public async ValueTask<Pid?> WhereIsAsync(object key, CancellationToken cancellationToken = default) =>
         key is NamedProcessSpec spec
-            ? await names.StartAsync(spec, cancellationToken).ConfigureAwait(true)
-            : await LookupAsync(LockKey.From(key), cancellationToken).ConfigureAwait(true);
+            ? await names.StartAsync(spec, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
+            : await LookupAsync(LockKey.From(key), cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 
     /// <inheritdoc/>
     ValueTask<TResult> IProcessRegistry.SendAsync<TState, TResult>(
@@ -95,9 +95,9 @@ public abstract class NameRegistry : IProcessRegistry
         CancellationToken cancellationToken
     )
     {
-        Pid pid = await LookupAsync(LockKey.From(key), cancellationToken).ConfigureAwait(true)
+        Pid pid = await LookupAsync(LockKey.From(key), cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             ?? throw new ProcessNotFoundException($"No process has the name {key}.");
-        return await deliver(pid, state).ConfigureAwait(true);
+        return await deliver(pid, state).ConfigureAwait(OwnContext.IsCurrent);
     }
 }
 
@@ -143,7 +143,7 @@ public sealed class PermanentRegistry : NameRegistry
     {
         try
         {
-            return await WhereIsAsync(key, spec, options, cancellationToken).ConfigureAwait(true);
+            return await WhereIsAsync(key, spec, options, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (Exception e) when (e is ProcessStartException or ProcessNotFoundException)
         {

@@ -67,7 +67,7 @@ internal sealed class NameSendQueues(ProcessScheduler scheduler)
             while (Take() is { } batch)
             {
                 foreach (QueuedSend send in batch)
-                    await send.DeliverAsync().ConfigureAwait(true);
+                    await send.DeliverAsync().ConfigureAwait(OwnContext.IsCurrent);
             }
         }
 

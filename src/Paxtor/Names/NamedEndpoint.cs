@@ -183,7 +183,7 @@ internal sealed class NamedEndpoint(
             QueuedCallTurn turn = new(spec);
             ValueTask come = turn.Begin(runtime.Sweeper, Left(begun), cancellationToken);
             names.SendQueues.Add(spec, turn);
-            await come.ConfigureAwait(true);
+            await come.ConfigureAwait(OwnContext.IsCurrent);
             found = Last;
         }
 
@@ -193,14 +193,14 @@ internal sealed class NamedEndpoint(
                 ?? Resolve(
                     await names
                         .FindAsync(spec, dead?.Pid ?? default, unreachable, Left(begun), cancellationToken)
-                        .ConfigureAwait(true)
+                        .ConfigureAwait(OwnContext.IsCurrent)
                 );
             found = null;
             try
             {
                 return await Bounded(resolved, begun)
                     .CallAsync<TContract, TRequest, TResult>(request, cancellationToken)
-                    .ConfigureAwait(true);
+                    .ConfigureAwait(OwnContext.IsCurrent);
             }
             catch (ProcessNotFoundException)
             {
@@ -246,7 +246,7 @@ internal sealed class NamedEndpoint(
                         call.SeenAt,
                         cancellationToken
                     )
-                    .ConfigureAwait(true)
+                    .ConfigureAwait(OwnContext.IsCurrent)
             );
         }
 #pragma warning disable CA1031 // The caller gets it.
@@ -303,14 +303,20 @@ internal sealed class NamedEndpoint(
             ResolvedName resolved =
                 Last is { } last && !ReferenceEquals(last, dead)
                     ? last
-                    : await FindAsync(dead, unreachable, Left(begun), cancellationToken).ConfigureAwait(true);
+                    : await FindAsync(dead, unreachable, Left(begun), cancellationToken)
+                        .ConfigureAwait(OwnContext.IsCurrent);
             if (TrySendHere<TContract, TRequest>(resolved, request))
                 return;
             try
             {
-                if (resolved.Remote is { } remote && await WatchAsync(resolved, cancellationToken).ConfigureAwait(true))
+                if (
+                    resolved.Remote is { } remote
+                    && await WatchAsync(resolved, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
+                )
                 {
-                    await remote.SendAsync<TContract, TRequest>(request, cancellationToken).ConfigureAwait(true);
+                    await remote
+                        .SendAsync<TContract, TRequest>(request, cancellationToken)
+                        .ConfigureAwait(OwnContext.IsCurrent);
                     return;
                 }
 
@@ -343,16 +349,17 @@ internal sealed class NamedEndpoint(
             ResolvedName resolved =
                 DirectTarget is { } last && !ReferenceEquals(last, dead)
                     ? last
-                    : await FindAsync(dead, unreachable, Left(begun), cancellationToken).ConfigureAwait(true);
+                    : await FindAsync(dead, unreachable, Left(begun), cancellationToken)
+                        .ConfigureAwait(OwnContext.IsCurrent);
             IAsyncEnumerator<TItem> items = resolved
                 .Endpoint.StreamAsync<TContract, TRequest, TItem>(request, cancellationToken)
                 .GetAsyncEnumerator(ending);
-            await using (items.ConfigureAwait(true))
+            await using (items.ConfigureAwait(OwnContext.IsCurrent))
             {
                 bool any;
                 try
                 {
-                    any = await items.MoveNextAsync().ConfigureAwait(true);
+                    any = await items.MoveNextAsync().ConfigureAwait(OwnContext.IsCurrent);
                 }
                 catch (ProcessNotFoundException)
                 {
@@ -367,7 +374,7 @@ internal sealed class NamedEndpoint(
                     continue;
                 }
 
-                for (; any; any = await items.MoveNextAsync().ConfigureAwait(true))
+                for (; any; any = await items.MoveNextAsync().ConfigureAwait(OwnContext.IsCurrent))
                     yield return items.Current;
                 yield break;
             }
@@ -383,7 +390,7 @@ internal sealed class NamedEndpoint(
         Resolve(
             await names
                 .FindAsync(spec, dead?.Pid ?? default, unreachable, timeout, cancellationToken)
-                .ConfigureAwait(true)
+                .ConfigureAwait(OwnContext.IsCurrent)
         );
 
     /// <summary>
@@ -421,7 +428,9 @@ internal sealed class NamedEndpoint(
             // The monitor arrives before the question.
             if (
                 !watch.IsConfirmed
-                && !await runtime.Processes.IsAliveAsync(resolved.Pid, cancellationToken).ConfigureAwait(true)
+                && !await runtime
+                    .Processes.IsAliveAsync(resolved.Pid, cancellationToken)
+                    .ConfigureAwait(OwnContext.IsCurrent)
             )
                 return false;
             watch.IsConfirmed = true;
@@ -430,7 +439,8 @@ internal sealed class NamedEndpoint(
         return true;
     }
 
-    private static async ValueTask IgnoreAsync(ValueTask<Nothing> answer) => await answer.ConfigureAwait(true);
+    private static async ValueTask IgnoreAsync(ValueTask<Nothing> answer) =>
+        await answer.ConfigureAwait(OwnContext.IsCurrent);
 }
 
 /// <summary>The process that a name was resolved to, and the endpoint for calls to it.</summary>
@@ -508,7 +518,7 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
         {
             await owner
                 .DeliverAsync<TContract, TRequest>(request, begunAt, isAwaited ? Cancellation : CancellationToken.None)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
             TrySetResult(true);
         }
 #pragma warning disable CA1031 // The sender gets it. It is logged if the sender does not wait.

@@ -72,11 +72,14 @@ internal sealed class NodeNames : INames
     {
         ArgumentNullException.ThrowIfNull(process);
         if (process.Key is NamedProcessSpec spec)
-            return await LookupAsync(spec.Key, spec.Restart, cancellationToken).ConfigureAwait(true);
-        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(true);
+            return await LookupAsync(spec.Key, spec.Restart, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         return
-            await service.Runtime.Processes.WhereIsAsync(process, cancellationToken).ConfigureAwait(true) is { } pid
-            && await LivesAsync(service, pid, cancellationToken).ConfigureAwait(true)
+            await service
+                .Runtime.Processes.WhereIsAsync(process, cancellationToken)
+                .ConfigureAwait(OwnContext.IsCurrent)
+                is { } pid
+            && await LivesAsync(service, pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             ? pid
             : null;
     }
@@ -88,33 +91,33 @@ internal sealed class NodeNames : INames
     {
         ArgumentNullException.ThrowIfNull(process);
         return process.Key is NamedProcessSpec spec
-            ? await IsAliveAsync(spec.Key, spec.Restart, cancellationToken).ConfigureAwait(true)
-            : await LookupAsync(process, cancellationToken).ConfigureAwait(true) is not null;
+            ? await IsAliveAsync(spec.Key, spec.Restart, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
+            : await LookupAsync(process, cancellationToken).ConfigureAwait(OwnContext.IsCurrent) is not null;
     }
 
     /// <summary>Finds the process of a name of one kind, or of either kind for null.</summary>
     public async Task<Pid?> LookupAsync(LockKey key, NameRestart? restart, CancellationToken cancellationToken)
     {
-        if (await HolderAsync(key, restart, cancellationToken).ConfigureAwait(true) is not { } pid)
+        if (await HolderAsync(key, restart, cancellationToken).ConfigureAwait(OwnContext.IsCurrent) is not { } pid)
             return null;
         // The claim is removed when the process ends. But the claims of a failed node stay until its session ends.
         NameService service = started!;
         return
             service.Runtime.Remoting is { } remoting && remoting.IsConnected(pid)
-            || await LivesAsync(service, pid, cancellationToken).ConfigureAwait(true)
+            || await LivesAsync(service, pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             ? pid
             : null;
     }
 
     public async Task<bool> IsAliveAsync(LockKey key, NameRestart? restart, CancellationToken cancellationToken) =>
-        await HolderAsync(key, restart, cancellationToken).ConfigureAwait(true) is { } pid
-        && await LivesAsync(started!, pid, cancellationToken).ConfigureAwait(true);
+        await HolderAsync(key, restart, cancellationToken).ConfigureAwait(OwnContext.IsCurrent) is { } pid
+        && await LivesAsync(started!, pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 
     /// <summary>Finds the process for which a name is claimed, even if its node has failed.</summary>
     public async Task<Pid?> HolderAsync(LockKey key, NameRestart? restart, CancellationToken cancellationToken)
     {
         key.ThrowIfDefault();
-        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(true);
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         return await OnStoreAsync(
                 service,
                 async () =>
@@ -124,15 +127,15 @@ internal sealed class NodeNames : INames
                         : (Pid?)null,
                 cancellationToken
             )
-            .ConfigureAwait(true);
+            .ConfigureAwait(OwnContext.IsCurrent);
     }
 
     public async Task<bool> RemoveAsync(LockKey key, CancellationToken cancellationToken = default)
     {
         key.ThrowIfDefault();
-        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(true);
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         bool removed = await OnStoreAsync(service, () => service.Claims.RemoveAsync(key), cancellationToken)
-            .ConfigureAwait(true);
+            .ConfigureAwait(OwnContext.IsCurrent);
         await OnStoreAsync(
                 service,
                 async () =>
@@ -150,7 +153,7 @@ internal sealed class NodeNames : INames
                 },
                 cancellationToken
             )
-            .ConfigureAwait(true);
+            .ConfigureAwait(OwnContext.IsCurrent);
         return removed;
     }
 
@@ -158,7 +161,7 @@ internal sealed class NodeNames : INames
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(true);
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         for (StoreKey? from = NameKeys.All; from is { } first; )
         {
             NameListing.Page page = await OnStoreAsync(
@@ -166,7 +169,7 @@ internal sealed class NodeNames : INames
                     () => NameListing.ReadAsync(service.Store, first, service.ForeignRecords),
                     cancellationToken
                 )
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
             foreach (NameInfo name in page.Names)
                 yield return name;
             from = page.Next;
@@ -176,8 +179,8 @@ internal sealed class NodeNames : INames
     /// <summary>Finds the process of a name, and starts it if none runs.</summary>
     public async ValueTask<Pid> StartAsync(NamedProcessSpec spec, CancellationToken cancellationToken)
     {
-        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(true);
-        return await service.StartAsync(spec, cancellationToken).ConfigureAwait(true);
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+        return await service.StartAsync(spec, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
     }
 
     /// <summary>
@@ -191,7 +194,7 @@ internal sealed class NodeNames : INames
         CancellationToken cancellationToken
     )
     {
-        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(true);
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         Pid dead = default;
         NodeUnreachableException? unreachable = null;
         while (true)
@@ -201,10 +204,10 @@ internal sealed class NodeNames : INames
                     ? last
                     : await service
                         .FindAsync(spec, dead, unreachable, CallOptions.Default.Timeout, cancellationToken)
-                        .ConfigureAwait(true);
+                        .ConfigureAwait(OwnContext.IsCurrent);
             try
             {
-                return await deliver(pid, state).ConfigureAwait(true);
+                return await deliver(pid, state).ConfigureAwait(OwnContext.IsCurrent);
             }
             catch (ProcessNotFoundException)
             {
@@ -229,7 +232,9 @@ internal sealed class NodeNames : INames
     {
         try
         {
-            return await service.Runtime.Processes.IsAliveAsync(pid, cancellationToken).ConfigureAwait(true);
+            return await service
+                .Runtime.Processes.IsAliveAsync(pid, cancellationToken)
+                .ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (Exception e) when (e is NodeUnreachableException or TimeoutException)
         {
@@ -248,7 +253,7 @@ internal sealed class NodeNames : INames
         {
             return await new LoopCall<Func<ValueTask<T>>, T>(service.Loop, static a => a(), ask)
                 .RunAsync(service.Runtime, cancellationToken)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
         {

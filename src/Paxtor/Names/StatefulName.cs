@@ -104,16 +104,16 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <inheritdoc/>
     public async ValueTask OpenAsync(CancellationToken cancellationToken)
     {
-        string store = await external!.GetStoreIdAsync(cancellationToken).ConfigureAwait(true);
-        recordedStore ??= await RecordStoreAsync(store, cancellationToken).ConfigureAwait(true);
+        string store = await external!.GetStoreIdAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+        recordedStore ??= await RecordStoreAsync(store, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         if (recordedStore != store)
             throw new ContractException(Problem = OtherStore(store));
-        await external.OpenAsync(Token, cancellationToken).ConfigureAwait(true);
+        await external.OpenAsync(Token, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         if (writer!.Record.Value is { } small)
         {
             // It was saved before the class had a state store. No node saves it there any more.
-            Check(await external.SaveAsync(small, writer.Record.Version, Lost).ConfigureAwait(true));
-            await ChangeAsync(static r => r with { Value = null, Version = 0 }).ConfigureAwait(true);
+            Check(await external.SaveAsync(small, writer.Record.Version, Lost).ConfigureAwait(OwnContext.IsCurrent));
+            await ChangeAsync(static r => r with { Value = null, Version = 0 }).ConfigureAwait(OwnContext.IsCurrent);
         }
 
         if (external.Record.Version > declaration.Info.StateVersion)
@@ -135,7 +135,11 @@ internal sealed class StatefulName : HostedName, IStateOwner
         {
             try
             {
-                Check(await external.SaveAsync(value, declaration.Info.StateVersion, Lost).ConfigureAwait(true));
+                Check(
+                    await external
+                        .SaveAsync(value, declaration.Info.StateVersion, Lost)
+                        .ConfigureAwait(OwnContext.IsCurrent)
+                );
                 external.TakeValue();
             }
             catch (OperationCanceledException)
@@ -145,7 +149,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
             // A reminder is marked as handled when the handler has returned.
             if (value is null)
-                await ChangeAsync(Empty, isHalf: true).ConfigureAwait(true);
+                await ChangeAsync(Empty, isHalf: true).ConfigureAwait(OwnContext.IsCurrent);
             return;
         }
 
@@ -162,7 +166,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
                         handled
                     )
             )
-            .ConfigureAwait(true);
+            .ConfigureAwait(OwnContext.IsCurrent);
     }
 
     private StateRecord Empty(StateRecord record) =>
@@ -354,7 +358,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
                 (this, change)
             )
                 .RunAsync(Host.Runtime, Lost)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (OperationCanceledException)
         {
@@ -400,7 +404,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
             record
         )
             .RunAsync(Host.Runtime, cancellationToken)
-            .ConfigureAwait(true);
+            .ConfigureAwait(OwnContext.IsCurrent);
         return result is { Succeeded: false } && result.Results[0].First is { } other
             ? Encoding.UTF8.GetString(other.Value.Span)
             : store;

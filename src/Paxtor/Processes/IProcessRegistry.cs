@@ -49,9 +49,8 @@ public interface IProcessRegistry
     )
     {
         ArgumentNullException.ThrowIfNull(deliver);
-        // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.
-        Pid pid = await WhereIsAsync(key, cancellationToken).ConfigureAwait(true)
+        Pid pid = await WhereIsAsync(key, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             ?? throw new ProcessNotFoundException($"{GetType().Name} knows no process by the key {key}.");
-        return await deliver(pid, state).ConfigureAwait(true);
+        return await deliver(pid, state).ConfigureAwait(OwnContext.IsCurrent);
     }
 }

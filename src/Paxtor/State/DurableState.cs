@@ -102,7 +102,7 @@ public sealed class DurableState<T>
             if (owner is not null)
                 await owner
                     .SaveAsync(next is null ? (ReadOnlyMemory<byte>?)null : Write(next.Value), reminder)
-                    .ConfigureAwait(true);
+                    .ConfigureAwait(OwnContext.IsCurrent);
             saved = next;
         }
         finally

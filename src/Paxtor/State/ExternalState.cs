@@ -44,7 +44,7 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
     {
         token = ownerToken;
         StoredState stored = await RepeatAsync(s => s.OpenAsync(name, ownerToken), cancellationToken)
-            .ConfigureAwait(true)
+            .ConfigureAwait(OwnContext.IsCurrent)
             ?? throw new ContractException(
                 $"The state store has seen a greater fencing token for {name} than {token}. If the coordination store is a new one, its tokens begin again at small numbers. Raise them above the greatest token of the state store: paxtor tokens raise --above N."
             );
@@ -80,7 +80,10 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
         isOver = true;
         try
         {
-            if (!await RepeatAsync(s => s.SaveAsync(name, token, following, bytes), lost).ConfigureAwait(true))
+            if (
+                !await RepeatAsync(s => s.SaveAsync(name, token, following, bytes), lost)
+                    .ConfigureAwait(OwnContext.IsCurrent)
+            )
                 return SaveOutcome.Lost;
             number = following;
             Record = next;
@@ -111,7 +114,9 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
             try
             {
                 answer = send(store).AsTask();
-                return await answer.WaitAsync(UnknownTimeout, time, cancellationToken).ConfigureAwait(true);
+                return await answer
+                    .WaitAsync(UnknownTimeout, time, cancellationToken)
+                    .ConfigureAwait(OwnContext.IsCurrent);
             }
             catch (StateStoreException) when (!isUnknown && time.GetElapsedTime(begin) >= RefusedTimeout)
             {
@@ -136,7 +141,7 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
                     );
             }
 
-            await Task.Delay(pause, time, cancellationToken).ConfigureAwait(true);
+            await Task.Delay(pause, time, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         }
     }
 }

@@ -29,7 +29,7 @@ public readonly struct Nothing
     // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.
     private static async ValueTask<Nothing> AwaitAsync(ValueTask task)
     {
-        await task.ConfigureAwait(true);
+        await task.ConfigureAwait(OwnContext.IsCurrent);
         return default;
     }
 }

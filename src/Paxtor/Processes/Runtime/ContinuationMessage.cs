@@ -35,7 +35,7 @@ internal sealed class ContinuationMessage(TurnContext context, SendOrPostCallbac
 /// so that its code never runs on two threads at once.
 /// </summary>
 /// <param name="cell">The process.</param>
-internal sealed class TurnContext(ProcessCell cell) : SynchronizationContext
+internal sealed class TurnContext(ProcessCell cell) : OwnContext
 {
     public override void Post(SendOrPostCallback d, object? state) =>
         cell.PostContinuation(new ContinuationMessage(this, d, state));

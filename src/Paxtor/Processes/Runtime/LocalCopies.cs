@@ -97,7 +97,7 @@ internal static class LocalCopies
         Pid pid
     )
     {
-        TResult result = await answer.ConfigureAwait(true);
+        TResult result = await answer.ConfigureAwait(OwnContext.IsCurrent);
         try
         {
             return CopyValue(runtime, result);

@@ -40,7 +40,7 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
         async ValueTask IAsyncDisposable.DisposeAsync()
         {
             linked?.Dispose();
-            await DisposeAsync().ConfigureAwait(true);
+            await DisposeAsync().ConfigureAwait(OwnContext.IsCurrent);
         }
 
         protected override void Open()

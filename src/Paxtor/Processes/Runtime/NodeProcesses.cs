@@ -132,7 +132,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         {
             started = await remoting
                 .StartAsync(node, spec, options, starter.Pid, cancellationToken)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
             return started.Value;
         }
         finally
@@ -156,9 +156,9 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         await ReceivedNameRegistry
             .Of(process, runtime)
             .WhereIsAsync(process.Key!, cancellationToken)
-            .ConfigureAwait(true)
+            .ConfigureAwait(OwnContext.IsCurrent)
             is { } pid
-            ? await runtime.WaitForExitAsync(pid, cancellationToken).ConfigureAwait(true)
+            ? await runtime.WaitForExitAsync(pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             : ExitReason.NoProcess;
 
     private NodeUnreachableException Unreachable(string node) =>

@@ -389,7 +389,7 @@ internal sealed partial class ProcessCell
             found = await ReceivedNameRegistry
                 .Of(monitor.Target, runtime)
                 .WhereIsAsync(monitor.Target.Key!)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
         }
 #pragma warning disable CA1031 // A registry may throw anything. It is reported as the exit reason.
         catch (Exception e)

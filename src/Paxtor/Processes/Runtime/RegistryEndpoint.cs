@@ -70,13 +70,13 @@ internal sealed class RegistryEndpoint(
         where TContract : class
         where TRequest : struct, IStreamRequest<TRequest, TContract, TItem>
     {
-        Pid pid = await registry.WhereIsAsync(key, ending).ConfigureAwait(true)
+        Pid pid = await registry.WhereIsAsync(key, ending).ConfigureAwait(OwnContext.IsCurrent)
             ?? throw new ProcessNotFoundException($"{registry.GetType().Name} has no process for the key {key}.");
         await foreach (
             TItem item in EndpointOf(pid)
                 .StreamAsync<TContract, TRequest, TItem>(request, cancellationToken)
                 .WithCancellation(ending)
-                .ConfigureAwait(true)
+                .ConfigureAwait(OwnContext.IsCurrent)
         )
             yield return item;
     }
@@ -92,7 +92,7 @@ internal sealed class RegistryEndpoint(
     // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.
     private static async ValueTask<bool> Sent(ValueTask sending)
     {
-        await sending.ConfigureAwait(true);
+        await sending.ConfigureAwait(OwnContext.IsCurrent);
         return true;
     }
 
@@ -100,7 +100,7 @@ internal sealed class RegistryEndpoint(
     {
         try
         {
-            await sent.ConfigureAwait(true);
+            await sent.ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (ProcessNotFoundException)
         {
@@ -112,7 +112,7 @@ internal sealed class RegistryEndpoint(
     {
         try
         {
-            await sent.ConfigureAwait(true);
+            await sent.ConfigureAwait(OwnContext.IsCurrent);
         }
 #pragma warning disable CA1031 // No caller waits for it, so it is logged.
         catch (Exception e)

@@ -32,11 +32,11 @@ public static class SupervisionExtensions
         await RunAsync(
                 processes,
                 supervisor,
-                async (_, context) => result = await code(context).ConfigureAwait(true),
+                async (_, context) => result = await code(context).ConfigureAwait(OwnContext.IsCurrent),
                 options,
                 cancellationToken
             )
-            .ConfigureAwait(true);
+            .ConfigureAwait(OwnContext.IsCurrent);
         return result;
     }
 
@@ -68,16 +68,16 @@ public static class SupervisionExtensions
             return await processes
                 .Get<ISupervisor>(supervisor, options)
                 .StartChildAsync(child, cancellationToken)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
         StartAnswer? answer = null;
         await RunAsync(
                 processes,
                 supervisor,
-                async (s, _) => answer = await s.AddAsync(child).ConfigureAwait(true),
+                async (s, _) => answer = await s.AddAsync(child).ConfigureAwait(OwnContext.IsCurrent),
                 options,
                 cancellationToken
             )
-            .ConfigureAwait(true);
+            .ConfigureAwait(OwnContext.IsCurrent);
         return answer!;
     }
 
@@ -128,7 +128,7 @@ public static class SupervisionExtensions
         );
         NodeStartAnswer[] answers = new NodeStartAnswer[nodes.Length];
         for (int i = 0; i < nodes.Length; i++)
-            answers[i] = new NodeStartAnswer(nodes[i], await asked[i].ConfigureAwait(true));
+            answers[i] = new NodeStartAnswer(nodes[i], await asked[i].ConfigureAwait(OwnContext.IsCurrent));
         return answers;
     }
 
@@ -145,7 +145,7 @@ public static class SupervisionExtensions
             return await processes
                 .Get<ISupervisor>(supervisor, options)
                 .StartChildAsync(child, cancellationToken)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (Exception e) when (e is PaxtorException or TimeoutException)
         {
@@ -161,7 +161,7 @@ public static class SupervisionExtensions
         CancellationToken cancellationToken
     )
     {
-        Pid pid = await processes.WhereIsAsync(supervisor, cancellationToken).ConfigureAwait(true)
+        Pid pid = await processes.WhereIsAsync(supervisor, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             ?? throw new ProcessNotFoundException($"There is no supervisor {supervisor}.");
         if (!string.Equals(pid.Node, processes.Node, StringComparison.Ordinal))
             throw new ArgumentException(
@@ -174,7 +174,7 @@ public static class SupervisionExtensions
             await processes
                 .Get<ISupervisorControl>(pid, options)
                 .RunAsync(number, cancellationToken)
-                .ConfigureAwait(true);
+                .ConfigureAwait(OwnContext.IsCurrent);
         }
         finally
         {
