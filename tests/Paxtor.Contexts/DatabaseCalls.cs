@@ -16,9 +16,7 @@ internal static class DatabaseCalls
         using Shop shop = new(server.ConnectionString);
         shop.Database.EnsureCreated();
         shop.Add(new Order());
-        caller.Call("FenceExtensions.SaveChangesAsync", () => shop.SaveChangesAsync(held));
-        shop.Add(new Order());
-        caller.Call("FenceExtensions.SaveChangesAsync", () => shop.SaveChangesAsync(held.Token));
+        caller.Run("FenceExtensions.SaveChanges", () => shop.SaveChanges(held));
 
         using NpgsqlDataSource source = NpgsqlDataSource.Create(server.ConnectionString);
         using NpgsqlConnection connection = source.OpenConnection();
