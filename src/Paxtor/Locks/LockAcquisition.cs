@@ -4,7 +4,6 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
-using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -38,11 +37,8 @@ internal abstract class LockAcquisition : SessionResource
     /// </summary>
     private object? handle;
 
-    /// <summary>Runs from the first wait on, if a caller has other locks.</summary>
-    private LoopTimer? callTimer;
-
-    /// <summary>What the entries say about the caller. Null before <see cref="callTimer"/> has fired.</summary>
-    private LockCall? call;
+    /// <summary>Made at the first wait, if a caller has other locks.</summary>
+    private LockCallRecorder? calls;
 
     /// <summary>Its places in <see cref="LockLeftovers"/>, while no request needs its entries.</summary>
     private LinkedListNode<LockAcquisition?>[]? leftover;
@@ -119,7 +115,7 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>
     /// Whether it has waited for a while, and its caller has other locks. So it can be in a deadlock.
     /// </summary>
-    public bool HasCall => call is not null;
+    public bool HasCall => calls?.Call is not null;
 
     /// <summary>Finds out who calls to upgrade the lock. On the caller's thread.</summary>
     public LockCall? FindCall() => service.RecordsCallers ? new LockCall(CallerLock.OthersThan(Pid)) : null;
@@ -132,6 +128,9 @@ internal abstract class LockAcquisition : SessionResource
     /// </summary>
     public bool IsHeld => phase == Phase.Held;
 
+    /// <summary>Whether its entries are in their queues, and others stand before them.</summary>
+    public bool IsWaiting => phase == Phase.Waiting;
+
     /// <summary>Whether it does not have the lock yet, and tries to get it.</summary>
     public bool IsPending => phase is Phase.Contacting or Phase.Waiting;
 
@@ -141,6 +140,9 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>Whether it has requests, and all of them end by themselves if the lock is not free.</summary>
     public bool CanBeRefused =>
         IsWanted && requests.TrueForAll(static r => !r.Blocks || r.Options.Timeout.GetValueOrDefault() > TimeSpan.Zero);
+
+    /// <summary>Whether it waits for admission, before it asks the store. See <see cref="AdmissionGate"/>.</summary>
+    public bool IsQueued { get; private set; }
 
     public bool HasQuorum => service.Store.HasQuorum;
 
@@ -524,10 +526,14 @@ internal abstract class LockAcquisition : SessionResource
                 continue;
             }
 
+            if (!service.Admission.TryEnter() && !await WaitForAdmissionAsync(session).ConfigureAwait(false))
+                continue;
             Session = session;
             Withdrawal = Withdrawal.None;
             enteredAt = loop.Time.GetTimestamp();
-            if (await EnterAsync(session).ConfigureAwait(false) is { } entered)
+            Entered? found = await EnterAsync(session).ConfigureAwait(false);
+            service.Admission.Leave();
+            if (found is { } entered)
             {
                 bool isTurn =
                     entered == Entered.AsOwner || (IsWanted && await WaitForTurnAsync(session).ConfigureAwait(false));
@@ -637,10 +643,8 @@ internal abstract class LockAcquisition : SessionResource
             MustAnswerTries |= !request.Blocks;
         }
 
-        if (callTimer is not null || !requests.Exists(static r => r.Call is not null))
-            return;
-        callTimer = loop.CreateTimer(static a => ((LockAcquisition)a!).RecordCall(), this);
-        callTimer.Arm(RecordedWait);
+        if (calls is null && requests.Exists(static r => r.Call is not null))
+            calls = new LockCallRecorder(this, service, requests);
     }
 
     /// <summary>Called before the queue is read again, or entered again.</summary>
@@ -664,12 +668,12 @@ internal abstract class LockAcquisition : SessionResource
     }
 
     /// <summary>The value of the entries while it waits.</summary>
-    protected LockQueueRecord NewRecord() =>
+    public LockQueueRecord NewRecord() =>
         new(Pid, (loop.Time.GetUtcNow() - loop.Time.GetElapsedTime(enteredAt)).ToUnixTimeMilliseconds())
         {
             Mode = Mode,
-            CallerPids = call?.CallerPids,
-            Call = call?.FindName(),
+            CallerPids = calls?.Call?.CallerPids,
+            Call = calls?.Call?.FindName(),
         };
 
     protected void SlotTaken()
@@ -694,42 +698,18 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>The revision at which the entries were created.</summary>
     public abstract long CreateRevision { get; }
 
-    /// <summary>Writes into the entries which other locks the caller has, because the wait is long.</summary>
-    private void RecordCall()
+    /// <returns>False when no request waits any more, or the session is lost.</returns>
+    private async ValueTask<bool> WaitForAdmissionAsync(Session session)
     {
-        if (phase == Phase.Waiting)
-        {
-            call = requests.Select(static r => r.Call).FirstOrDefault(static c => c is not null);
-            LoopTasks.Run(loop, WriteCallAsync());
-        }
-        else if (IsPending)
-        {
-            callTimer!.Arm(RecordedWait);
-        }
-    }
-
-    /// <summary>
-    /// The transaction compares the last revision of the entries, so it changes only what <see cref="EnterAsync"/> has
-    /// put. A late copy finds the entries removed, or with the value of an owner.
-    /// </summary>
-    private async ValueTask WriteCallAsync()
-    {
-        byte[] value = service.Encode(NewRecord());
-        Transaction transaction = new(
-            Array.ConvertAll(Entries, e => Compare.ModIs(e, CreateRevision)),
-            Array.ConvertAll(Entries, e => Operation.Put(e, value, Session!.Lease)),
-            []
-        );
-        try
-        {
-            await StoreRetry
-                .CommitAsync(service.Store, transaction, this, static a => a.phase == Phase.Waiting && !a.IsLost)
-                .ConfigureAwait(false);
-        }
-        catch (LeaseNotFoundException)
-        {
-            // The session has ended. The requests ask again, and the new entries have the value from the beginning.
-        }
+        Session = session;
+        IsQueued = true;
+        bool isAdmitted = await service
+            .Admission.WaitAsync(wake, this, static a => a.IsWanted && !a.IsLost)
+            .ConfigureAwait(false);
+        IsQueued = false;
+        foreach (LockRequest request in requests)
+            request.Admitted();
+        return isAdmitted;
     }
 
     private void BecomeOwner(Session session)
@@ -743,7 +723,7 @@ internal abstract class LockAcquisition : SessionResource
         foreach (LockRequest request in requests)
             Give(request);
         requests.Clear();
-        callTimer?.Dispose();
+        calls?.Dispose();
         if (loop.Time.GetElapsedTime(enteredAt) >= RecordedWait)
             RecordOwnership(NewRecord() with { AcquiredAtMs = loop.Time.GetUtcNow().ToUnixTimeMilliseconds() });
     }
@@ -777,7 +757,7 @@ internal abstract class LockAcquisition : SessionResource
     private void End()
     {
         phase = Phase.Ending;
-        callTimer?.Dispose();
+        calls?.Dispose();
         owner?.Remove(this);
     }
 

@@ -38,7 +38,7 @@ public static class LockFenceExtensions
         {
             IReadOnlyList<LockQueueEntry> queue = await locks
                 .GetQueueAsync(key, cancellationToken)
-                .ConfigureAwait(false);
+                .ConfigureAwait(OwnContext.IsCurrent);
             FenceCheck.ThrowUnlessExclusive(key, fence.Token, FindOwner(queue, fence.Token)?.Mode);
         }
     }
