@@ -141,7 +141,7 @@ internal abstract class LockAcquisition : SessionResource
     public bool CanBeRefused =>
         IsWanted && requests.TrueForAll(static r => !r.Blocks || r.Options.Timeout.GetValueOrDefault() > TimeSpan.Zero);
 
-    /// <summary>Whether it waits for admission, before it asks the store. See <see cref="AdmissionGate"/>.</summary>
+    /// <summary>Whether it waits for admission, before it asks the store. See <see cref="LockService.Admission"/>.</summary>
     public bool IsQueued { get; private set; }
 
     public bool HasQuorum => service.Store.HasQuorum;

@@ -68,7 +68,7 @@ internal static class DataDirectorySetting
     private static IEnumerable<string> Children(string directory, string? cleanName) =>
         Directory.Exists(directory)
             ? Directory
-                .EnumerateDirectories(directory, "*", new EnumerationOptions { AttributesToSkip = 0 })
+                .EnumerateDirectories(directory, "*", new EnumerationOptions { AttributesToSkip = FileAttributes.None })
                 .Where(child => SettingText.Clean(Path.GetFileName(child)) == cleanName)
             : [];
 }

@@ -10,7 +10,7 @@ internal sealed class LostNotifier
     /// <summary>The limit for threads. Beyond it, callbacks wait until another one returns.</summary>
     private const int MaxThreads = 1_024;
 
-    private readonly TaskCompletionSource returned = new();
+    private readonly ManualResetEventSlim returned = new();
     private readonly SessionResource[] called;
     private int taken;
     private int left;
@@ -42,7 +42,7 @@ internal sealed class LostNotifier
             }
         }
 
-        returned.Task.Wait(timeout);
+        returned.Wait(timeout);
     }
 
     private void Run()
@@ -51,7 +51,7 @@ internal sealed class LostNotifier
         {
             called[number - 1].RunLostCallbacks();
             if (Interlocked.Decrement(ref left) == 0)
-                returned.SetResult();
+                returned.Set();
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Paxtor.Sessions;
 /// cancelled before the first callback gets the chance to block. Thread-safe.
 /// </summary>
 /// <remarks>
-/// .NET has both steps, but publishes them only together. <see cref="CancellationTokenSource.CancelAsync"/> parts them,
+/// .NET has both steps, but publishes them only together. <c>CancelAsync</c> separates them,
 /// but leaves the callbacks to the thread pool, which may be starved when a lock is lost. On a runtime without the two
 /// private methods, the second step does both.
 /// </remarks>
