@@ -34,8 +34,8 @@ public abstract class LockHandle : IAsyncDisposable
     public abstract Pid Pid { get; }
 
     /// <summary>
-    /// Cancelled when the lock is lost and not released, before another owner can be granted it. Its callbacks must be
-    /// short.
+    /// Cancelled when the lock is lost and not released, before another owner can be granted it. Its callbacks should
+    /// be short: the next owner does not wait for them.
     /// </summary>
     public abstract CancellationToken Lost { get; }
 

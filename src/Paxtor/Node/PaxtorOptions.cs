@@ -162,9 +162,10 @@ public sealed class PaxtorOptions
     public bool SessionWitness { get; set; } = true;
 
     /// <summary>
-    /// How long other nodes wait after a crash of this one before they take its locks and names. What it had sent
-    /// before, such as a statement to a database, may still take effect. Set it to the longest of these times if a
-    /// resource does not check fencing tokens. Default 0.
+    /// How long other nodes wait after a crash of this one, or any other loss of its session, before they take its
+    /// locks and names. What it had sent before, such as a statement to a database, may still take effect. Set it to
+    /// the longest of these times if a resource does not check fencing tokens. It extends the node's lease, so it also
+    /// holds when the machine dies. With <see cref="SessionTimeToLive"/>, at most an hour. Default 0.
     /// </summary>
     public TimeSpan SessionCrashDelay { get; set; }
 

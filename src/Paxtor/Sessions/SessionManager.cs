@@ -165,7 +165,7 @@ internal sealed class SessionManager
             OnEstablished?.Invoke(session);
             LoopTasks.Run(loop, PublishAsync(session));
             await RenewAsync(session).ConfigureAwait(false);
-            // The node must not wait for the crash delay of a session that was lost just before it left.
+            // A node that leaves does not wait for the crash delay of a session that it has just lost.
             if (closing && (session.Loss == SessionLoss.Closed || options.CrashDelay == TimeSpan.Zero))
                 await RevokeAsync(session, isLast: true).ConfigureAwait(false);
             else
