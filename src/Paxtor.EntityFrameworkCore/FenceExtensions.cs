@@ -79,7 +79,7 @@ public static class FenceExtensions
     )
     {
         using (context.UseFence(held))
-            return await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            return await SaveAsync(context, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="SaveChangesAsync(DbContext, LockHandle, CancellationToken)"/>
@@ -107,7 +107,7 @@ public static class FenceExtensions
     )
     {
         using (context.UseFence(token))
-            return await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+            return await SaveAsync(context, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -172,6 +172,15 @@ public static class FenceExtensions
             );
         return new FenceScope(context, token, held);
     }
+
+    /// <summary>
+    /// Saves without the caller's context. A save runs code of the provider and of interceptors, which may post to it,
+    /// and a caller that blocks would then wait for ever with its lock.
+    /// </summary>
+    private static Task<int> SaveAsync(DbContext context, CancellationToken cancellationToken) =>
+        SynchronizationContext.Current is null && TaskScheduler.Current == TaskScheduler.Default
+            ? context.SaveChangesAsync(cancellationToken)
+            : Task.Run(() => context.SaveChangesAsync(cancellationToken), CancellationToken.None);
 
     /// <summary>Whether entities can change after <see cref="FenceInterceptor"/>, with nothing to check them.</summary>
     private static bool CanChangeUnseen(DbContext context, IEnumerable<IInterceptor> interceptors) =>

@@ -17,6 +17,10 @@ internal static class DatabaseCalls
         shop.Database.EnsureCreated();
         shop.Add(new Order());
         caller.Run("FenceExtensions.SaveChanges", () => shop.SaveChanges(held));
+        shop.Add(new Order());
+        caller.Call("FenceExtensions.SaveChangesAsync", () => shop.SaveChangesAsync(held));
+        shop.Add(new Order());
+        caller.Call("FenceExtensions.SaveChangesAsync", () => shop.SaveChangesAsync(held.Token));
 
         using NpgsqlDataSource source = NpgsqlDataSource.Create(server.ConnectionString);
         using NpgsqlConnection connection = source.OpenConnection();

@@ -31,7 +31,6 @@ public sealed class PublicCallTests : IDisposable
         ["TcpNetwork"] = "Only a node calls it. PaxtorNode.DisposeAsync covers its disposal.",
         ["NoticeConnection"] = "A property that starts no work.",
         ["IPool.AttachAsync"] = "It needs a second program that runs a pool node.",
-        ["FenceExtensions.SaveChangesAsync"] = "DbContext.SaveChangesAsync with Npgsql may need the context itself.",
     };
 
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("paxtor-contexts-");
