@@ -66,7 +66,7 @@ internal static class VoterRefusals
     public static string TwoClusters(string peer, UInt128 theirs, string self, UInt128 own) =>
         $"{peer} belongs to cluster {Hex(theirs)}, and {self} to {Hex(own)}. Two clusters would grant the same locks. Choose the cluster whose "
         + "data you keep. Stop the nodes of every other one, move their data directories away, name all voters in their Paxtor:Quorum, and "
-        + "start them again. Then let them vote with 'paxtor quorum set', or with 'paxtor quorum replace' if they have voted in it before.";
+        + "start them again. If the node that you keep has 'single' there, correct that too. Then let them vote with 'paxtor quorum set', or with 'paxtor quorum replace' if they have voted in it before.";
 
     /// <summary>The message about the only voter of a cluster that has found another cluster.</summary>
     public static string SoleVoterStops(string peer, UInt128 theirs, string self, UInt128 own) =>

@@ -141,8 +141,8 @@ internal abstract class LockAcquisition : SessionResource
     public bool CanBeRefused =>
         IsWanted && requests.TrueForAll(static r => !r.Blocks || r.Options.Timeout.GetValueOrDefault() > TimeSpan.Zero);
 
-    /// <summary>Whether it waits for admission, before it asks the store. See <see cref="LockService.Admission"/>.</summary>
-    public bool IsQueued { get; private set; }
+    /// <summary>See <see cref="Paxtor.Store.AdmittingStore.SinceQueueAdvanced"/>.</summary>
+    public TimeSpan SinceQueueAdvanced => service.Store.SinceQueueAdvanced;
 
     public bool HasQuorum => service.Store.HasQuorum;
 
@@ -702,11 +702,9 @@ internal abstract class LockAcquisition : SessionResource
     private async ValueTask<bool> WaitForAdmissionAsync(Session session)
     {
         Session = session;
-        IsQueued = true;
         bool isAdmitted = await service
             .Admission.WaitAsync(wake, this, static a => a.IsWanted && !a.IsLost)
             .ConfigureAwait(false);
-        IsQueued = false;
         foreach (LockRequest request in requests)
             request.Admitted();
         return isAdmitted;

@@ -252,7 +252,8 @@ internal abstract class LockRequest : LoopItem
     /// </summary>
     private void OnTimeout()
     {
-        if (!isSeenHeld && Acquisition is { IsQueued: true } && Limit > LockService.QuorumTimeout && Limit > Stalled)
+        bool isUnanswered = !isSeenHeld && Acquisition is { IsWithoutQuorum: true };
+        if (isUnanswered && Limit > LockService.QuorumTimeout && Limit > Stalled)
         {
             timeoutTimer!.Arm(Limit - Stalled);
             return;
@@ -260,7 +261,7 @@ internal abstract class LockRequest : LoopItem
 
         bool isTry = Options.Timeout == TimeSpan.Zero;
         TimeSpan left =
-            isTry || (!isSeenHeld && Acquisition is { IsWithoutQuorum: true }) ? LockService.QuorumTimeout - Stalled
+            isTry || isUnanswered ? LockService.QuorumTimeout - Stalled
             : isLate ? DelayedAnswer.Limit - service.Store.SinceQueueAdvanced
             : DelayedAnswer.Limit;
         if (left <= TimeSpan.Zero || !service.Store.HasQuorum)

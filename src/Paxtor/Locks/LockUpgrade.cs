@@ -99,6 +99,14 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
     /// <summary>The time-out limits the wait for shared owners, not the round trip that finds none.</summary>
     private void OnTimeout()
     {
+        // During a burst, its write may still queue in this node.
+        TimeSpan queued = LockService.QuorumTimeout - acquisition.SinceQueueAdvanced;
+        if (!Blocks && acquisition.HasQuorum && queued > TimeSpan.Zero)
+        {
+            timer!.Arm(queued);
+            return;
+        }
+
         if (!Blocks || !acquisition.HasQuorum)
         {
             Fail(TimedOut(hasQuorum: false));

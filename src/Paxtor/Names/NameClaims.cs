@@ -46,6 +46,7 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
     {
         RetryBackoff backoff = new(loop.Random);
         byte[] value = claim.Encode();
+        long patience = deadline - loop.Time.GetTimestamp();
         while (isWanted() && loop.Time.GetTimestamp() < deadline)
         {
             if (sessions.Valid is not { } session)
@@ -80,6 +81,10 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
                     break;
 
                 case FencedOutcome.FenceMoved:
+                    // A quorum has answered, however long the claim has queued in this node.
+                    deadline = loop.Time.GetTimestamp() + patience;
+                    break;
+
                 case FencedOutcome.SessionOver:
                     break;
             }

@@ -57,6 +57,35 @@ public class BurstTests
         Assert.True(burst.All(static a => a.Handle.IsHeld));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    public void Upgrade_BehindABurstOfReleases_DoesNotTimeOut(int milliseconds)
+    {
+        Asked owner = world.A.Ask("k", Kinds["upgradeable"]);
+        world.Done(owner);
+        BeginManyReleases();
+        Task upgrade = owner.Handle.UpgradeAsync(TimeSpan.FromMilliseconds(milliseconds));
+        world.Until(() => upgrade.IsCompleted);
+        Assert.Null(upgrade.Exception);
+    }
+
+    [Fact]
+    public void Acquisition_BehindABurstOfReleases_StillWaitsForTheOwner()
+    {
+        Asked owner = world.B.Ask("k");
+        world.Done(owner);
+        BeginManyReleases();
+        Asked next = world.A.Ask("k", Kinds["time-out of 3 s"]);
+        // Its entry is put after the last release. Then only the two of "k" and the unrelated one are left.
+        while (!next.IsDone && world.LockEntries.Length != 3)
+            world.Run(0.1);
+        world.Run(0.1);
+        owner.BeginRelease();
+        world.Done(next);
+        Assert.True(next.IsAcquired);
+    }
+
     [Fact]
     public void OneKey_IsQueuedInTheOrderOfAsking()
     {
@@ -192,6 +221,13 @@ public class BurstTests
         }
 
         Assert.Equal(512, world.A.Store.Commits - before);
+    }
+
+    private void BeginManyReleases()
+    {
+        Asked[] burst = AskMany(i => world.A.Ask(i));
+        Finish(burst);
+        Array.ForEach(burst, static a => a.BeginRelease());
     }
 
     private static Asked[] AskMany(Func<int, Asked> ask) => [.. Enumerable.Range(0, Burst).Select(ask)];
