@@ -22,7 +22,9 @@ internal sealed partial class ContinuityGuard(ILogger logger)
     /// <summary>The cluster that <see cref="Revision"/> belongs to. 0 before the first response.</summary>
     private ulong cluster;
 
-    /// <summary>The number of times that the history broke. Responses to earlier requests may belong to either.</summary>
+    /// <summary>
+    /// The number of times that the history broke. Responses to earlier requests may belong to either.
+    /// </summary>
     private int epoch;
 
     private long tokenBase;
@@ -50,7 +52,9 @@ internal sealed partial class ContinuityGuard(ILogger logger)
     /// <summary>Called when <see cref="Problem"/> has changed. What was read before may not be true any more.</summary>
     public Action? OnChanged { get; set; }
 
-    /// <summary>Called with a transaction that stops the other nodes, whenever a read shows that it is missing.</summary>
+    /// <summary>
+    /// Called with a transaction that stops the other nodes, whenever a read shows that it is missing.
+    /// </summary>
     public Action<Transaction>? OnFloorMissing { get; set; }
 
     /// <summary>
@@ -59,7 +63,9 @@ internal sealed partial class ContinuityGuard(ILogger logger)
     /// </summary>
     public Expectation Expected => new(epoch, Revision, tokenBase);
 
-    /// <summary>Checks the cluster of a response whose revision may lag, as those of keep-alives and watches do.</summary>
+    /// <summary>
+    /// Checks the cluster of a response whose revision may lag, as those of keep-alives and watches do.
+    /// </summary>
     /// <returns>Whether the response may be used.</returns>
     public bool Admit(Uri endpoint, ResponseHeader header)
     {
@@ -138,7 +144,9 @@ internal sealed partial class ContinuityGuard(ILogger logger)
         return true;
     }
 
-    /// <summary>Blocks the node until the tokens are raised, because etcd has another history than it has seen.</summary>
+    /// <summary>
+    /// Blocks the node until the tokens are raised, because etcd has another history than it has seen.
+    /// </summary>
     public void Break(string why)
     {
         required = Math.Max(required, Math.Max(1, tokenBase + Revision));

@@ -87,8 +87,8 @@ internal sealed class EtcdSettings
     }
 
     /// <summary>
-    /// Padding cannot simply be removed: earlier versions take it as part of the prefix, so their keys and their running
-    /// nodes would be left behind.
+    /// Padding cannot simply be removed: earlier versions take it as part of the prefix, so their keys and their
+    /// running nodes would be left behind.
     /// </summary>
     private static string? ReadPrefix(EtcdOptions options) =>
         options.Prefix is { Length: > 0 } prefix && !options.ExactPrefix && SettingText.Clean(prefix) != prefix

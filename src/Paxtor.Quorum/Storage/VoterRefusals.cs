@@ -80,7 +80,9 @@ internal static class VoterRefusals
         + "Those nodes may have founded clusters too, so it grants nothing until they answer. Start them with empty data directories, and "
         + "run 'paxtor quorum set' with all voters. To go on alone, set Paxtor:Quorum to 'single' again.";
 
-    /// <summary>The message about a node that must not share a cluster with others as long as it can found one.</summary>
+    /// <summary>
+    /// The message about a node that must not share a cluster with others as long as it can found one.
+    /// </summary>
     public static string FoundsAlone(string name) =>
         $"{name} runs with Paxtor:Quorum 'single'. If it lost its disk, it would found a second cluster beside other voters, and both would "
         + $"grant the same locks. Name all voters in Paxtor:Quorum on {name}, or set Paxtor:Found to false there, and restart it with its data "

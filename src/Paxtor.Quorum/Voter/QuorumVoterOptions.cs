@@ -33,7 +33,9 @@ internal sealed record QuorumVoterOptions
     /// </summary>
     public bool MayFound { get; init; } = true;
 
-    /// <summary>Whether a node that starts again belongs to a new cluster anyway, as in a pool. Default false.</summary>
+    /// <summary>
+    /// Whether a node that starts again belongs to a new cluster anyway, as in a pool. Default false.
+    /// </summary>
     public bool EndsWithItsVoter { get; init; }
 
     /// <summary>Whether this node would found a second cluster by itself, if it lost its data directory.</summary>

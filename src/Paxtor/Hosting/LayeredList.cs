@@ -36,7 +36,9 @@ internal sealed class LayeredList(string setting)
 
     private static string Join(IEnumerable<string?> entries) => string.Join(", ", SettingText.Split(entries));
 
-    /// <summary>Whether items have the indexes 0, 1, 2 and so on. Otherwise they override items of another list.</summary>
+    /// <summary>
+    /// Whether items have the indexes 0, 1, 2 and so on. Otherwise they override items of another list.
+    /// </summary>
     private static bool IsWholeList((string Key, string? Value)[] list) =>
         Enumerable
             .Range(0, list.Length)

@@ -62,7 +62,9 @@ internal sealed class PaxtorOptionsValidator(
                 .Replace(Named, section + ":", StringComparison.Ordinal);
     }
 
-    /// <summary>Finds a variable that is ignored because its name begins with the byte order mark of its file.</summary>
+    /// <summary>
+    /// Finds a variable that is ignored because its name begins with the byte order mark of its file.
+    /// </summary>
     private IEnumerable<string> FindByteOrderMarks() =>
         configuration is IConfigurationSection own && ConfigurationLayer.RootOf(own) is { } root
             ? root.GetSection("\uFEFF" + own.Path)

@@ -40,7 +40,9 @@ internal static class DataDirectorySetting
 
     private static bool HoldsData(string directory) => File.Exists(Path.Join(directory, IdentityStore.Name));
 
-    /// <summary>Whether two paths lead to one directory: by a link, or on Windows, which ignores final blanks.</summary>
+    /// <summary>
+    /// Whether two paths lead to one directory: by a link, or on Windows, which ignores final blanks.
+    /// </summary>
     private static bool AreSame(string first, string second)
     {
         return Directory.Exists(second) && Target(first) == Target(second);

@@ -17,7 +17,9 @@ internal static class SettingText
         return value.IsEmpty ? null : value.ToString();
     }
 
-    /// <summary>Returns the clean items of a list whose entries may hold several, separated by commas or lines.</summary>
+    /// <summary>
+    /// Returns the clean items of a list whose entries may hold several, separated by commas or lines.
+    /// </summary>
     public static string[] Split(IEnumerable<string?> entries) =>
         [.. entries.SelectMany(static e => Clean(e)?.Split(',', '\n') ?? []).Select(Clean).OfType<string>()];
 

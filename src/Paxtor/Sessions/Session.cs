@@ -94,7 +94,9 @@ internal sealed class Session
     /// <summary>Whether resources were attached when the session was lost.</summary>
     public bool HadOwners => lostResources.Length > 0;
 
-    /// <summary>A lost resource that is not released yet, although it must be before another owner can get it.</summary>
+    /// <summary>
+    /// A lost resource that is not released yet, although it must be before another owner can get it.
+    /// </summary>
     public SessionResource? Straggler => Array.Find(lostResources, static resource => resource.MustEndNode);
 
     /// <summary>Whether the session is lost and all its resources are notified. On the loop.</summary>

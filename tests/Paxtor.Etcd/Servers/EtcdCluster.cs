@@ -51,7 +51,9 @@ public class EtcdCluster : IDisposable
     /// <summary>Saves a snapshot for <see cref="RestoreSnapshot"/>.</summary>
     public void SaveSnapshot() => Members[0].SaveSnapshot(Path.Combine(directory.FullName, "snapshot"));
 
-    /// <summary>Kills all members and restores their data. With etcd's default token, the cluster keeps its id.</summary>
+    /// <summary>
+    /// Kills all members and restores their data. With etcd's default token, the cluster keeps its id.
+    /// </summary>
     public void RestoreSnapshot(string token = "etcd-cluster")
     {
         foreach (EtcdMember member in Members)

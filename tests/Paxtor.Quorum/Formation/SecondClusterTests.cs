@@ -204,7 +204,9 @@ public sealed class SecondClusterTests
         Assert.Throws<NoQuorumException>(() => run.Put(run.Client, "k", "v"));
     }
 
-    /// <summary>The settings of a cluster whose voters have changed may just be old, so silence is no objection.</summary>
+    /// <summary>
+    /// The settings of a cluster whose voters have changed may just be old, so silence is no objection.
+    /// </summary>
     [Fact]
     public void Client_FollowsOneVoterWhileTheOthersAreSilent_StopsWhenTheyAnswerForAnotherCluster()
     {

@@ -75,7 +75,9 @@ public sealed class OwnersStopFirstTests
         Assert.False(fatal.Task.IsCompleted);
     }
 
-    /// <summary>A program that holds a lock for its whole life never disposes the handle, and exits after this.</summary>
+    /// <summary>
+    /// A program that holds a lock for its whole life never disposes the handle, and exits after this.
+    /// </summary>
     [Fact]
     public async Task Dispose_HandleIsNotDisposed_KeepsTheLockAndDoesNotEndTheProgram()
     {

@@ -5,8 +5,8 @@ namespace Paxtor.Testing.Tests.Runs.Checks;
 /// <summary>
 /// A lease ends before its time to live only if its node has revoked it, or another node after the end of its process.
 /// The time to live is reckoned in true time from the sending of the last renewal that was answered, and shortened by
-/// the most that a leader's clock may run too fast. With a crash delay, a lease also outlives the last moment of its session
-/// by that delay, unless its own node revokes it.
+/// the most that a leader's clock may run too fast. With a crash delay, a lease also outlives the last moment of its
+/// session by that delay, unless its own node revokes it.
 /// </summary>
 internal sealed class LeaseLives(Simulation simulation, bool clocksKeepBound, long driftMax)
 {

@@ -43,7 +43,8 @@ internal sealed class SingletonLedger(Simulation simulation, bool clocksKeepBoun
     }
 
     /// <summary>
-    /// A node that was paused meanwhile ends what it runs when it wakes. Until then only the clock keeps it from acting.
+    /// A node that was paused meanwhile ends what it runs when it wakes. Until then only the clock keeps it from
+    /// acting.
     /// </summary>
     private static bool RunsBeside(Act act) => act.Tenure.IsHeld || act.Loop.Pauses == act.Pauses;
 

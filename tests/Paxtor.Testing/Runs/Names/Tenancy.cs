@@ -15,7 +15,9 @@ internal sealed class Tenancy : IDisposable
     private readonly HashSet<(LockKey Key, Pid Pid)> running = [];
     private readonly HashSet<LockKey> claimed = [];
 
-    /// <summary>The handlers that have begun and not returned, with the number of pauses of their nodes before.</summary>
+    /// <summary>
+    /// The handlers that have begun and not returned, with the number of pauses of their nodes before.
+    /// </summary>
     private readonly Dictionary<Pid, (LockKey Key, SimulatedLoop Loop, int Pauses)> working = [];
 
     public Tenancy(string id, SimulatedCluster cluster)
