@@ -108,21 +108,14 @@ internal sealed partial class GuardProcess(GuardChannel channel)
     /// Starts the command in the wrapper's process group, where it can use the terminal. The guard leaves that group,
     /// so that neither Ctrl-Z nor SIGKILL for the group reaches it.
     /// </summary>
+    /// <remarks>
+    /// The guard leaves by starting a session. In another group of the same session, even for a moment, it would keep
+    /// an orphaned group (cron, <c>ssh -t</c>) from being one: the exit of a quick command would then make the kernel
+    /// send SIGHUP to that group, if any of its processes is stopped.
+    /// </remarks>
     private int StartInWrappersGroup()
     {
-        // 0 if the group's leader is outside of this PID namespace. Then the command can only inherit the group.
-        int group = PosixSignals.OwnGroup();
-        if (group != 0 && SetGroup(0, 0) == 0)
-        {
-            // It fails here, but binds the function, which would take too long between the two calls below.
-            _ = NewSession();
-        }
-
-        int id = new ProgramStart(Find(arguments[0]), arguments, environment) { Group = group }.Run();
-        // With a parent in its session, an orphaned group (ssh -t, docker run -t) would obey Ctrl-Z, and no shell would
-        // resume it. The leader of a group cannot start a session, so the guard returns to the wrapper's for a moment.
-        if (group != 0)
-            _ = SetGroup(0, group);
+        int id = new ProgramStart(Find(arguments[0]), arguments, environment).Run();
         _ = NewSession();
         return id;
     }
@@ -243,9 +236,6 @@ internal sealed partial class GuardProcess(GuardChannel channel)
 
     [LibraryImport("libc", EntryPoint = "prctl", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Control(int option, string value, nuint unused3, nuint unused4, nuint unused5);
-
-    [LibraryImport("libc", EntryPoint = "setpgid")]
-    private static partial int SetGroup(int process, int group);
 
     [LibraryImport("libc", EntryPoint = "setsid")]
     private static partial int NewSession();

@@ -25,7 +25,6 @@ internal sealed partial class ProgramStart(
     private const int DuplicateAbove = 1030;
     private const int ReadWrite = 2;
     private const short SetsSignals = 0x04 | 0x08;
-    private const short SetsGroup = 0x02;
     private const short SetsSession = 0x80;
 
     /// <summary>More than the size of the C structures and signal sets, which .NET does not know.</summary>
@@ -48,9 +47,6 @@ internal sealed partial class ProgramStart(
 
     /// <summary>Whether the program leads a new session.</summary>
     public bool LeadsSession { get; init; }
-
-    /// <summary>The process group that the program joins; 0 for that of this process.</summary>
-    public int Group { get; init; }
 
     /// <summary>Returns a set of signals in the kernel's form: bit 0 is signal 1.</summary>
     public static ulong SetOf(params ReadOnlySpan<int> signals)
@@ -107,8 +103,7 @@ internal sealed partial class ProgramStart(
             Check(SetMask(attributes, signals));
             *(ulong*)signals = DefaultSignals | LibrarySignals;
             Check(SetDefault(attributes, signals));
-            Check(SetGroup(attributes, Group));
-            int flags = SetsSignals | (LeadsSession ? SetsSession : 0) | (Group != 0 ? SetsGroup : 0);
+            int flags = SetsSignals | (LeadsSession ? SetsSession : 0);
             Check(SetFlags(attributes, (short)flags));
             int id = 0;
             fixed (nint* argv = argumentTexts)
@@ -193,9 +188,6 @@ internal sealed partial class ProgramStart(
 
     [LibraryImport("libc", EntryPoint = "posix_spawnattr_setflags")]
     private static unsafe partial int SetFlags(byte* attributes, short flags);
-
-    [LibraryImport("libc", EntryPoint = "posix_spawnattr_setpgroup")]
-    private static unsafe partial int SetGroup(byte* attributes, int group);
 
     [LibraryImport("libc", EntryPoint = "posix_spawnattr_setsigmask")]
     private static unsafe partial int SetMask(byte* attributes, byte* signals);
