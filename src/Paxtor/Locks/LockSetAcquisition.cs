@@ -95,7 +95,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     private async ValueTask<Entered?> TryAsync(Session session)
     {
         if (!Service.Tries.TryGetValue((Key, mode), out SemaphoreTries? tries))
-            Service.Tries.Add((Key, mode), tries = new SemaphoreTries());
+            Service.Tries.Add((Key, mode), tries = new SemaphoreTries(Service.Store));
         LinkedListNode<LockSetAcquisition> added = tries.Add(this);
         try
         {

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -11,7 +12,7 @@ namespace Paxtor.Locks;
 /// Counter-example without it: 1,000 callers try in a loop. When a place is free, they all enter the queue, and all but
 /// one leave it again. Meanwhile their entries keep out the others, also when the semaphore has no owner.
 /// </remarks>
-internal sealed class SemaphoreTries
+internal sealed class SemaphoreTries(AdmittingStore store)
 {
     private readonly LinkedList<LockSetAcquisition> waiting = new();
 
@@ -47,6 +48,9 @@ internal sealed class SemaphoreTries
     /// <param name="askedAt">The timestamp of the question.</param>
     public void Found(long free, KeyValue? holder, long askedAt)
     {
+        // While each answer finds a free place, the last in line waits for many of them. That is no loss of the quorum.
+        if (waiting.Count > 0)
+            store.QueueAdvanced();
         places = holder is null ? places + free : 0;
         if (holder is not null)
         {

@@ -65,6 +65,9 @@ internal sealed partial class AdmittingStore : ICoordinationStore
     /// </summary>
     public TimeSpan SinceQueueAdvanced => advancedAt is { } at ? Loop.Time.GetElapsedTime(at) : TimeSpan.MaxValue;
 
+    /// <summary>Records an answer of the store for which requests have queued elsewhere in this node.</summary>
+    public void QueueAdvanced() => advancedAt = Loop.Time.GetTimestamp();
+
     /// <summary>Counts requests that queue in an <see cref="AdmissionGate"/> before they make a transaction.</summary>
     public void QueuedAboveChanged(int by)
     {
