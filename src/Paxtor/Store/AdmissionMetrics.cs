@@ -6,7 +6,9 @@ namespace Paxtor.Store;
 /// <summary>The instruments of admission control, under the meter "Paxtor".</summary>
 internal static class AdmissionMetrics
 {
-    public static readonly UpDownCounter<int> Queued = PaxtorTelemetry.Meter.CreateUpDownCounter<int>(
+    private static readonly Meter Meter = PaxtorTelemetry.Meter;
+
+    public static readonly UpDownCounter<int> Queued = Meter.CreateUpDownCounter<int>(
         "paxtor.client.requests.queued",
         "{request}",
         "Requests that queue in this node, because the store has as many as it can answer in time."

@@ -78,6 +78,8 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         await using Cluster cluster = new();
         string[] nodes = ["--quorum", cluster.Quorum];
         string[] prefixed = [.. Engine, "--etcd-prefix", "moving/"];
+        // etcd must be ahead of the new nodes, however few revisions other tests have left in it.
+        await RaiseAsync(prefixed, above: 1_000_000, raised: true);
         long onEtcd = await TakeAsync(prefixed);
         await UntilStartedAsync(nodes);
 
