@@ -13,7 +13,6 @@ namespace Paxtor.Testing.Tests.Runs.Names;
 internal sealed class NameRun
 {
     private static readonly TimeSpan Safety = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Liveness = TimeSpan.FromSeconds(60);
     private static readonly string[] Clients = ["c1@sim", "c2@sim", "c3@sim"];
     private static readonly LockKey[] Temporary = ["t1", "t2", "t3"];
     private static readonly LockKey[] Permanent = ["p1", "p2", "p3"];
@@ -89,6 +88,12 @@ internal sealed class NameRun
         commands = hasOperator ? new OperatorFaults(cluster, tenancy.Counts) { Leave = faults.Leave } : null;
         cluster.OnNodeFailed = faults.OnNodeFailed;
     }
+
+    /// <summary>
+    /// An operator ends processes so often that a permanent name may reach its longest pause of 30 s. After that pause
+    /// it may fail once more on the broken node, and pause again.
+    /// </summary>
+    private TimeSpan Liveness => TimeSpan.FromSeconds(commands is null ? 60 : 120);
 
     /// <summary>Runs one seed.</summary>
     /// <exception cref="SimulationFailure">Something went wrong.</exception>
