@@ -6,8 +6,6 @@ namespace Paxtor.Contexts.Tests;
 /// <summary>Locks in all modes, their fences, and the interfaces of DistributedLock.</summary>
 internal static class LockCalls
 {
-    private static readonly TimeSpan Wait = TimeSpan.FromMinutes(1);
-
     public static void Make(BlockedCaller caller, PaxtorNode node, string folder)
     {
         Acquire(caller, node.Locks);
@@ -28,20 +26,20 @@ internal static class LockCalls
     private static void Acquire(BlockedCaller caller, ILocks locks)
     {
         Release(caller.Call("ILocks.AcquireAsync", () => locks.AcquireAsync("a")));
-        Release(caller.Call("ILocks.TryAcquireAsync", () => locks.TryAcquireAsync("a", Wait)));
+        Release(caller.Call("ILocks.TryAcquireAsync", () => locks.TryAcquireAsync("a", Wait.Limit)));
         Release(caller.Call("ILocks.LockAsync", () => locks.LockAsync("a")).Handle);
         Release(caller.Call("ILocks.LockAllAsync", () => locks.LockAllAsync(["a", "b"])).Handle);
         Release(caller.Call("LockExtensions.AcquireAsync", () => locks.AcquireAsync("a", LockMode.Shared)));
-        Release(caller.Call("LockExtensions.TryAcquireAsync", () => locks.TryAcquireAsync("a", LockMode.Shared, Wait)));
+        Release(caller.Call("LockExtensions.TryAcquireAsync", () => locks.TryAcquireAsync("a", LockMode.Shared, Wait.Limit)));
         Release(caller.Call("LockExtensions.AcquireAllAsync", () => locks.AcquireAllAsync(["a", "b"])));
-        Release(caller.Call("LockExtensions.TryAcquireAllAsync", () => locks.TryAcquireAllAsync(["a", "b"], Wait)));
+        Release(caller.Call("LockExtensions.TryAcquireAllAsync", () => locks.TryAcquireAllAsync(["a", "b"], Wait.Limit)));
         caller.Call("ILocks.WhereIsAsync", () => locks.WhereIsAsync("a"));
         caller.Call("ILocks.GetQueueAsync", () => locks.GetQueueAsync("a"));
         LockHandle first = caller.Call("LockExtensions.AcquireAsync", Upgradeable);
         caller.Call("LockHandle.UpgradeAsync", () => first.UpgradeAsync());
         Release(first);
         LockHandle second = caller.Call("LockExtensions.AcquireAsync", Upgradeable);
-        Assert.True(caller.Call("LockHandle.TryUpgradeAsync", () => second.TryUpgradeAsync(Wait)));
+        Assert.True(caller.Call("LockHandle.TryUpgradeAsync", () => second.TryUpgradeAsync(Wait.Limit)));
         Release(second);
 
         Task<LockHandle> Upgradeable() => locks.AcquireAsync("a", LockMode.Upgradeable);
@@ -78,17 +76,17 @@ internal static class LockCalls
         IDistributedSemaphore semaphore = provider.CreateSemaphore("semaphore", 2);
         IDistributedUpgradeableReaderWriterLock both = provider.CreateUpgradeableReaderWriterLock("both");
         Release(caller.Call(Member, () => single.AcquireAsync()));
-        Release(caller.Call(Member, () => single.TryAcquireAsync(Wait)));
+        Release(caller.Call(Member, () => single.TryAcquireAsync(Wait.Limit)));
         Release(caller.Call(Member, () => semaphore.AcquireAsync()));
         Release(caller.Call(Member, () => both.AcquireReadLockAsync()));
-        Release(caller.Call(Member, () => both.TryAcquireWriteLockAsync(Wait)));
+        Release(caller.Call(Member, () => both.TryAcquireWriteLockAsync(Wait.Limit)));
         IDistributedLockUpgradeableHandle first = caller.Call(Member, () => both.AcquireUpgradeableReadLockAsync());
-        caller.Call(Member, () => first.TryUpgradeToWriteLockAsync(Wait));
+        caller.Call(Member, () => first.TryUpgradeToWriteLockAsync(Wait.Limit));
         Release(first);
         caller.Run(Member, () =>
         {
             single.Acquire().Dispose();
-            semaphore.TryAcquire(Wait)!.Dispose();
+            semaphore.TryAcquire(Wait.Limit)!.Dispose();
             using IDistributedLockUpgradeableHandle second = both.AcquireUpgradeableReadLock();
             second.UpgradeToWriteLock();
         });

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Contexts.Tests;
 

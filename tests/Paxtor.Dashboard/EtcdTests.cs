@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using Paxtor.Etcd.Tests.Servers;
 
 namespace Paxtor.Dashboard.Tests;
 
@@ -10,7 +9,7 @@ public sealed class EtcdTests(Site site)
     public async Task KilledMember_AndKilledNode_TurnRed()
     {
         using EtcdCluster etcd = new(3);
-        await using Shop shop = await Shop.StartAsync(Site.Map, etcd: etcd.Options());
+        await using Shop shop = await Shop.StartAsync(Site.Map, etcd: new() { Prefix = "test/", Endpoints = { etcd.Members[0].ClientUrl } });
         await site.VisitAsync(
             "overview",
             async page =>

@@ -5,7 +5,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Paxtor.Etcd;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Dashboard.Tests;
 

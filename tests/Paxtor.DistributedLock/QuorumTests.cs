@@ -1,5 +1,4 @@
 using Medallion.Threading;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.DistributedLock.Tests;
 

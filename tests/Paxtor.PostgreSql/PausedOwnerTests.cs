@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Npgsql;
-using Paxtor.Tests.Ports;
 using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.PostgreSql.Tests;
@@ -12,11 +10,8 @@ namespace Paxtor.PostgreSql.Tests;
 /// tokens.
 /// </summary>
 [Collection(nameof(PostgreSqlServer))]
-public sealed partial class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
+public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
 {
-    private const int SIGCONT = 18;
-    private const int SIGSTOP = 19;
-
     private readonly NpgsqlDataSource source = NpgsqlDataSource.Create(server.ConnectionString);
     private readonly DirectoryInfo data = Directory.CreateTempSubdirectory("paxtor-paused-");
     private readonly string[] voters = [.. OwnPorts.Take(2).Select(static (port, i) => $"n{i}@127.0.0.1:{port}")];
@@ -50,14 +45,14 @@ public sealed partial class PausedOwnerTests(PostgreSqlServer server) : IAsyncLi
         Process first = Start("first");
         string read = await LineAsync(first, "READ");
         string value = await AnswerAsync(read);
-        Assert.Equal(0, Signal(first.Id, SIGSTOP));
+        Signals.Send(first.Id, Signals.SIGSTOP);
         await first.StandardInput.WriteLineAsync(value);
 
         Process next = Start("next");
         await next.StandardInput.WriteLineAsync(await AnswerAsync(await LineAsync(next, "READ")));
         Assert.Equal("OK", await AnswerAsync(await LineAsync(next, "WRITE")));
 
-        Assert.Equal(0, Signal(first.Id, SIGCONT));
+        Signals.Send(first.Id, Signals.SIGCONT);
         string late = await LineAsync(first, "WRITE");
         Assert.Equal(read.Split(' ')[1], late.Split(' ')[1]);
         Assert.Equal("REFUSED", await AnswerAsync(late));
@@ -126,7 +121,4 @@ public sealed partial class PausedOwnerTests(PostgreSqlServer server) : IAsyncLi
                 return line;
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Signal(int process, int signal);
 }

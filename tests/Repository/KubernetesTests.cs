@@ -4,7 +4,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Paxtor;
-using Paxtor.Cli.Tests.Processes;
 using Paxtor.Transport;
 
 namespace Repository;
@@ -142,7 +141,7 @@ public sealed class KubernetesTests(ContainerImage image)
             JsonNode status = JsonNode.Parse(await GoesWellAsync(pods, "quorum", "--json"))!;
             if (status["willing"]!.AsArray().Count == count)
                 return;
-            Assert.True(TimeProvider.System.GetElapsedTime(begun) < ChildProcess.TestTimeout, status.ToString());
+            Assert.True(TimeProvider.System.GetElapsedTime(begun) < Wait.Limit, status.ToString());
         }
     }
 

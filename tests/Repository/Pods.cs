@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 using Paxtor.Transport;
 
 namespace Repository;
@@ -74,7 +72,7 @@ internal sealed class Pods : IAsyncDisposable
     public async Task StopAsync(params int[] indexes)
     {
         foreach (int index in indexes)
-            running[index]!.Signal(ChildProcess.SIGTERM);
+            running[index]!.Signal(Signals.SIGTERM);
         foreach (int index in indexes)
             Assert.Equal(0, await running[index]!.ExitAsync());
     }

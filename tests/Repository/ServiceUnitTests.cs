@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Repository;
 
@@ -42,7 +40,7 @@ public sealed partial class ServiceUnitTests(ContainerImage image)
         {
             using HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
             await Probe.UntilOkAsync(http, "/ready");
-            node.Signal(ChildProcess.SIGTERM);
+            node.Signal(Signals.SIGTERM);
             Assert.Equal(0, await node.ExitAsync());
         }
 

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Repository;
 
@@ -111,7 +109,7 @@ public sealed partial class TemplateTests(PackedPackages packages)
     /// <summary>Asks again while the instance starts, or waits for the others.</summary>
     private static async Task<string> AskAsync(HttpClient http, HttpMethod method, string url)
     {
-        using CancellationTokenSource timeout = new(ChildProcess.TestTimeout);
+        using CancellationTokenSource timeout = new(Wait.Limit);
         using PeriodicTimer again = new(TimeSpan.FromMilliseconds(200));
         while (await again.WaitForNextTickAsync(timeout.Token))
         {

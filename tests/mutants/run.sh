@@ -37,7 +37,7 @@ for file in "$here"/*.patch; do
     [ -n "${seeds[$name]:-}" ] || { echo "SURVIVED $name: its patch is not in table.txt"; failed=1; }
 done
 
-(cd "$root" && find src tests/Paxtor.Testing tests/Paxtor.Raft tests/Shared \( -name bin -o -name obj \) -prune -o -type f -print0 |
+(cd "$root" && find src tests/Kit tests/Paxtor.Testing tests/Paxtor.Raft tests/Shared \( -name bin -o -name obj \) -prune -o -type f -print0 |
     tar cf - --null -T - Directory.Build.props Directory.Packages.props .editorconfig BannedSymbols.txt README.md) | tar xf - -C "$tree"
 cd "$tree" || exit 1
 if grep -rlw DeliberateBug src tests; then echo "the tree itself knows of deliberate bugs"; exit 1; fi

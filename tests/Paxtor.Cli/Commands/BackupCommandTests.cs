@@ -9,7 +9,6 @@ namespace Paxtor.Cli.Tests.Commands;
 /// </summary>
 public sealed class BackupCommandTests : IDisposable
 {
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-backup-").FullName;
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
@@ -101,7 +100,7 @@ public sealed class BackupCommandTests : IDisposable
     private static async Task<long> TokenAsync(Cluster cluster)
     {
         await using PaxtorNode node = await PaxtorNode.StartAsync(cluster.ClientOptions("client"));
-        await using LockHandle handle = await node.Locks.AcquireAsync("guarded", TestTimeout);
+        await using LockHandle handle = await node.Locks.AcquireAsync("guarded", Wait.Limit);
         return handle.Token;
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -136,7 +135,7 @@ public sealed class CommandTests
         await using (await browser.GetStreamAsync(new Uri(page, "events"))) // An open page has it.
             await Probe.UntilSaysAsync(browser, $"{page}api/locks", "demo/counter");
 
-        demo.Signal(ChildProcess.SIGTERM);
+        demo.Signal(Signals.SIGTERM);
         Assert.Equal(0, await demo.ExitAsync());
         folder.AssertIsEmpty();
     }

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -26,14 +25,14 @@ public sealed class DashboardCommandTests
         Assert.Contains("<title>", await opened.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         // Without a quorum, the page says so.
         using StreamReader feed = new(await http.GetStreamAsync(new Uri(page, "events")));
-        while (await feed.ReadLineAsync().WaitAsync(ChildProcess.TestTimeout) is { } line)
+        while (await feed.ReadLineAsync().WaitAsync(Wait.Limit) is { } line)
         {
             if (line.Contains("\"hasQuorum\":false", StringComparison.Ordinal))
                 break;
         }
 
         // Open feeds do not delay the end.
-        dashboard.Signal(ChildProcess.SIGTERM);
+        dashboard.Signal(Signals.SIGTERM);
         Assert.Equal(0, await dashboard.ExitAsync());
         Assert.Empty(await dashboard.ErrorsAsync());
     }
@@ -117,7 +116,7 @@ public sealed class DashboardCommandTests
             }
         );
         Uri address = await AddressAsync(dashboard);
-        using CancellationTokenSource limit = new(ChildProcess.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer again = new(TimeSpan.FromMilliseconds(20));
         while (!File.Exists(opened))
             await again.WaitForNextTickAsync(limit.Token);

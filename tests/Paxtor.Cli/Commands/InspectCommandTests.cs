@@ -1,20 +1,17 @@
 using System.Text.Json;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary><c>paxtor status</c> and <c>paxtor locks</c> against three real nodes, one of which dies.</summary>
 public sealed class InspectCommandTests
 {
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
-
     [Fact]
     public async Task Status_TellsOfEachVoter_AlsoWhenOneOrTwoAreGone()
     {
         await using Cluster cluster = new();
         await using (PaxtorNode client = await PaxtorNode.StartAsync(cluster.ClientOptions("client")))
-            await (await client.Locks.AcquireAsync("any", TestTimeout)).DisposeAsync();
+            await (await client.Locks.AcquireAsync("any", Wait.Limit)).DisposeAsync();
 
         (int code, string output, string errors) = await RunAsync("status", cluster, "--json", "--timeout", "60");
         Assert.Equal((0, string.Empty), (code, errors));
@@ -55,11 +52,11 @@ public sealed class InspectCommandTests
         await using Cluster cluster = new();
         await using PaxtorNode first = await PaxtorNode.StartAsync(cluster.ClientOptions("first"));
         await using PaxtorNode second = await PaxtorNode.StartAsync(cluster.ClientOptions("second"));
-        await (await first.Locks.AcquireAsync("formed", TestTimeout)).DisposeAsync();
+        await (await first.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
         Assert.Equal("No lock is held.", await ReadAsync(cluster));
-        await using LockHandle held = await first.Locks.AcquireAsync("report", TestTimeout);
-        await using LockHandle order = await second.Locks.AcquireAsync(("order", 42), TestTimeout);
-        Task<LockHandle> waiting = second.Locks.AcquireAsync("report", TestTimeout);
+        await using LockHandle held = await first.Locks.AcquireAsync("report", Wait.Limit);
+        await using LockHandle order = await second.Locks.AcquireAsync(("order", 42), Wait.Limit);
+        Task<LockHandle> waiting = second.Locks.AcquireAsync("report", Wait.Limit);
         await Queues.UntilAwaitedAsync(first.Locks, "report");
 
         string output = await ReadAsync(cluster, "--json");
@@ -75,7 +72,7 @@ public sealed class InspectCommandTests
         Assert.Equal("second@127.0.0.1", locks[0].GetProperty("waiting")[0].GetProperty("node").GetString());
         Assert.InRange(
             locks[0].GetProperty("holders")[0].GetProperty("ownsSince").GetDateTimeOffset(),
-            DateTimeOffset.UtcNow - TestTimeout,
+            DateTimeOffset.UtcNow - Wait.Limit,
             DateTimeOffset.UtcNow
         );
         Assert.False(locks[0].GetProperty("waiting")[0].TryGetProperty("ownsSince", out _));
@@ -107,7 +104,7 @@ public sealed class InspectCommandTests
             TakeBothAsync(first.Locks, "stock", "orders", have[0], have[1].Task, stop.Token),
             TakeBothAsync(second.Locks, "orders", "stock", have[1], have[0].Task, stop.Token)
         );
-        await Task.WhenAll(have.Select(static h => h.Task)).WaitAsync(TestTimeout);
+        await Task.WhenAll(have.Select(static h => h.Task)).WaitAsync(Wait.Limit);
         string output;
         do output = await ReadAsync(cluster, "--graph");
         while (!output.Contains("DEADLOCK", StringComparison.Ordinal));
@@ -122,7 +119,7 @@ public sealed class InspectCommandTests
         JsonElement graph = JsonDocument.Parse(await ReadAsync(cluster, "--graph", "--json")).RootElement;
         Assert.Equal(2, graph.GetProperty("deadlocks")[0].GetArrayLength());
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls.WaitAsync(TestTimeout));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -131,7 +128,7 @@ public sealed class InspectCommandTests
         await using Cluster cluster = new();
         await using PaxtorNode first = await PaxtorNode.StartAsync(cluster.ClientOptions("first"));
         await using PaxtorNode second = await PaxtorNode.StartAsync(cluster.ClientOptions("second"));
-        await using LockHandle held = await first.Locks.AcquireAsync("report", TestTimeout);
+        await using LockHandle held = await first.Locks.AcquireAsync("report", Wait.Limit);
         Task<LockHandle> waits = second.Locks.AcquireAsync("report");
         IReadOnlyList<LockQueueEntry> queue = await Queues.UntilAwaitedAsync(first.Locks, "report");
         (int code, string output, string errors) = await ReleaseAsync("report", "--token", $"{queue[1].Token}");
@@ -144,7 +141,7 @@ public sealed class InspectCommandTests
         (code, output, errors) = await ReleaseAsync("report");
         Assert.Equal((0, "", $"Released: {held.Pid} has lost \"report\"."), (code, errors, output));
         Assert.True(held.Lost.IsCancellationRequested);
-        await using LockHandle next = await second.Locks.AcquireAsync("report", TestTimeout);
+        await using LockHandle next = await second.Locks.AcquireAsync("report", Wait.Limit);
         Assert.True(next.IsHeld);
 
         (code, _, errors) = await ReleaseAsync("free");
@@ -175,7 +172,7 @@ public sealed class InspectCommandTests
                 Durability = DurabilityMode.Memory,
             }
         );
-        await using LockHandle held = await node.Locks.AcquireAsync("report", TestTimeout);
+        await using LockHandle held = await node.Locks.AcquireAsync("report", Wait.Limit);
         (int code, string output, string errors) = await ChildProcess.RunAsync(
             "Paxtor.Cli",
             "locks",
@@ -195,7 +192,7 @@ public sealed class InspectCommandTests
         CancellationToken stop
     )
     {
-        await using LockHandle one = await locks.AcquireAsync(first, TestTimeout, stop);
+        await using LockHandle one = await locks.AcquireAsync(first, Wait.Limit, stop);
         hasFirst.SetResult();
         await otherHasFirst;
         await using LockHandle two = await locks.AcquireAsync(second, cancellationToken: stop);

@@ -95,7 +95,7 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
             "trap 'echo told; exit 7' TERM; echo ready; while :; do sleep 0.05; done"
         );
         Assert.Equal("ready", await run.LineAsync());
-        run.Signal(ChildProcess.SIGTERM);
+        run.Signal(Signals.SIGTERM);
         (int code, string output, _) = await run.EndAsync();
         Assert.Equal((7, "told\n"), (code, output));
     }
@@ -111,7 +111,7 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
             "trap 'sleep 11; echo told; exit 7' TERM; echo ready; while :; do sleep 0.05; done"
         );
         Assert.Equal("ready", await run.LineAsync());
-        run.Signal(ChildProcess.SIGTERM);
+        run.Signal(Signals.SIGTERM);
         (int code, string output, _) = await run.EndAsync();
         Assert.Equal((7, "told\n"), (code, output));
     }
@@ -149,10 +149,10 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
         );
         int child = int.Parse(await run.LineAsync(), CultureInfo.InvariantCulture);
         int helper = int.Parse(await run.LineAsync(), CultureInfo.InvariantCulture);
-        run.Signal(ChildProcess.SIGSTOP);
+        run.Signal(Signals.SIGSTOP);
         await using (ChildProcess next = Start("lost", "--", "echo", "mine"))
             Assert.Equal("mine", await next.LineAsync());
-        run.Signal(ChildProcess.SIGCONT);
+        run.Signal(Signals.SIGCONT);
         (int code, _, string errors) = await run.EndAsync();
         Assert.Equal(79, code);
         Assert.Contains("lost", errors, StringComparison.Ordinal);
@@ -191,10 +191,10 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
         try
         {
             Assert.Equal("held", await run.LineAsync());
-            run.Signal(ChildProcess.SIGSTOP);
+            run.Signal(Signals.SIGSTOP);
             await using (ChildProcess next = Start("inherited", "--", "echo", "mine"))
                 Assert.Equal("mine", await next.LineAsync());
-            run.Signal(ChildProcess.SIGCONT);
+            run.Signal(Signals.SIGCONT);
             Assert.Equal(79, (await run.EndAsync()).Code);
             Assert.StartsWith("sleep", CommandOf(other), StringComparison.Ordinal);
         }

@@ -21,7 +21,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
     private string Quorum => nodes.Cluster.Quorum;
 
     [Theory]
-    [InlineData(ChildProcess.SIGTERM)]
+    [InlineData(Signals.SIGTERM)]
     [InlineData(SIGHUP)]
     [InlineData(SIGINT)]
     [InlineData(SIGQUIT)]
@@ -42,7 +42,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
     {
         await using LockedJob job = new(Quorum, "./step; echo done", LockedJob.LongSession);
         await job.ReadyAsync();
-        await AssertNextIsAloneAsync(job, () => job.Wrapper.Signal(ChildProcess.SIGTERM));
+        await AssertNextIsAloneAsync(job, () => job.Wrapper.Signal(Signals.SIGTERM));
         Assert.Equal(143, await job.Wrapper.ExitAsync());
     }
 
@@ -87,7 +87,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
         await using LockedJob job = new(Quorum, $"exec env -i sh -c \"{Hidden}\"", LockedJob.LongSession);
         await job.ReadyAsync(witnessed: true);
         await AssertNextIsAloneAsync(job, () =>
-            LockedJob.Signal(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, ChildProcess.SIGKILL)
+            LockedJob.Signal(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, Signals.SIGKILL)
         );
     }
 
@@ -98,7 +98,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
     {
         await using LockedJob job = new(Quorum, $"{script}; ./stubborn >/dev/null", LockedJob.LongSession);
         await job.ReadyAsync(witnessed: true);
-        await AssertNextIsAloneAsync(job, () => job.Wrapper.Signal(ChildProcess.SIGKILL));
+        await AssertNextIsAloneAsync(job, () => job.Wrapper.Signal(Signals.SIGKILL));
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
             "lock-guard\n",
             await File.ReadAllTextAsync($"/proc/{job.Guard}/comm", TestContext.Current.CancellationToken)
         );
-        await AssertNextIsAloneAsync(job, () => LockedJob.Signal(job.Guard, ChildProcess.SIGKILL));
+        await AssertNextIsAloneAsync(job, () => LockedJob.Signal(job.Guard, Signals.SIGKILL));
         Assert.Equal(137, await job.Wrapper.ExitAsync());
     }
 
@@ -125,11 +125,11 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
         await job.ReadyAsync();
         await AssertNextIsAloneAsync(job, () =>
         {
-            LockedJob.Signal(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, ChildProcess.SIGSTOP);
+            LockedJob.Signal(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, Signals.SIGSTOP);
             if (guardToo)
-                LockedJob.Signal(job.Guard, ChildProcess.SIGSTOP);
+                LockedJob.Signal(job.Guard, Signals.SIGSTOP);
         });
-        job.Wrapper.Signal(ChildProcess.SIGCONT);
+        job.Wrapper.Signal(Signals.SIGCONT);
         Assert.Equal(79, await job.Wrapper.ExitAsync());
     }
 
@@ -220,7 +220,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
         await TypeAsync("hello\n", "read hello");
         // No shell could resume this orphaned process group, so the kernel must ignore Ctrl-Z.
         await TypeAsync("\u001a\u0003", "interrupted");
-        LockedJob.Signal(wrapper, ChildProcess.SIGTERM);
+        LockedJob.Signal(wrapper, Signals.SIGTERM);
         Assert.Equal(1, await terminal.ExitAsync());
 
         async Task TypeAsync(string keys, string answer)
@@ -253,7 +253,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
         Task<bool> overlaps = OverlapsAsync();
         await fault();
         Assert.False(
-            await overlaps.WaitAsync(ChildProcess.TestTimeout),
+            await overlaps.WaitAsync(Wait.Limit),
             "The command runs while the next owner has the lock."
         );
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Commands;
@@ -8,7 +7,7 @@ namespace Paxtor.Cli.Tests.Commands;
 /// A shell script under <c>paxtor lock</c>, in a session of its own. All processes of its tree inherit the lock of a
 /// file, so that lock is free exactly when the whole tree is gone.
 /// </summary>
-internal sealed partial class LockedJob : IAsyncDisposable
+internal sealed class LockedJob : IAsyncDisposable
 {
     /// <summary>A session that outlasts every test.</summary>
     public static readonly string[] LongSession = ["--session-ttl", "3000", "--session-margin", "3"];
@@ -85,7 +84,7 @@ internal sealed partial class LockedJob : IAsyncDisposable
     }
 
     /// <summary>Sends a signal to a process, or to a process group for a negative number.</summary>
-    public static void Signal(int process, int signal) => Assert.Equal(0, Kill(process, signal));
+    public static void Signal(int process, int signal) => Signals.Send(process, signal);
 
     /// <summary>Waits until the script has printed "ready", and on request until the node has a witness.</summary>
     public async Task ReadyAsync(bool witnessed = false)
@@ -112,7 +111,7 @@ internal sealed partial class LockedJob : IAsyncDisposable
     {
         // The group exists as long as its leader is not reaped. Other processes exit when their files are gone.
         if (!Wrapper.HasExited)
-            _ = Kill(-Wrapper.Id, ChildProcess.SIGKILL);
+            Signals.TrySend(-Wrapper.Id, Signals.SIGKILL);
         await Wrapper.DisposeAsync();
         Directory.Delete(folder, recursive: true);
     }
@@ -126,7 +125,4 @@ internal sealed partial class LockedJob : IAsyncDisposable
         );
         writer.WaitForExit();
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

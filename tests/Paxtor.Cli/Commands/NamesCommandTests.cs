@@ -7,8 +7,6 @@ namespace Paxtor.Cli.Tests.Commands;
 /// <summary><c>paxtor names</c>, <c>paxtor whereis</c> and <c>paxtor names remove</c> against real nodes.</summary>
 public sealed class NamesCommandTests
 {
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
-
     [Fact]
     public async Task Names_TellWhatRunsWhere_UntilTheQuorumIsGone()
     {
@@ -17,17 +15,17 @@ public sealed class NamesCommandTests
         options.Listen = "127.0.0.1:0";
         options.Processes.Add<Idler>().Add<Beater>().AddClient<INamed>("idler");
         await using PaxtorNode host = await PaxtorNode.StartAsync(options);
-        await (await host.Locks.AcquireAsync("formed", TestTimeout)).DisposeAsync();
+        await (await host.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
         Assert.Equal("There is no name.", await OutputAsync("names", cluster));
         Assert.Equal("[]", await OutputAsync("names", cluster, "--json"));
         Pid cart = await host
             .Names.Temporary.WhereIsAsync(("cart", 7), ProcessSpec.For<Idler>())
             .AsTask()
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         Pid report = await host
             .Names.Permanent.WhereIsAsync("report", ProcessSpec.For<Idler>())
             .AsTask()
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         long token = await host.Processes.Get<INamed>(report).TokenAsync();
 
         // One restart, so that there is something to tell.
@@ -62,8 +60,8 @@ public sealed class NamesCommandTests
         Assert.True(names[0].GetProperty("token").GetInt64() > token);
         Assert.InRange(
             names[0].GetProperty("since").GetDateTimeOffset(),
-            DateTimeOffset.UtcNow - TestTimeout,
-            DateTimeOffset.UtcNow + TestTimeout
+            DateTimeOffset.UtcNow - Wait.Limit,
+            DateTimeOffset.UtcNow + Wait.Limit
         );
         Assert.Equal((cart.ToString(), false), (Text(names[1], "pid"), names[1].GetProperty("permanent").GetBoolean()));
 
@@ -79,7 +77,7 @@ public sealed class NamesCommandTests
         Assert.Equal(report.ToString(), await OutputAsync("whereis", cluster, "report"));
         Assert.Equal(cart.ToString(), await OutputAsync("whereis", cluster, "--value", "(\"cart\", 7)"));
         Pid ada = (
-            await host.Processes.WhereIsAsync(host.Names.Name<INamed>("ada")).AsTask().WaitAsync(TestTimeout)
+            await host.Processes.WhereIsAsync(host.Names.Name<INamed>("ada")).AsTask().WaitAsync(Wait.Limit)
         )!.Value;
         Assert.Equal(ada.ToString(), await OutputAsync("whereis", cluster, "idler", "ada"));
         await Task.WhenAll(
@@ -130,7 +128,7 @@ public sealed class NamesCommandTests
             Pid? pid = await first
                 .Names.Temporary.WhereIsAsync(i, ProcessSpec.For<Idler>())
                 .AsTask()
-                .WaitAsync(TestTimeout);
+                .WaitAsync(Wait.Limit);
             onFirst += pid?.Node == first.Name ? 1 : 0;
         }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -31,7 +30,7 @@ public sealed class NodeHealthTests
             Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("/")).StatusCode);
             using HttpRequestMessage head = new(HttpMethod.Head, "/ready") { Headers = { Host = "n1.example" } };
             Assert.Equal(HttpStatusCode.OK, (await http.SendAsync(head)).StatusCode);
-            node.Signal(ChildProcess.SIGTERM);
+            node.Signal(Signals.SIGTERM);
             Assert.Equal(0, await node.ExitAsync());
         }
 

@@ -115,7 +115,7 @@ public sealed class PoolCommandTests : IDisposable
         await Sample.ReadAsync(start, static l => l.Contains("paxtor pool stop pool", StringComparison.Ordinal));
         List<int> workers = Workers();
         Assert.Single(workers);
-        start.Signal(ChildProcess.SIGTERM);
+        start.Signal(Signals.SIGTERM);
         Assert.Equal(0, (await start.EndAsync()).Code);
         Assert.False(Directory.Exists($"/proc/{workers[0]}"));
     }
@@ -126,7 +126,7 @@ public sealed class PoolCommandTests : IDisposable
         await using (ChildProcess killed = Start("pool", "start", "--host", "localhost"))
         {
             await Sample.ReadAsync(killed, static l => l.Contains("paxtor pool stop pool", StringComparison.Ordinal));
-            killed.Signal(ChildProcess.SIGKILL);
+            killed.Signal(Signals.SIGKILL);
         }
 
         Assert.Equal(66, (await RunAsync("pool", "status")).Code);
@@ -143,7 +143,7 @@ public sealed class PoolCommandTests : IDisposable
         options.Listen = "127.0.0.1:0";
         await using PaxtorNode web = await PaxtorNode.StartAsync(options);
         // Only a node with a session can be attached, and the voters need a while to start.
-        await (await web.Locks.AcquireAsync("formed", ChildProcess.TestTimeout)).DisposeAsync();
+        await (await web.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
         await using ChildProcess start = Start(["pool", "start", "--host", "localhost", "--quorum", cluster.Quorum]);
         await Sample.ReadAsync(start, static l => l.Contains("paxtor pool stop pool", StringComparison.Ordinal));
 

@@ -112,7 +112,7 @@ public sealed class PoolMapTests : IDisposable
             Assert.Equal("1", await killed.LineAsync());
             Assert.Equal("2", await killed.LineAsync());
             await UntilAsync(() => Sleepers() == 2);
-            killed.Signal(ChildProcess.SIGKILL);
+            killed.Signal(Signals.SIGKILL);
         }
 
         await UntilAsync(() => Sleepers() == 0);
@@ -142,7 +142,7 @@ public sealed class PoolMapTests : IDisposable
         );
         Assert.Equal("1", await map.LineAsync());
         await UntilAsync(() => Sleepers() == 2);
-        map.Signal(ChildProcess.SIGTERM);
+        map.Signal(Signals.SIGTERM);
         (int code, _, string errors) = await map.EndAsync();
         Assert.Equal(130, code);
         Assert.Contains(
@@ -262,7 +262,7 @@ public sealed class PoolMapTests : IDisposable
 
     private static async Task UntilAsync(Func<bool> isTrue)
     {
-        using CancellationTokenSource limit = new(ChildProcess.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer again = new(TimeSpan.FromMilliseconds(20));
         while (!isTrue())
             await again.WaitForNextTickAsync(limit.Token);

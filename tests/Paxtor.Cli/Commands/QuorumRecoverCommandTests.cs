@@ -5,8 +5,6 @@ namespace Paxtor.Cli.Tests.Commands;
 /// <summary><c>paxtor quorum recover</c>: one of three voters is left, and goes on alone with greater tokens.</summary>
 public sealed class QuorumRecoverCommandTests
 {
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
-
     [Fact]
     public async Task LastVoter_GoesOnAlone_WithGreaterTokens()
     {
@@ -38,7 +36,7 @@ public sealed class QuorumRecoverCommandTests
     private static async Task<long> TokenAsync(Cluster cluster)
     {
         await using PaxtorNode client = await PaxtorNode.StartAsync(cluster.ClientOptions("client"));
-        await using LockHandle handle = await client.Locks.AcquireAsync("guarded", TestTimeout);
+        await using LockHandle handle = await client.Locks.AcquireAsync("guarded", Wait.Limit);
         return handle.Token;
     }
 

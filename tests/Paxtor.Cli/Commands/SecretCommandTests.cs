@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 using Paxtor.Transport;
 
 namespace Paxtor.Cli.Tests.Commands;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Commands;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 using Paxtor.Tests.States;
 using Paxtor.Workers;
 

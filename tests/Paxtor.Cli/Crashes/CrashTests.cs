@@ -48,7 +48,7 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
                 await owner.HearAsync("STAMPED");
                 string way = Ways[i % Ways.Length];
                 if (way == "kill")
-                    owner.Process.Signal(ChildProcess.SIGKILL);
+                    owner.Process.Signal(Signals.SIGKILL);
                 else
                     owner.Say(way);
                 long granted = long.Parse(await next.HearAsync("OWNED"), CultureInfo.InvariantCulture);
@@ -90,7 +90,7 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
             Enumerable.Range(0, 3).Select(i => Owner.StartWitnessedAsync(quorum, $"together{i}"))
         );
         foreach (Owner owner in owners)
-            owner.Process.Signal(ChildProcess.SIGKILL);
+            owner.Process.Signal(Signals.SIGKILL);
         foreach (Owner owner in owners)
         {
             await (await quorum.AcquireAsync(owner.Name)).DisposeAsync();
@@ -103,12 +103,12 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
     {
         await using Owner owner = await Owner.StartWitnessedAsync(quorum, "paused", timeToLive: 10);
         int witness = await owner.WitnessAsync();
-        owner.Process.Signal(ChildProcess.SIGSTOP);
+        owner.Process.Signal(Signals.SIGSTOP);
         // The witness must find out that the owner lives.
         Signals.Send(witness, Signals.SIGUSR1);
         await (await quorum.AcquireAsync("paused")).DisposeAsync();
         Assert.False(quorum.HasRevoked("paused"));
-        owner.Process.Signal(ChildProcess.SIGCONT);
+        owner.Process.Signal(Signals.SIGCONT);
         Assert.Equal("paused", await owner.HearAsync("LOST"));
     }
 
@@ -122,7 +122,7 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
         // The woken witness looks for the proof hundreds of times meanwhile.
         owner.Say("run sleep 1");
         await owner.HearAsync("CODE");
-        Signals.Send(witness, ChildProcess.SIGKILL);
+        Signals.Send(witness, Signals.SIGKILL);
         await owner.UntilWitnessedAsync();
         Assert.False(quorum.HasRevoked("churning"));
     }
@@ -133,13 +133,13 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
         await using Owner owner = await Owner.StartWitnessedAsync(quorum, "orphaned");
         for (int i = 0; i < 3; i++)
         {
-            Signals.Send(await owner.WitnessAsync(), ChildProcess.SIGKILL);
+            Signals.Send(await owner.WitnessAsync(), Signals.SIGKILL);
             owner.Say($"run exit {i}");
             Assert.Equal($"{i}", await owner.HearAsync("CODE"));
             await owner.UntilWitnessedAsync();
         }
 
-        owner.Process.Signal(ChildProcess.SIGKILL);
+        owner.Process.Signal(Signals.SIGKILL);
         await (await quorum.AcquireAsync("orphaned")).DisposeAsync();
     }
 
@@ -151,9 +151,9 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
         await using Owner owner = await Owner.StartWitnessedAsync(quorum, "ignoring", below: below);
         owner.Say("run exit 5");
         Assert.Equal("5", await owner.HearAsync("CODE"));
-        Signals.Send(await owner.WitnessAsync(), ChildProcess.SIGKILL);
+        Signals.Send(await owner.WitnessAsync(), Signals.SIGKILL);
         await owner.UntilWitnessedAsync();
-        owner.Process.Signal(ChildProcess.SIGKILL);
+        owner.Process.Signal(Signals.SIGKILL);
         await (await quorum.AcquireAsync("ignoring")).DisposeAsync();
     }
 
@@ -169,7 +169,7 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
             await owner.UntilWitnessedAsync();
         }
 
-        owner.Process.Signal(ChildProcess.SIGKILL);
+        owner.Process.Signal(Signals.SIGKILL);
         await (await own.AcquireAsync("connected")).DisposeAsync();
     }
 

@@ -23,7 +23,7 @@ public sealed class EtcdCrashTests
         owner.Input.Flush();
         while (!(await owner.LineAsync()).StartsWith("WITNESSED", StringComparison.Ordinal)) { }
 
-        owner.Signal(ChildProcess.SIGKILL);
-        await (await next.Locks.AcquireAsync("key").WaitAsync(ChildProcess.TestTimeout)).DisposeAsync();
+        owner.Signal(Signals.SIGKILL);
+        await (await next.Locks.AcquireAsync("key").WaitAsync(Wait.Limit)).DisposeAsync();
     }
 }

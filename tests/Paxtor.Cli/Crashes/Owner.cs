@@ -94,7 +94,7 @@ internal sealed class Owner : IAsyncDisposable
     /// <summary>Returns the process id of its witness. Waits until an earlier one has ended.</summary>
     public async Task<int> WitnessAsync()
     {
-        using CancellationTokenSource limit = new(ChildProcess.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (true)
         {

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Crashes;
 
@@ -25,7 +24,7 @@ public sealed class Quorum : IAsyncLifetime
 
     /// <summary>Waits for a lock, as another node than its owner.</summary>
     internal async Task<LockHandle> AcquireAsync(string key) =>
-        await nodes[2].Locks.AcquireAsync(key).WaitAsync(ChildProcess.TestTimeout);
+        await nodes[2].Locks.AcquireAsync(key).WaitAsync(Wait.Limit);
 
     /// <summary>Waits until the lock has an owner and a waiter.</summary>
     internal Task UntilAwaitedAsync(string key) => Queues.UntilAwaitedAsync(nodes[0].Locks, key);

@@ -9,8 +9,6 @@ namespace Paxtor.Cli.Tests.Etcd;
 /// </summary>
 public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer>
 {
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
-
     private string[] Engine => ["--log", "Error", "--engine", "etcd", "--endpoints", etcd.Url];
 
     [Fact]

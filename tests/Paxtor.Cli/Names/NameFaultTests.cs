@@ -2,7 +2,6 @@ using Paxtor.Cli.Tests.Etcd;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.Cli.Tests.Singletons;
 using Paxtor.Etcd;
-using Paxtor.Tests.Ports;
 using Paxtor.Workers;
 
 namespace Paxtor.Cli.Tests.Names;
@@ -19,7 +18,6 @@ public sealed class NameFaultTests
     /// </summary>
     private const long BackWithinMicros = 23_000_000;
 
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
 
     [Theory]
     [InlineData(false)]
@@ -69,25 +67,25 @@ public sealed class NameFaultTests
         await observer
             .Names.Permanent.WhereIsAsync("i", ProcessSpec.For<Idler>(), On(idle))
             .AsTask()
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         await observer
             .Names.Permanent.WhereIsAsync("s", ProcessSpec.For<Stubborn>(), On(fence) with { OnLost = OnLost.Fence })
             .AsTask()
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         await observer
             .Names.Permanent.WhereIsAsync("f", ProcessSpec.For<Stubborn>(), On(fast))
             .AsTask()
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         await using NameHost spare = new("spare", cluster.Quorum, lines);
         await JoinedAsync(observer, spare);
         foreach (NameHost host in new[] { idle, fence, fast })
-            host.Process.Signal(ChildProcess.SIGSTOP);
+            host.Process.Signal(Signals.SIGSTOP);
         await lines.RunsOnAsync("s", spare.Name);
         await lines.RunsOnAsync("f", spare.Name);
         await lines["i"].WhenAsync(t => t.Player == spare.Name);
         foreach (NameHost host in new[] { idle, fence, fast })
-            host.Process.Signal(ChildProcess.SIGCONT);
-        await fast.Gone.WaitAsync(TestTimeout);
+            host.Process.Signal(Signals.SIGCONT);
+        await fast.Gone.WaitAsync(Wait.Limit);
         Assert.NotEqual(0, await fast.Process.ExitAsync());
 
         // The stubborn one goes on acting, with a token that the resource refuses; its node lives.
@@ -147,19 +145,19 @@ public sealed class NameFaultTests
             await observer
                 .Names.Permanent.WhereIsAsync("f", ProcessSpec.For<Stubborn>(), On(fast))
                 .AsTask()
-                .WaitAsync(TestTimeout);
+                .WaitAsync(Wait.Limit);
 
             // Two of three voters stand still: the one that is left stops rather than to risk two owners.
             foreach (int voter in new[] { 0, 1 })
-                cluster[voter].Signal(ChildProcess.SIGSTOP);
+                cluster[voter].Signal(Signals.SIGSTOP);
             foreach (string key in keys)
                 await host.EndedAsync(key);
 
             // What does not heed the loss is ended with its node.
-            await fast.Gone.WaitAsync(TestTimeout);
+            await fast.Gone.WaitAsync(Wait.Limit);
             Assert.NotEqual(0, await fast.Process.ExitAsync());
             foreach (int voter in new[] { 0, 1 })
-                cluster[voter].Signal(ChildProcess.SIGCONT);
+                cluster[voter].Signal(Signals.SIGCONT);
             foreach (string key in keys)
                 await lines[key].WhenAsync(t => t.Token > lines[key].Tenures[0].Token && t.LastMicros > t.BeginMicros);
             await lines.RunsOnAsync("f", host.Name);
@@ -214,7 +212,7 @@ public sealed class NameFaultTests
 
     private static async Task UntilAsync(Func<bool> holds)
     {
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (!holds())
             await timer.WaitForNextTickAsync(limit.Token);
@@ -243,7 +241,7 @@ public sealed class NameFaultTests
             }
             catch (Exception e)
                 when (e is PaxtorException or TimeoutException
-                    && TimeProvider.System.GetElapsedTime(start) < TestTimeout
+                    && TimeProvider.System.GetElapsedTime(start) < Wait.Limit
                 )
             {
                 await timer.WaitForNextTickAsync();

@@ -42,7 +42,7 @@ internal sealed class NameHost : IAsyncDisposable
     /// <summary>Waits until its process of a name has ended, and returns the tenure of that process.</summary>
     public async Task<Timeline.Tenure> EndedAsync(string key)
     {
-        using CancellationTokenSource limit = new(ChildProcess.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (true)
         {

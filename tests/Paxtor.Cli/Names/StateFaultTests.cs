@@ -14,7 +14,6 @@ namespace Paxtor.Cli.Tests.Names;
 public sealed class StateFaultTests
 {
     private const int Books = 6;
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(90);
 
     private readonly ConcurrentDictionary<int, Fate> fates = new();
     private readonly CancellationTokenSource stop = new();
@@ -44,20 +43,20 @@ public sealed class StateFaultTests
         await using NameHost killed = new("p1", engine, lines);
         await using NameHost paused = new("p2", engine, lines);
         await using NameHost spare = new("p3", engine, lines);
-        await Task.WhenAll(killed.Ready, paused.Ready, spare.Ready).WaitAsync(TestTimeout);
+        await Task.WhenAll(killed.Ready, paused.Ready, spare.Ready).WaitAsync(Wait.Limit);
         Task[] writers = [.. Enumerable.Range(0, Books * 2).Select(i => WriteAsync(observer, i % Books))];
         await SavedAsync(200);
         await killed.Process.KillAsync();
         await SavedAsync(200);
-        paused.Process.Signal(ChildProcess.SIGSTOP);
+        paused.Process.Signal(Signals.SIGSTOP);
         // All books answer again: those of the paused host have moved after its session.
         for (int book = 0; book < Books; book++)
             await ReadAsync(observer, book);
         await SavedAsync(200);
-        paused.Process.Signal(ChildProcess.SIGCONT);
+        paused.Process.Signal(Signals.SIGCONT);
         await SavedAsync(200);
         await stop.CancelAsync();
-        await Task.WhenAll(writers).WaitAsync(TestTimeout);
+        await Task.WhenAll(writers).WaitAsync(Wait.Limit);
         await CheckAsync(observer);
     }
 
@@ -68,7 +67,7 @@ public sealed class StateFaultTests
         NameLines lines = new();
         await using (NameHost host = new("p1", cluster.Quorum, lines))
         {
-            await host.Ready.WaitAsync(TestTimeout);
+            await host.Ready.WaitAsync(Wait.Limit);
             await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
             await Book(observer, 0).AddAsync(1);
             await Book(observer, 0).RemindAsync(TimeSpan.FromSeconds(3), 2);
@@ -84,7 +83,7 @@ public sealed class StateFaultTests
             cluster.Start(i);
         await using NameHost again = new("p1", cluster.Quorum, lines);
         await using PaxtorNode later = await PaxtorNode.StartAsync(cluster.ClientOptions("later"));
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer pause = new(TimeSpan.FromMilliseconds(100));
         // Only looks, because a call would start the process.
         while (!await RunsAsync(later))
@@ -109,7 +108,7 @@ public sealed class StateFaultTests
     private static IBook Book(PaxtorNode node, int book) =>
         node.Processes.Get<IBook>(
             node.Names.Name(("book", book), ProcessSpec.For<Book>()),
-            new CallOptions { Timeout = TestTimeout }
+            new CallOptions { Timeout = Wait.Limit }
         );
 
     private async Task WriteAsync(PaxtorNode node, int book)
@@ -148,7 +147,7 @@ public sealed class StateFaultTests
     private async Task SavedAsync(int more)
     {
         int until = Saved() + more;
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (Saved() < until)
             await timer.WaitForNextTickAsync(limit.Token);
@@ -158,7 +157,7 @@ public sealed class StateFaultTests
 
     private static async Task<ImmutableArray<int>> ReadAsync(PaxtorNode node, int book)
     {
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
         while (true)
         {

@@ -1,5 +1,3 @@
-using Paxtor.Tests.Ports;
-
 namespace Paxtor.Cli.Tests.Processes;
 
 /// <summary>Three durable nodes on this machine, each a process started as a user would start it.</summary>
@@ -58,7 +56,7 @@ internal sealed class Cluster : IAsyncDisposable
     /// <summary>Stops a node as an operator does.</summary>
     public async Task StopAsync(int index)
     {
-        this[index].Signal(ChildProcess.SIGTERM);
+        this[index].Signal(Signals.SIGTERM);
         Assert.Equal(0, await this[index].ExitAsync());
         await KillAsync(index);
     }
@@ -75,7 +73,7 @@ internal sealed class Cluster : IAsyncDisposable
         {
             Name = $"{name}@127.0.0.1",
             SecretFile = SecretFile,
-            RequestTimeout = ChildProcess.RequestTimeout,
+            RequestTimeout = TestOptions.RequestTimeout,
         };
         options.Quorum.Add(Quorum);
         return options;

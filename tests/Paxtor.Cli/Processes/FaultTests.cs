@@ -8,16 +8,15 @@ public sealed class FaultTests
 {
     private const double TimeToLive = 3;
     private const int SomeIncrements = 50;
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
 
     [Fact]
     public async Task OwnerKilled_AnotherGoesOn() =>
         await RunAsync(
             async (cluster, load) =>
             {
-                string owner = await load.Tenures.NextGrantAsync(static _ => true).WaitAsync(TestTimeout);
+                string owner = await load.Tenures.NextGrantAsync(static _ => true).WaitAsync(Wait.Limit);
                 await load.RemoveAsync(owner);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
             }
         );
 
@@ -28,12 +27,12 @@ public sealed class FaultTests
             {
                 int leader = await LeaderAsync(cluster);
                 await cluster.KillAsync(leader);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
                 cluster.Start(leader);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
                 // Another one now: the one that came back must have caught up, or there is no majority.
                 await cluster.KillAsync(leader == 0 ? 1 : 0);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
             }
         );
 
@@ -44,7 +43,7 @@ public sealed class FaultTests
             {
                 int follower = (await LeaderAsync(cluster) + 1) % Cluster.Voters;
                 await cluster.KillAsync(follower);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
             }
         );
 
@@ -53,14 +52,14 @@ public sealed class FaultTests
         await RunAsync(
             async (cluster, load) =>
             {
-                string owner = await load.Tenures.NextGrantAsync(static _ => true).WaitAsync(TestTimeout);
-                load[owner].Process.Signal(ChildProcess.SIGSTOP);
-                await load.Tenures.NextGrantAsync(w => w != owner).WaitAsync(TestTimeout);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
-                load[owner].Process.Signal(ChildProcess.SIGCONT);
+                string owner = await load.Tenures.NextGrantAsync(static _ => true).WaitAsync(Wait.Limit);
+                load[owner].Process.Signal(Signals.SIGSTOP);
+                await load.Tenures.NextGrantAsync(w => w != owner).WaitAsync(Wait.Limit);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
+                load[owner].Process.Signal(Signals.SIGCONT);
                 // It must notice, take a new session, and own the lock again in its turn.
-                await load.Tenures.NextGrantAsync(w => w == owner).WaitAsync(TestTimeout);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Tenures.NextGrantAsync(w => w == owner).WaitAsync(Wait.Limit);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
             }
         );
 
@@ -70,10 +69,10 @@ public sealed class FaultTests
             async (cluster, load) =>
             {
                 int leader = await LeaderAsync(cluster);
-                cluster[leader].Signal(ChildProcess.SIGSTOP);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
-                cluster[leader].Signal(ChildProcess.SIGCONT);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                cluster[leader].Signal(Signals.SIGSTOP);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
+                cluster[leader].Signal(Signals.SIGCONT);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
             }
         );
 
@@ -87,7 +86,7 @@ public sealed class FaultTests
                     await cluster.KillAsync(i);
                 for (int i = 0; i < Cluster.Voters; i++)
                     cluster.Start(i);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
                 Assert.True(load.Tenures.GreatestToken > before);
             }
         );
@@ -96,7 +95,7 @@ public sealed class FaultTests
     {
         await using Cluster cluster = new();
         await using Load load = new(cluster.Quorum, workers: 4, TimeToLive);
-        await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+        await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
         await act(cluster, load);
         Assert.Empty(load.Register.Faults);
         Assert.Empty(load.Tenures.Faults);
@@ -105,10 +104,10 @@ public sealed class FaultTests
     private static async Task<int> LeaderAsync(Cluster cluster)
     {
         await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
-        LockHandle any = await observer.Locks.AcquireAsync("who leads").WaitAsync(TestTimeout);
+        LockHandle any = await observer.Locks.AcquireAsync("who leads").WaitAsync(Wait.Limit);
         await any.DisposeAsync();
         // The voters may elect another leader just now.
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (true)
         {

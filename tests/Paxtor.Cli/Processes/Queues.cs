@@ -7,7 +7,7 @@ internal static class Queues
     /// <returns>Its queue.</returns>
     public static async Task<IReadOnlyList<LockQueueEntry>> UntilAwaitedAsync(ILocks locks, LockKey key)
     {
-        using CancellationTokenSource limit = new(ChildProcess.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (true)
         {

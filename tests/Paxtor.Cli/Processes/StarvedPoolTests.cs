@@ -1,5 +1,4 @@
 using System.Globalization;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Processes;
 

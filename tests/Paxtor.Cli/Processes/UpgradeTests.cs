@@ -9,7 +9,6 @@ public sealed class UpgradeTests
     private const double TimeToLive = 30;
     private const int SomeIncrements = 20;
     private const string TooOld = "runs an older version";
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
 
     /// <summary>The folder with the old programs <c>Paxtor.Cli</c> and <c>LockWorker</c>.</summary>
     private static readonly string? Old = Environment.GetEnvironmentVariable("PAXTOR_OLD_BUILD");
@@ -34,7 +33,7 @@ public sealed class UpgradeTests
             foreach (string worker in load.Names)
             {
                 // A worker ends when a request fails.
-                await load.Tenures.NextGrantAsync(w => w == worker).WaitAsync(TestTimeout);
+                await load.Tenures.NextGrantAsync(w => w == worker).WaitAsync(Wait.Limit);
                 Assert.False(load.Tenures.WasToldOfLoss(worker));
             }
 
@@ -52,7 +51,7 @@ public sealed class UpgradeTests
     {
         string old = OldProgram("Paxtor.Cli");
         await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
-        await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+        await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
         await RestartAllAsync(Cluster.Program, leaderFirst: false);
         await RestartAllAsync(old, leaderFirst: true);
         await RestartAllAsync(Cluster.Program, leaderFirst: true, async () =>
@@ -68,7 +67,7 @@ public sealed class UpgradeTests
         await cluster.KillAsync(last);
         cluster.Start(last);
         await WaitForAllAsync(observer);
-        await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+        await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
 
         async Task RestartAllAsync(string program, bool leaderFirst, Func<Task>? whileOneIsOld = null)
         {
@@ -82,7 +81,7 @@ public sealed class UpgradeTests
                 left.Remove(next);
                 await cluster.StopAsync(next);
                 cluster.Start(next, program);
-                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(TestTimeout);
+                await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
             }
 
             await WaitForAllAsync(observer);
@@ -114,7 +113,7 @@ public sealed class UpgradeTests
     /// <returns>The leader.</returns>
     private static async Task<int> WaitForAllAsync(PaxtorNode observer)
     {
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
         long committed = 0;
         IReadOnlyList<PaxtorVoterStatus> voters = [];

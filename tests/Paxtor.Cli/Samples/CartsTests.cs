@@ -74,7 +74,7 @@ public sealed class CartsTests
     /// </summary>
     private static async Task<Cart> UntilOkAsync(HttpClient http, HttpMethod method, string url)
     {
-        using CancellationTokenSource timeout = new(ChildProcess.TestTimeout);
+        using CancellationTokenSource timeout = new(Wait.Limit);
         using PeriodicTimer again = new(TimeSpan.FromMilliseconds(200));
         while (await again.WaitForNextTickAsync(timeout.Token))
         {

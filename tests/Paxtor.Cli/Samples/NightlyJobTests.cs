@@ -38,7 +38,7 @@ public sealed class NightlyJobTests
         });
         List<string> told = [];
         bool stopping = false;
-        while (await sample.Output.ReadLineAsync().WaitAsync(ChildProcess.TestTimeout) is { } line)
+        while (await sample.Output.ReadLineAsync().WaitAsync(Wait.Limit) is { } line)
         {
             if (!line.Trim().StartsWith("The report of", StringComparison.Ordinal))
                 continue;
@@ -46,7 +46,7 @@ public sealed class NightlyJobTests
             if (told.Count >= reports && !stopping)
             {
                 stopping = true;
-                sample.Signal(ChildProcess.SIGTERM);
+                sample.Signal(Signals.SIGTERM);
             }
         }
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Cli.Tests.Samples;
 

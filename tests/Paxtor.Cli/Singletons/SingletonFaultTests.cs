@@ -10,15 +10,13 @@ namespace Paxtor.Cli.Tests.Singletons;
 /// </summary>
 public sealed class SingletonFaultTests
 {
-    private static readonly TimeSpan TestTimeout = ChildProcess.TestTimeout;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public Task StoppedInGoodOrder_AnotherBeginsAtOnce(bool etcd) =>
         RunAsync(etcd, timeToLive: 90, act: async (first, second, timeline) =>
         {
-            int code = await first.StopAsync().WaitAsync(TestTimeout);
+            int code = await first.StopAsync().WaitAsync(Wait.Limit);
             Timeline.Tenure next = await timeline.NextAsync(t => t.Player == second.Name);
             Timeline.Tenure before = timeline.Tenures.Last(t => t.Player == first.Name);
             Assert.Equal((0, true), (code, before.Ended));
@@ -48,18 +46,18 @@ public sealed class SingletonFaultTests
             etcd,
             async (first, second, timeline) =>
             {
-                first.Process.Signal(ChildProcess.SIGSTOP);
+                first.Process.Signal(Signals.SIGSTOP);
                 Timeline.Tenure next = await timeline.NextAsync(t =>
                     t.Player == second.Name && t.LastMicros - t.BeginMicros > 1_000_000
                 );
                 long resumed = timeline.Tenures.Single(t => t.Token == next.Token).LastMicros;
-                first.Process.Signal(ChildProcess.SIGCONT);
+                first.Process.Signal(Signals.SIGCONT);
 
                 // Code that heeds the loss may have stopped before the watchdog looks; then its node lives on and
                 // queues again.
                 if (!heeds)
                 {
-                    await first.Gone.WaitAsync(TestTimeout);
+                    await first.Gone.WaitAsync(Wait.Limit);
                     Assert.NotEqual(0, await first.Process.ExitAsync());
                 }
 
@@ -80,11 +78,11 @@ public sealed class SingletonFaultTests
         await using Player player = new("p1", cluster.Quorum, timeline, heeds: false, blocksErrors: blocksErrors);
         await timeline.NextAsync(static _ => true);
         foreach (int voter in new[] { 0, 1 })
-            cluster[voter].Signal(ChildProcess.SIGSTOP);
-        await player.Gone.WaitAsync(TestTimeout);
+            cluster[voter].Signal(Signals.SIGSTOP);
+        await player.Gone.WaitAsync(Wait.Limit);
         Assert.NotEqual(0, await player.Process.ExitAsync());
         foreach (int voter in new[] { 0, 1 })
-            cluster[voter].Signal(ChildProcess.SIGCONT);
+            cluster[voter].Signal(Signals.SIGCONT);
         await using Player other = new("p2", cluster.Quorum, timeline);
         await timeline.NextAsync(t => t.Player == other.Name);
         timeline.CheckOneAtATime();
@@ -105,7 +103,7 @@ public sealed class SingletonFaultTests
         await using Player first = new("p1", engine, timeline, heeds, timeToLive);
         await timeline.NextAsync(static _ => true);
         await using Player second = new("p2", engine, timeline, timeToLive: timeToLive);
-        await second.Ready.WaitAsync(TestTimeout);
+        await second.Ready.WaitAsync(Wait.Limit);
         await WaitForQueueAsync(engine, etcd, cluster);
         await act(first, second, timeline);
         timeline.CheckOneAtATime();

@@ -49,7 +49,7 @@ internal sealed class Timeline
         TaskCompletionSource<Tenure> source = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (gate)
             waits.Add((matches, source));
-        return await source.Task.WaitAsync(Processes.ChildProcess.TestTimeout);
+        return await source.Task.WaitAsync(Wait.Limit);
     }
 
     /// <summary>The last tenure of which a condition holds, once there is one.</summary>

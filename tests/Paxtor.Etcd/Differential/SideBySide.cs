@@ -23,7 +23,6 @@ public sealed class SideBySide(
     /// </summary>
     private static readonly TimeSpan CatchUp = TimeSpan.FromMilliseconds(400);
 
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(1);
     private int runs;
 
     /// <summary>Runs the steps. Returns the first difference, or null. On the loop.</summary>
@@ -118,7 +117,7 @@ public sealed class SideBySide(
                 over.TrySetResult(true);
         };
         using LoopTimer timer = host.Loop.CreateTimer(_ => over.TrySetResult(false), null);
-        timer.Arm(TestTimeout);
+        timer.Arm(Wait.Limit);
         await over.Task;
         there.OnTold = null;
     }

@@ -15,7 +15,6 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
     /// </summary>
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(20);
 
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
 
     [Fact]
     public Task QuorumKilled_IsSeen_AndRequestsAreAnsweredInTime() => WithStore("gone/", async (host, store) =>
@@ -97,7 +96,7 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
                 }
             }
 
-            await watch.Await(written, TestTimeout);
+            await watch.Await(written, Wait.Limit);
             Assert.Equal(string.Join(' ', Enumerable.Range(1, written).Select(static i => $"+w{i}")), Names(watch));
         });
 
@@ -115,7 +114,7 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
                 await host.OffLoop(cluster.StartAll);
             }
 
-            await watch.Await(written, TestTimeout);
+            await watch.Await(written, Wait.Limit);
             Assert.Equal(string.Join(' ', Enumerable.Range(1, written).Select(static i => $"+w{i}")), Names(watch));
         });
 
@@ -151,7 +150,7 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
             long before = await Put(store, "w", "0");
             watch = new WatchRecorder(store, new WatchRequest(KeyRange.Prefix(Key("w")), before + 1));
             await Put(store, "w", "1");
-            await watch.Await(1, TestTimeout);
+            await watch.Await(1, Wait.Limit);
             await host.OffLoop(KillAll);
             await host.UntilQuorum(store, false);
         });
@@ -171,12 +170,12 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
         goesOn.Set();
         await host.OnLoop(async () =>
         {
-            await watch!.AwaitEnd(TestTimeout);
+            await watch!.AwaitEnd(Wait.Limit);
             CompactedException reason = Assert.IsType<CompactedException>(watch.Ended);
             Assert.Equal(last, reason.CompactedRevision);
             WatchRecorder again = new(store, new WatchRequest(KeyRange.Prefix(Key("w")), reason.CompactedRevision + 1));
             await Put(store, "w", "again");
-            await again.Await(1, TestTimeout);
+            await again.Await(1, Wait.Limit);
         });
     }
 

@@ -3,15 +3,12 @@ using System.Text.RegularExpressions;
 using Paxtor.Coordination;
 using Paxtor.Etcd.Tests.Servers;
 using Paxtor.Tests.Names;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Etcd.Tests.Faults;
 
 /// <summary>Tests running nodes whose etcd is restored from a snapshot, or is not one cluster.</summary>
 public sealed partial class RestoreTests : IAsyncLifetime
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     private readonly EtcdCluster etcd = new(1);
     private readonly List<PaxtorNode> nodes = [];
 
@@ -50,9 +47,9 @@ public sealed partial class RestoreTests : IAsyncLifetime
         Assert.All(await fresh.GetVotersAsync(), static voter => Assert.False(voter.HasQuorum));
 
         await RaiseAsync(owner);
-        await using (LockHandle granted = await next.WaitAsync(TestTimeout))
+        await using (LockHandle granted = await next.WaitAsync(Wait.Limit))
             Assert.True(granted.Token > held.Token);
-        await using LockHandle again = await owner.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle again = await owner.Locks.AcquireAsync("k", Wait.Limit);
         Assert.True(again.Token > held.Token);
     }
 
@@ -83,7 +80,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         etcd.Members[0].Kill();
         etcd.StartAll();
 
-        await (await owner.Locks.AcquireAsync("another", TestTimeout)).DisposeAsync();
+        await (await owner.Locks.AcquireAsync("another", Wait.Limit)).DisposeAsync();
         Assert.True(held.IsHeld);
     }
 
@@ -129,7 +126,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         EtcdOptions options = etcd.Options();
         options.Endpoints.Add(second.Members[0].ClientUrl);
         PaxtorNode owner = await StartAsync("owner", options);
-        await using LockHandle held = await owner.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle held = await owner.Locks.AcquireAsync("k", Wait.Limit);
         second.StartAll();
 
         await UntilAsync(() =>
@@ -157,7 +154,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
 
     private static async Task UntilFloorAsync(PaxtorNode node)
     {
-        using CancellationTokenSource timeout = new(TestTimeout);
+        using CancellationTokenSource timeout = new(Wait.Limit);
         while (TokenKeys.Of(await node.OnStoreAsync(static store => store.CommitAsync(TokenKeys.Read))).Floor == 0)
             timeout.Token.ThrowIfCancellationRequested();
     }
@@ -166,7 +163,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
 
     private static async Task UntilAsync(Func<bool> holds)
     {
-        using CancellationTokenSource timeout = new(TestTimeout);
+        using CancellationTokenSource timeout = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (!holds())
             await timer.WaitForNextTickAsync(timeout.Token);
@@ -178,7 +175,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         await UntilSessionAsync(owner);
         etcd.SaveSnapshot();
         await WriteAsync(owner, 100);
-        return await owner.Locks.AcquireAsync("k", TestTimeout);
+        return await owner.Locks.AcquireAsync("k", Wait.Limit);
     }
 
     /// <summary>Starts a node whose session outlasts every test, so that it cannot end by expiring.</summary>

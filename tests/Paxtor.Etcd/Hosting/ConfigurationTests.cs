@@ -11,7 +11,6 @@ namespace Paxtor.Etcd.Tests.Hosting;
 public sealed class ConfigurationTests(OneMember etcd)
 {
     private const string Nobody = "http://127.0.0.1:1";
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
 
     [Fact]
     public async Task SectionOfEtcd_TheHostsLocksLiveThere_UnderThePrefix()
@@ -72,7 +71,7 @@ public sealed class ConfigurationTests(OneMember etcd)
     public void Endpoint_ThatIsAllowed_IsTaken(string endpoint, bool allowPlainHttp)
     {
         EtcdOptions options = new() { Endpoints = { endpoint }, AllowPlainHttp = allowPlainHttp };
-        Assert.Equal(new Uri(endpoint), Assert.Single(EtcdSettings.Read(options, "paxtor", TestTimeout).Endpoints));
+        Assert.Equal(new Uri(endpoint), Assert.Single(EtcdSettings.Read(options, "paxtor", Wait.Limit).Endpoints));
     }
 
     [Theory]
@@ -99,7 +98,7 @@ public sealed class ConfigurationTests(OneMember etcd)
             Prefix = "app/\r",
             ExactPrefix = true,
         };
-        EtcdSettings settings = EtcdSettings.Read(options, "paxtor", TestTimeout);
+        EtcdSettings settings = EtcdSettings.Read(options, "paxtor", Wait.Limit);
         Assert.Equal(("me", " pass "), settings.User);
         Assert.Equal("app/\r"u8.ToArray(), settings.Prefix);
     }
@@ -162,7 +161,7 @@ public sealed class ConfigurationTests(OneMember etcd)
     {
         using IHost host = builder.Build();
         await host.StartAsync();
-        await using (LockHandle held = await locks(host.Services).AcquireAsync("configured", TestTimeout))
+        await using (LockHandle held = await locks(host.Services).AcquireAsync("configured", Wait.Limit))
         {
             PaxtorOptions options = new();
             options.UseEtcd(etcd.Options("configured/"));

@@ -8,8 +8,6 @@ namespace Paxtor.Etcd.Tests.Locks;
 [Collection(nameof(LockMembers))]
 public sealed class LockTests(LockMembers cluster)
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     /// <summary>The time to live in tests in which no session may end. A stall of 2 s can end one of 4 s.</summary>
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(30);
 
@@ -26,7 +24,7 @@ public sealed class LockTests(LockMembers cluster)
         int owners = 0,
             count = 0;
         long lastToken = 0;
-        await Task.WhenAll(Enumerable.Range(0, 12).Select(i => Work(all[i % 3]))).WaitAsync(TestTimeout);
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(i => Work(all[i % 3]))).WaitAsync(Wait.Limit);
         Assert.Equal(12 * 10, count);
 
         async Task Work(PaxtorNode node)
@@ -71,7 +69,7 @@ public sealed class LockTests(LockMembers cluster)
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => leaves!);
         await UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == 6);
         await held.DisposeAsync();
-        await Task.WhenAll(waiting).WaitAsync(TestTimeout);
+        await Task.WhenAll(waiting).WaitAsync(Wait.Limit);
         Assert.Equal([0, 1, 2, 4, 5], order);
         await UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == 0);
 
@@ -110,7 +108,7 @@ public sealed class LockTests(LockMembers cluster)
         long killed = TimeProvider.System.GetTimestamp();
         Assert.True(held.IsHeld, "The owner lost its session before it was killed.");
         await dies.KillAsync();
-        await using LockHandle got = await next.WaitAsync(TestTimeout);
+        await using LockHandle got = await next.WaitAsync(Wait.Limit);
         Assert.True(got.Token > held.Token);
         Assert.True(
             TimeProvider.System.GetElapsedTime(killed) > EtcdNodes.MarginOf(TimeSpan.FromSeconds(3)) * 0.9,
@@ -138,7 +136,7 @@ public sealed class LockTests(LockMembers cluster)
 
         await GrantsAsync(15);
         await stop.CancelAsync();
-        await Task.WhenAll(workers).WaitAsync(TestTimeout);
+        await Task.WhenAll(workers).WaitAsync(Wait.Limit);
 
         Task GrantsAsync(int more)
         {
@@ -176,7 +174,7 @@ public sealed class LockTests(LockMembers cluster)
         await UntilAsync(async () => (await node.Locks.GetQueueAsync("k")).Count == 2);
         long lost = TimeProvider.System.GetTimestamp();
         await Task.Run(() => cluster.SetQuorum(false));
-        Assert.Equal(LockStatus.NoQuorum, (await waits.WaitAsync(TestTimeout)).Status);
+        Assert.Equal(LockStatus.NoQuorum, (await waits.WaitAsync(Wait.Limit)).Status);
         TimeSpan took = TimeProvider.System.GetElapsedTime(lost);
         long asked = TimeProvider.System.GetTimestamp();
         await Assert.ThrowsAsync<QuorumUnavailableException>(() =>
@@ -185,10 +183,10 @@ public sealed class LockTests(LockMembers cluster)
         TimeSpan refused = TimeProvider.System.GetElapsedTime(asked);
         TaskCompletionSource signalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await using (held.Lost.Register(signalled.SetResult))
-            await signalled.Task.WaitAsync(TestTimeout);
+            await signalled.Task.WaitAsync(Wait.Limit);
         TimeSpan told = TimeProvider.System.GetElapsedTime(lost);
         await Task.Run(() => cluster.SetQuorum(true));
-        await using LockHandle again = await other.Locks.AcquireAsync("k").WaitAsync(TestTimeout);
+        await using LockHandle again = await other.Locks.AcquireAsync("k").WaitAsync(Wait.Limit);
         Assert.True(again.Token > held.Token);
 
         // An idle machine needs up to 2 s, and up to 3.5 s for the signal. A busy one may need more.
@@ -200,7 +198,7 @@ public sealed class LockTests(LockMembers cluster)
 
     private static async Task UntilAsync(Func<Task<bool>> holds)
     {
-        using CancellationTokenSource timeout = new(TestTimeout);
+        using CancellationTokenSource timeout = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (!await holds())
             await timer.WaitForNextTickAsync(timeout.Token);

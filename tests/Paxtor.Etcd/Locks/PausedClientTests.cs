@@ -8,8 +8,6 @@ namespace Paxtor.Etcd.Tests.Locks;
 [Collection(nameof(LockMembers))]
 public sealed class PausedClientTests(LockMembers cluster)
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     [Fact]
     public async Task LoopThatStandsStill_TheLossIsToldBeforeAnotherOwns_AndTheNodeRecovers()
     {
@@ -30,7 +28,7 @@ public sealed class PausedClientTests(LockMembers cluster)
         held.Lost.Register(() => lostAt = TimeProvider.System.GetTimestamp());
         using ManualResetEventSlim goesOn = new();
         engine.Loop!.Post(static e => e.Wait(), goesOn);
-        await using (LockHandle next = await other.Locks.AcquireAsync("k").WaitAsync(TestTimeout))
+        await using (LockHandle next = await other.Locks.AcquireAsync("k").WaitAsync(Wait.Limit))
         {
             ownedAt = TimeProvider.System.GetTimestamp();
             Assert.True(next.Token > held.Token);
@@ -39,7 +37,7 @@ public sealed class PausedClientTests(LockMembers cluster)
         goesOn.Set();
         Assert.True(lostAt > 0 && lostAt < ownedAt, "The loss was not told before another owned the lock.");
         Assert.False(held.IsHeld);
-        await using LockHandle again = await node.Locks.AcquireAsync("k").WaitAsync(TestTimeout);
+        await using LockHandle again = await node.Locks.AcquireAsync("k").WaitAsync(Wait.Limit);
         Assert.True(again.Token > held.Token);
     }
 

@@ -6,8 +6,6 @@ namespace Paxtor.Etcd.Tests.Security;
 /// <summary>Tests etcd with TLS, a private authority and client certificates.</summary>
 public sealed class TlsTests(TlsTests.Etcd etcd) : IClassFixture<TlsTests.Etcd>
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     [Fact]
     public async Task ClientCertificate_OfTheAuthority_IsServed()
     {
@@ -39,7 +37,7 @@ public sealed class TlsTests(TlsTests.Etcd etcd) : IClassFixture<TlsTests.Etcd>
                 Assert.Contains(etcd.Cluster.Members[0].ClientUrl, error.Message, StringComparison.Ordinal);
                 Assert.False(store.HasQuorum);
             })
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
     }
 
     private EtcdOptions Options(string? authority, string? certificate)

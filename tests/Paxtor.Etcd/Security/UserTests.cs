@@ -9,8 +9,6 @@ namespace Paxtor.Etcd.Tests.Security;
 /// <summary>Tests etcd with users: tokens, their renewal, and permissions.</summary>
 public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etcd>
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     [Fact]
     public async Task User_IsServed_AndATokenThatEtcdForgot_IsRenewed()
     {
@@ -24,7 +22,7 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
             long revision = await PutAsync(store, "a");
             watch = new WatchRecorder(store, new WatchRequest(KeyRange.Single(StoreKey.FromText("a")), revision + 1));
             await PutAsync(store, "a");
-            await watch.Await(1, TestTimeout);
+            await watch.Await(1, Wait.Limit);
         });
 
         // The member keeps simple tokens in memory, so it forgets them.
@@ -38,7 +36,7 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
                 Assert.True(await store.KeepAliveAsync(lease) > TimeSpan.Zero);
                 Assert.Null(watch.Ended);
             })
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
 
         async Task RetriedAsync(EtcdStore asked)
         {
@@ -63,10 +61,10 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
             {
                 await Assert.ThrowsAsync<InvalidStoreRequestException>(() => PutAsync(store, "a"));
                 WatchRecorder watch = new(store, new WatchRequest(KeyRange.Single(StoreKey.FromText("a")), 1));
-                await watch.AwaitEnd(TestTimeout);
+                await watch.AwaitEnd(Wait.Limit);
                 Assert.IsType<InvalidStoreRequestException>(watch.Ended);
             })
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
     }
 
     [Theory]
@@ -77,7 +75,7 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
         await using StoreHost host = new();
         EtcdStore store = await host.MakeAsync(Options(user, password, "app/"), StoreHost.Usual);
         await host.OnLoop(async () => await Assert.ThrowsAsync<NoQuorumException>(() => PutAsync(store, "a")))
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
     }
 
     private static async Task<long> PutAsync(EtcdStore store, string key) =>

@@ -5,8 +5,6 @@ namespace Paxtor.Foundation.Tests;
 
 public sealed class SerialLoopTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
-
     private static SerialLoop Loop(Action<Exception>? onFatal = null) =>
         new(TimeProvider.System, seed: 1, onFatal ?? (e => throw new InvalidOperationException("unexpected", e)));
 
@@ -40,9 +38,9 @@ public sealed class SerialLoopTests
         ];
         foreach (Thread thread in threads)
             thread.Start();
-        await state.Done.Task.WaitAsync(TestTimeout);
+        await state.Done.Task.WaitAsync(Wait.Limit);
         foreach (Thread thread in threads)
-            Assert.True(thread.Join(TestTimeout));
+            Assert.True(thread.Join(Wait.Limit));
         Assert.Null(state.Fault);
     }
 
@@ -87,7 +85,7 @@ public sealed class SerialLoopTests
             pings[i] = new Ping(loop, 15_000);
         pings[0].Start();
         pings[1].Start();
-        await Task.WhenAll(pings[0].Done.Task, pings[1].Done.Task).WaitAsync(TestTimeout);
+        await Task.WhenAll(pings[0].Done.Task, pings[1].Done.Task).WaitAsync(Wait.Limit);
         Assert.Equal(15_000, pings[0].Count);
     }
 
@@ -110,7 +108,7 @@ public sealed class SerialLoopTests
                 loop.Post(item);
             for (int spin = 0; spin < 2000 && Volatile.Read(ref ran) != i; spin++)
                 Thread.SpinWait(1);
-            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref ran) == i, TestTimeout), $"item {i} was never run");
+            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref ran) == i, Wait.Limit), $"item {i} was never run");
         }
     }
 
@@ -181,7 +179,7 @@ public sealed class SerialLoopTests
         });
         loop.PostInline(item);
         stop.Set();
-        Assert.True(stopped.Wait(TestTimeout));
+        Assert.True(stopped.Wait(Wait.Limit));
     }
 
     [Fact]
@@ -198,7 +196,7 @@ public sealed class SerialLoopTests
                 inside = false;
             })
         );
-        Assert.False(await ran.Task.WaitAsync(TestTimeout));
+        Assert.False(await ran.Task.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -220,7 +218,7 @@ public sealed class SerialLoopTests
                 throw new InvalidTimeZoneException("on purpose");
             })
         );
-        Assert.IsType<InvalidTimeZoneException>(await fatal.Task.WaitAsync(TestTimeout));
+        Assert.IsType<InvalidTimeZoneException>(await fatal.Task.WaitAsync(Wait.Limit));
         loop.PostInline(new Act(() => ran++));
         Assert.Equal((1, 0), (told, ran));
     }

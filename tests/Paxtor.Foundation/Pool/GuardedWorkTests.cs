@@ -4,8 +4,6 @@ namespace Paxtor.Foundation.Tests;
 
 public sealed class GuardedWorkTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     /// <summary>The thread here looks all the time, so that it and the pool meet at every step of the work.</summary>
     [Fact]
     public async Task Schedule_WhileThePoolAndAGuardBothTakeTheWork_RunsItOnceEachTime()
@@ -21,7 +19,7 @@ public sealed class GuardedWorkTests
         };
         guard.Start();
         chain.ScheduleNext();
-        Assert.Null(await chain.Ended.WaitAsync(TestTimeout));
+        Assert.Null(await chain.Ended.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -40,7 +38,7 @@ public sealed class GuardedWorkTests
                         Interlocked.Increment(ref ran[i]);
                     })
             )
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         Assert.All(ran, static times => Assert.Equal(2, times));
     }
 

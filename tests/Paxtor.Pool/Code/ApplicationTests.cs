@@ -10,8 +10,6 @@ namespace Paxtor.Pool.Tests.Code;
 /// </summary>
 public sealed class ApplicationTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(4);
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -93,7 +91,7 @@ public sealed class ApplicationTests(ITestOutputHelper output)
             RedirectStandardError = true,
         };
         using Process process = Process.Start(start)!;
-        using CancellationTokenSource timeout = new(TestTimeout);
+        using CancellationTokenSource timeout = new(Wait.Limit);
         Task<string> errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         Task<string> text = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         try

@@ -227,7 +227,7 @@ public sealed class ShippedCodeTests
                 Assert.False(bringing.IsCompleted);
             }
 
-            await bringing.WaitAsync(Kit.LocalNetwork.TestTimeout);
+            await bringing.WaitAsync(Wait.Limit);
             Assert.False(File.Exists(old));
         }
         finally

@@ -22,7 +22,7 @@ public sealed class JobEndingTests
             error.Message
         );
         Assert.Equal(("w1@localhost", options.Timeout), (error.Pid.Node, error.Timeout));
-        await Work.Gate("timeout cancelled").Task.WaitAsync(LocalNetwork.TestTimeout);
+        await Work.Gate("timeout cancelled").Task.WaitAsync(Wait.Limit);
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class JobEndingTests
         Assert.False(network.MasterNode.MasterLost.IsCompleted);
         Assert.Equal(5, await network.Pool.RunAsync(() => Work.Add(2, 3)));
         Work.Gate("end on master").SetResult("");
-        await Until.TrueAsync(() => !runner.Has(network.MasterNode.Name, error.Running));
+        await Wait.UntilAsync(() => !runner.Has(network.MasterNode.Name, error.Running));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class JobEndingTests
         {
             string go = Go.New();
             Task<int> neighbour = pool.RunAsync(() => Chores.WaitFor(go));
-            await Until.TrueAsync(() => File.Exists(Chores.WaitsFor(go)));
+            await Wait.UntilAsync(() => File.Exists(Chores.WaitsFor(go)));
             JobTimeoutException error = await Assert.ThrowsAsync<JobTimeoutException>(() =>
                 pool.RunAsync(() => Chores.Spin(), new JobOptions { Timeout = TimeSpan.FromSeconds(1) })
             );
@@ -107,8 +107,8 @@ public sealed class JobEndingTests
             Task<int> next = pool.RunAsync(() => Chores.ProcessId());
             int old = Assert.Single(workers.Programs);
             await Go.SayAsync(go);
-            Assert.Equal(old, await neighbour.WaitAsync(LocalNetwork.TestTimeout));
-            Assert.NotEqual(old, await next.WaitAsync(LocalNetwork.TestTimeout));
+            Assert.Equal(old, await neighbour.WaitAsync(Wait.Limit));
+            Assert.NotEqual(old, await next.WaitAsync(Wait.Limit));
             WorkerEnd? end = await pool.Member.WhenEndedAsync("stuck@localhost");
             Assert.Equal(
                 "ended itself: a job did not end when it was cancelled, and no other job is left",
@@ -195,9 +195,9 @@ public sealed class JobEndingTests
             await enough.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => job);
             // It waits behind the first, which does not end, and runs on the old worker as its last job.
-            Assert.Equal(old, await next.WaitAsync(LocalNetwork.TestTimeout));
+            Assert.Equal(old, await next.WaitAsync(Wait.Limit));
             await WorkerProcesses.EndedAsync(old);
-            Assert.NotEqual(old, await pool.RunAsync(() => Chores.ProcessId()).WaitAsync(LocalNetwork.TestTimeout));
+            Assert.NotEqual(old, await pool.RunAsync(() => Chores.ProcessId()).WaitAsync(Wait.Limit));
         }
 
         await workers.GoneAsync();

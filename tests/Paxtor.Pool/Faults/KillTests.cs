@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Workers;
 
@@ -8,10 +7,8 @@ namespace Paxtor.Pool.Tests.Faults;
 /// <summary>
 /// Workers are killed again and again while a map runs. <c>PAXTOR_KILLS</c> sets how often. The default is few.
 /// </summary>
-public sealed partial class KillTests
+public sealed class KillTests
 {
-    private const int SIGKILL = 9;
-
     [Fact]
     public async Task Map_WhoseWorkersAreKilled_GivesEachResultOnce()
     {
@@ -41,7 +38,7 @@ public sealed partial class KillTests
                 if (killed < kills && results.Count % 50 == 0 && workers.Programs is { Length: > 0 } running)
                 {
                     int worker = running[random.Next(running.Length)];
-                    Assert.Equal(0, Kill(worker, SIGKILL));
+                    Signals.Send(worker, Signals.SIGKILL);
                     // The next results may be there already. The next kill must not choose this process again.
                     await WorkerProcesses.EndedAsync(worker);
                     Volatile.Write(ref killed, killed + 1);
@@ -55,7 +52,4 @@ public sealed partial class KillTests
 
         await workers.GoneAsync();
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

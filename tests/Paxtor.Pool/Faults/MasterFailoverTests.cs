@@ -1,18 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Workers;
 
 namespace Paxtor.Pool.Tests.Faults;
 
 /// <summary>A pool that outlives its master: <see cref="PoolOptions.MasterFailover"/>.</summary>
-public sealed partial class MasterFailoverTests(ITestOutputHelper output)
+public sealed class MasterFailoverTests(ITestOutputHelper output)
 {
-    private const int SIGKILL = 9;
-    private const int SIGCONT = 18;
-    private const int SIGSTOP = 19;
-
     /// <summary>
     /// How many masters are killed one after another. The variable asks for more than CI has time for.
     /// </summary>
@@ -30,7 +25,7 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         WorkerProcesses workers = new();
         await using PaxtorNode own = await StartNodeAsync();
         using Process first = await StartMasterAsync(workers, own);
-        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(LocalNetwork.TestTimeout);
+        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         Task killing = KillAsync();
         await MapAsync(pool, () => killing.IsCompleted);
         await killing;
@@ -39,9 +34,9 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         JobOptions onWorker = new() { Node = "outliving@localhost" };
         int killed = 0;
         await UntilAsync(async () => (killed = await pool.RunAsync(() => Chores.ProcessId(), onWorker)) != 0);
-        Assert.Equal(0, Kill(killed, SIGKILL));
+        Signals.Send(killed, Signals.SIGKILL);
         await UntilAsync(async () => await pool.RunAsync(() => Chores.ProcessId(), onWorker) != killed);
-        await pool.StopAsync().WaitAsync(LocalNetwork.TestTimeout);
+        await pool.StopAsync().WaitAsync(Wait.Limit);
         await workers.GoneAsync();
 
         async Task KillAsync()
@@ -62,8 +57,8 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
                     return true;
                 });
                 began = Stopwatch.GetTimestamp();
-                Assert.Equal(0, Kill(worker, SIGKILL));
-                Assert.Equal(0, Kill(process, SIGKILL));
+                Signals.Send(worker, Signals.SIGKILL);
+                Signals.Send(process, Signals.SIGKILL);
                 await UntilAsync(() => Task.FromResult(pool.Master != master));
                 output.WriteLine($"{pool.Master} after {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s");
             }
@@ -81,18 +76,18 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         WorkerProcesses workers = new();
         await using PaxtorNode own = await StartNodeAsync();
         using Process master = await StartMasterAsync(workers, own, graceSeconds: 2_000);
-        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(LocalNetwork.TestTimeout);
+        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         Task<string> job = pool.RunAsync(
             () => Chores.RunOnce(folder),
             new JobOptions { Node = "outliving@localhost", RunAgainWhenLost = true }
         );
         string first = Path.Combine(folder, "first");
-        await Until.TrueAsync(() => File.Exists(first));
+        await Wait.UntilAsync(() => File.Exists(first));
         int worker = int.Parse((await File.ReadAllTextAsync(first)).Split(' ')[0], CultureInfo.InvariantCulture);
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
-        Assert.Equal(0, Kill(worker, SIGKILL));
-        Assert.Equal("the first has ended", await job.WaitAsync(LocalNetwork.TestTimeout));
-        await pool.StopAsync().WaitAsync(LocalNetwork.TestTimeout);
+        Signals.Send(master.Id, Signals.SIGKILL);
+        Signals.Send(worker, Signals.SIGKILL);
+        Assert.Equal("the first has ended", await job.WaitAsync(Wait.Limit));
+        await pool.StopAsync().WaitAsync(Wait.Limit);
         await workers.GoneAsync();
     }
 
@@ -106,30 +101,30 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         string go = Path.Combine(Home.Path, $"drainwithoutmaster{isPaused}");
         await using PaxtorNode own = await StartNodeAsync();
         using Process master = await StartMasterAsync(workers, own);
-        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(LocalNetwork.TestTimeout);
+        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         await WhenGuardedAsync(pool);
         string node = "outliving-2@localhost";
         Task<int> job = pool.RunAsync(() => Chores.WaitFor(go), new JobOptions { Node = node });
-        await Until.TrueAsync(() => File.Exists(Chores.WaitsFor(go)));
+        await Wait.UntilAsync(() => File.Exists(Chores.WaitsFor(go)));
         string first = pool.Master;
         if (isPaused)
-            Assert.Equal(0, Kill(master.Id, SIGSTOP));
+            Signals.Send(master.Id, Signals.SIGSTOP);
         Task drained = pool.DrainAsync(node);
         if (!isPaused)
             await WhenDrainingAsync();
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
-        await Until.TrueAsync(() => pool.Master != first);
+        Signals.Send(master.Id, Signals.SIGKILL);
+        await Wait.UntilAsync(() => pool.Master != first);
         await WhenDrainingAsync();
         Assert.False(drained.IsCompleted);
         await File.WriteAllBytesAsync(go, []);
-        int worker = await job.WaitAsync(LocalNetwork.TestTimeout);
-        await drained.WaitAsync(LocalNetwork.TestTimeout);
+        int worker = await job.WaitAsync(Wait.Limit);
+        await drained.WaitAsync(Wait.Limit);
         Assert.DoesNotContain(worker, workers.Programs);
         Assert.DoesNotContain(pool.Members, m => m.Node == node);
-        await pool.StopAsync().WaitAsync(LocalNetwork.TestTimeout);
+        await pool.StopAsync().WaitAsync(Wait.Limit);
         await workers.GoneAsync();
 
-        Task WhenDrainingAsync() => Until.TrueAsync(() => ((JobPool)pool).Member.Members.Any(static m => m.IsDraining));
+        Task WhenDrainingAsync() => Wait.UntilAsync(() => ((JobPool)pool).Member.Members.Any(static m => m.IsDraining));
     }
 
     [Fact]
@@ -140,25 +135,25 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         using Process master = await StartMasterAsync(workers, own);
         try
         {
-            IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(LocalNetwork.TestTimeout);
+            IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
             string first = pool.Master;
-            Assert.Equal(0, Kill(master.Id, SIGSTOP));
+            Signals.Send(master.Id, Signals.SIGSTOP);
             await MapAsync(pool, () => pool.Master != first);
-            Assert.Equal(0, Kill(master.Id, SIGCONT));
-            Assert.Equal("STOPPED", await master.StandardOutput.ReadLineAsync().WaitAsync(LocalNetwork.TestTimeout));
+            Signals.Send(master.Id, Signals.SIGCONT);
+            Assert.Equal("STOPPED", await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
             // A member finds the next master before it gets that master's list of the members.
-            await Until.TrueAsync(() => pool.Members.All(m => m.Node != first));
+            await Wait.UntilAsync(() => pool.Members.All(m => m.Node != first));
             Assert.Equal(
                 (PoolMemberKind.Master, false),
                 (pool.Members.Single(m => m.Node == pool.Master).Kind, pool.Members.Any(m => m.Node == first))
             );
             await MapAsync(pool, static () => true);
-            await pool.StopAsync().WaitAsync(LocalNetwork.TestTimeout);
+            await pool.StopAsync().WaitAsync(Wait.Limit);
             await workers.GoneAsync();
         }
         finally
         {
-            _ = Kill(master.Id, SIGKILL);
+            Signals.TrySend(master.Id, Signals.SIGKILL);
         }
     }
 
@@ -168,7 +163,7 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         WorkerProcesses workers = new();
         string file = Path.Combine(Home.Path, workers.Tag);
         using Process master = await StartMasterAsync(workers, null, file);
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
+        Signals.Send(master.Id, Signals.SIGKILL);
         // The next master says so in its output.
         await UntilAsync(() =>
             Task.FromResult(Home.OutputOf("localhost").Contains("takes its place", StringComparison.Ordinal))
@@ -206,7 +201,7 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         );
         int other = await pool.RunAsync(() => Chores.ProcessId(), new JobOptions { Node = $"spread@{Sshd.HostB}" });
         await pool.Member.Node.KillAsync();
-        Assert.Equal(0, Kill(other, SIGKILL));
+        Signals.Send(other, Signals.SIGKILL);
         // Both workers, the next master, and two standbys.
         await workers.UntilAsync(_ => workers.Programs.Length == 5);
         await File.WriteAllBytesAsync(file + ".enough", []);
@@ -221,13 +216,13 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
         WorkerProcesses workers = new();
         await using PaxtorNode own = await StartNodeAsync();
         using Process master = await StartMasterAsync(workers, own);
-        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(LocalNetwork.TestTimeout);
+        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         PaxtorVoterStatus[] voters = await WhenGuardedAsync(pool);
         int standby = Listeners.Find(PortOf(voters.First(v => v.Name != pool.Master)), workers.Programs);
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
-        Assert.Equal(0, Kill(standby, SIGKILL));
+        Signals.Send(master.Id, Signals.SIGKILL);
+        Signals.Send(standby, Signals.SIGKILL);
         await workers.GoneAsync();
-        await ((JobPool)pool).Member.MasterLost.WaitAsync(LocalNetwork.TestTimeout);
+        await ((JobPool)pool).Member.MasterLost.WaitAsync(Wait.Limit);
     }
 
     [Fact]
@@ -320,7 +315,7 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
 
     private static async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using CancellationTokenSource stop = new(LocalNetwork.TestTimeout);
+        using CancellationTokenSource stop = new(Wait.Limit);
         using PeriodicTimer again = new(TimeSpan.FromMilliseconds(50));
         while (true)
         {
@@ -382,10 +377,7 @@ public sealed partial class MasterFailoverTests(ITestOutputHelper output)
             RedirectStandardOutput = true,
         };
         Process master = Process.Start(info)!;
-        Assert.Equal("READY", await master.StandardOutput.ReadLineAsync().WaitAsync(LocalNetwork.TestTimeout));
+        Assert.Equal("READY", await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
         return master;
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

@@ -1,18 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
 using Paxtor.Pool.Tests.Kit;
 
 namespace Paxtor.Pool.Tests.Faults;
 
 /// <summary>However the master fails, no worker outlives it for longer than the grace.</summary>
-public sealed partial class MasterFailureTests(ITestOutputHelper output)
+public sealed class MasterFailureTests(ITestOutputHelper output)
 {
-    private const int SIGKILL = 9;
-    private const int SIGCONT = 18;
-    private const int SIGSTOP = 19;
-
     [Fact]
     public async Task Master_Killed_WorkersEndLongBeforeTheGrace()
     {
@@ -20,7 +15,7 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
         using Process master = await StartAsync(workers, 2, 60);
         Assert.Equal(2, workers.Programs.Length);
         long began = Stopwatch.GetTimestamp();
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
+        Signals.Send(master.Id, Signals.SIGKILL);
         await master.WaitForExitAsync();
         await workers.GoneAsync();
         output.WriteLine($"gone in {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
@@ -36,7 +31,7 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
         // The worker, its guardian, two programs that a job has started, each of which may just be becoming another;
         // the master itself.
         Assert.InRange(workers.Running.Length, 5, 7);
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
+        Signals.Send(master.Id, Signals.SIGKILL);
         await master.WaitForExitAsync();
         await WorkerProcesses.EndedAsync(worker);
         await workers.GoneAsync();
@@ -57,7 +52,7 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
         // The worker, its guardian and the master; a program that left its group, one that starts others, and some of
         // these.
         await workers.UntilAsync(static running => running.Length >= 8);
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
+        Signals.Send(master.Id, Signals.SIGKILL);
         await master.WaitForExitAsync();
         long began = Stopwatch.GetTimestamp();
         await WorkerProcesses.EndedAsync(worker);
@@ -71,8 +66,8 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
         WorkerProcesses workers = new();
         using Process master = await StartAsync(workers, 1, 5);
         int worker = Assert.Single(workers.Programs);
-        Assert.Equal(0, Kill(worker, SIGSTOP));
-        Assert.Equal(0, Kill(master.Id, SIGKILL));
+        Signals.Send(worker, Signals.SIGSTOP);
+        Signals.Send(master.Id, Signals.SIGKILL);
         await master.WaitForExitAsync();
         await workers.GoneAsync();
     }
@@ -85,15 +80,15 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
         try
         {
             int worker = Assert.Single(workers.Programs);
-            Assert.Equal(0, Kill(master.Id, SIGSTOP));
+            Signals.Send(master.Id, Signals.SIGSTOP);
             long began = Stopwatch.GetTimestamp();
             await WorkerProcesses.EndedAsync(worker);
             output.WriteLine($"gone in {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
         }
         finally
         {
-            _ = Kill(master.Id, SIGCONT);
-            _ = Kill(master.Id, SIGKILL);
+            Signals.TrySend(master.Id, Signals.SIGCONT);
+            Signals.TrySend(master.Id, Signals.SIGKILL);
             await master.WaitForExitAsync();
         }
 
@@ -106,12 +101,12 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
         WorkerProcesses workers = new();
         using Process master = await StartAsync(workers, 2, 2);
         int[] old = workers.Programs;
-        Assert.Equal(0, Kill(master.Id, SIGSTOP));
+        Signals.Send(master.Id, Signals.SIGSTOP);
         foreach (int worker in old)
             await WorkerProcesses.EndedAsync(worker);
-        Assert.Equal(0, Kill(master.Id, SIGCONT));
+        Signals.Send(master.Id, Signals.SIGCONT);
         await master.StandardInput.WriteLineAsync("work");
-        Assert.Equal("WORKS", await master.StandardOutput.ReadLineAsync().WaitAsync(LocalNetwork.TestTimeout));
+        Assert.Equal("WORKS", await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
         Assert.Empty(workers.Programs.Intersect(old));
         master.StandardInput.Close();
         await master.WaitForExitAsync();
@@ -165,7 +160,7 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
         string? told;
         try
         {
-            told = await master.StandardOutput.ReadLineAsync().WaitAsync(LocalNetwork.TestTimeout);
+            told = await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit);
         }
         catch (TimeoutException)
         {
@@ -177,7 +172,4 @@ public sealed partial class MasterFailureTests(ITestOutputHelper output)
             Assert.True(told == "READY", $"The master said {told}: {errors}");
         return master;
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

@@ -11,10 +11,6 @@ namespace Paxtor.Pool.Tests.Faults;
 /// <summary>Workers that die, and workers that cannot be started.</summary>
 public sealed partial class WorkerFaultTests
 {
-    private const int SIGKILL = 9;
-    private const int SIGCONT = 18;
-    private const int SIGSTOP = 19;
-
     [Fact]
     public async Task Worker_Killed_IsStartedAgainEachTimeAndTakesJobs()
     {
@@ -30,9 +26,9 @@ public sealed partial class WorkerFaultTests
                 TaskCompletionSource<bool> left = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 pool.Member.MembersChanged += change =>
                     _ = change.Left.Contains(member) && left.TrySetResult(pool.Member.ExpectsWorkers);
-                Assert.Equal(0, Kill(id, SIGKILL));
-                Assert.True(await left.Task.WaitAsync(LocalNetwork.TestTimeout));
-                WorkerEnd? end = await pool.Member.WhenEndedAsync(member.Node).WaitAsync(LocalNetwork.TestTimeout);
+                Signals.Send(id, Signals.SIGKILL);
+                Assert.True(await left.Task.WaitAsync(Wait.Limit));
+                WorkerEnd? end = await pool.Member.WhenEndedAsync(member.Node).WaitAsync(Wait.Limit);
                 Assert.Equal("killed by signal 9, perhaps by the system because memory ran out", end?.Reason);
                 await BackAsync(pool, member);
                 Assert.NotEqual(id, await pool.RunAsync(() => Chores.ProcessId(), there));
@@ -56,9 +52,9 @@ public sealed partial class WorkerFaultTests
                 () => Chores.RunOnce(folder),
                 new JobOptions { Node = "there@localhost", RunAgainWhenLost = true }
             );
-            await Until.TrueAsync(() => File.Exists(Path.Combine(folder, "first")));
-            Assert.Equal(0, Kill(Assert.Single(workers.Programs), SIGKILL));
-            Assert.Equal("the first has ended", await job.WaitAsync(LocalNetwork.TestTimeout));
+            await Wait.UntilAsync(() => File.Exists(Path.Combine(folder, "first")));
+            Signals.Send(Assert.Single(workers.Programs), Signals.SIGKILL);
+            Assert.Equal("the first has ended", await job.WaitAsync(Wait.Limit));
         }
 
         await workers.GoneAsync();
@@ -75,11 +71,11 @@ public sealed partial class WorkerFaultTests
             // The first job fetches the code. The connection to a paused worker may not last that long.
             await pool.RunAsync(() => Chores.ProcessId(), other);
             int id = await pool.RunAsync(() => Chores.ProcessId(), there);
-            Assert.Equal(0, Kill(id, SIGSTOP));
-            Task job = pool.RunAsync(() => Chores.Spin(), there).WaitAsync(LocalNetwork.TestTimeout);
+            Signals.Send(id, Signals.SIGSTOP);
+            Task job = pool.RunAsync(() => Chores.Spin(), there).WaitAsync(Wait.Limit);
             // When a later job is done, the start of the first one was sent.
             await pool.RunAsync(() => Chores.ProcessId(), other);
-            Assert.Equal(0, Kill(id, SIGKILL));
+            Signals.Send(id, Signals.SIGKILL);
             JobLostException error = await Assert.ThrowsAsync<JobLostException>(() => job);
             Assert.Contains("killed by signal 9", error.Message, StringComparison.Ordinal);
         }
@@ -94,8 +90,8 @@ public sealed partial class WorkerFaultTests
         await using (WorkerPool pool = await WorkerPool.StartAsync(Options("once", workers, 1)))
         {
             PoolMemberInfo member = pool.Member.Members.Single(static m => m.Role == PoolRole.Worker);
-            Assert.Equal(0, Kill(Assert.Single(workers.Programs), SIGKILL));
-            await pool.Member.WhenEndedAsync(member.Node).WaitAsync(LocalNetwork.TestTimeout);
+            Signals.Send(Assert.Single(workers.Programs), Signals.SIGKILL);
+            await pool.Member.WhenEndedAsync(member.Node).WaitAsync(Wait.Limit);
             PoolStartReport again = await pool.StartWorkersAsync([new PoolHost("localhost")]);
             Assert.Empty(again.Failures);
             await BackAsync(pool, member);
@@ -126,8 +122,8 @@ public sealed partial class WorkerFaultTests
             Assert.Empty(pool.Report.Failures);
             PoolMemberInfo member = pool.Member.Members.Single(static m => m.Role == PoolRole.Worker);
             await File.WriteAllBytesAsync(down, []);
-            Assert.Equal(0, Kill(Assert.Single(workers.Programs), SIGKILL));
-            await Until.TrueAsync(() => log.Has("The next attempt to start it on 127.0.0.2 is in 2 s."));
+            Signals.Send(Assert.Single(workers.Programs), Signals.SIGKILL);
+            await Wait.UntilAsync(() => log.Has("The next attempt to start it on 127.0.0.2 is in 2 s."));
             Assert.True(log.Has("hostdown@127.0.0.2 on 127.0.0.2 was lost, and is started again in 0 s: killed by"));
             Assert.True(log.Has("ended with code 255: No route to host"));
             File.Delete(down);
@@ -152,7 +148,7 @@ public sealed partial class WorkerFaultTests
             // And its guardian, and the two; each of these may just be becoming another.
             int[] running = workers.Running;
             Assert.InRange(running.Length, 4, 6);
-            Assert.Equal(0, Kill(id, SIGKILL));
+            Signals.Send(id, Signals.SIGKILL);
             await workers.UntilAsync(now => !now.Intersect(running).Any());
         }
 
@@ -167,7 +163,7 @@ public sealed partial class WorkerFaultTests
         PoolMemberInfo member = pool.Member.Members.Single(static m => m.Role == PoolRole.Worker);
         int old = Assert.Single(workers.Programs);
         Assert.True(pool.Member.Table.Remove(member));
-        WorkerEnd? end = await pool.Member.WhenEndedAsync(member.Node).WaitAsync(LocalNetwork.TestTimeout);
+        WorkerEnd? end = await pool.Member.WhenEndedAsync(member.Node).WaitAsync(Wait.Limit);
         Assert.StartsWith("ended itself: ", end?.Reason, StringComparison.Ordinal);
         await WorkerProcesses.EndedAsync(old);
         await BackAsync(pool, member);
@@ -196,10 +192,10 @@ public sealed partial class WorkerFaultTests
             await workers.UntilAsync(_ => result.IsCompleted || File.Exists(Path.Combine(folder, "first")));
             Assert.False(result.IsCompleted, $"{result.Exception} {pool.Report.Failures.FirstOrDefault()}");
             string[] first = (await File.ReadAllTextAsync(Path.Combine(folder, "first"))).Split(' ');
-            Assert.Equal(0, Kill(int.Parse(first[0], System.Globalization.CultureInfo.InvariantCulture), SIGSTOP));
+            Signals.Send(int.Parse(first[0], System.Globalization.CultureInfo.InvariantCulture), Signals.SIGSTOP);
             PoolMemberInfo member = pool.Member.Members.Single(m => m.Node == first[1]);
             Assert.True(pool.Member.Table.Remove(member));
-            Assert.True(await result.WaitAsync(LocalNetwork.TestTimeout));
+            Assert.True(await result.WaitAsync(Wait.Limit));
             Assert.Equal(("the first has ended", 2), (results.Current.Result, results.Current.Attempts));
             await results.DisposeAsync();
         }
@@ -216,13 +212,13 @@ public sealed partial class WorkerFaultTests
         {
             int worker = Assert.Single(workers.Programs);
             byte[] argument = new byte[250_000];
-            Assert.Equal(0, Kill(worker, SIGSTOP));
+            Signals.Send(worker, Signals.SIGSTOP);
             Task<int>[] runs =
             [
                 .. Enumerable.Range(0, 400).Select(_ => pool.RunAsync(() => Chores.LengthOf(argument))),
             ];
-            Assert.Equal(0, Kill(worker, SIGCONT));
-            int[] lengths = await Task.WhenAll(runs).WaitAsync(LocalNetwork.TestTimeout);
+            Signals.Send(worker, Signals.SIGCONT);
+            int[] lengths = await Task.WhenAll(runs).WaitAsync(Wait.Limit);
             Assert.All(lengths, static n => Assert.Equal(250_000, n));
         }
 
@@ -245,16 +241,16 @@ public sealed partial class WorkerFaultTests
             string go = Go.New();
             await pool.SpawnAsync(() => Chores.BlockThreads(go));
             await Go.SayAsync(go);
-            Assert.Equal(0, Kill(old, SIGSTOP));
+            Signals.Send(old, Signals.SIGSTOP);
             Assert.True(pool.Member.Table.Remove(pool.Member.Members.Single(static m => m.Role == PoolRole.Worker)));
             // The network has not found out yet that it does not answer.
-            await Until.TrueAsync(() => pool.Member.Members.Count == 2);
+            await Wait.UntilAsync(() => pool.Member.Members.Count == 2);
             Task ended = pool.Member.WhenEndedAsync("replaced@localhost");
             Assert.False(ended.IsCompleted);
-            Assert.Equal(0, Kill(old, SIGCONT));
+            Signals.Send(old, Signals.SIGCONT);
             await WorkerProcesses.EndedAsync(old);
-            await ended.WaitAsync(LocalNetwork.TestTimeout);
-            Assert.Equal(3, await pool.RunAsync(() => Chores.Add(1, 2)).WaitAsync(LocalNetwork.TestTimeout));
+            await ended.WaitAsync(Wait.Limit);
+            Assert.Equal(3, await pool.RunAsync(() => Chores.Add(1, 2)).WaitAsync(Wait.Limit));
             Assert.Single(workers.Programs);
             Assert.Equal(2, pool.Member.Members.Count);
         }
@@ -279,10 +275,10 @@ public sealed partial class WorkerFaultTests
                         string node = pool.Report.Started[i];
                         JobLostException lost = await Assert.ThrowsAsync<JobLostException>(() =>
                             pool.RunAsync(() => Chores.Die(way), new JobOptions { Node = node })
-                                .WaitAsync(LocalNetwork.TestTimeout)
+                                .WaitAsync(Wait.Limit)
                         );
                         Assert.Equal(node, lost.Node);
-                        WorkerEnd? end = await pool.Member.WhenEndedAsync(node).WaitAsync(LocalNetwork.TestTimeout);
+                        WorkerEnd? end = await pool.Member.WhenEndedAsync(node).WaitAsync(Wait.Limit);
                         Assert.StartsWith(
                             way.StartsWith("exit", StringComparison.Ordinal)
                                 ? "ended with code 3"
@@ -326,7 +322,7 @@ public sealed partial class WorkerFaultTests
             );
             int[] running = workers.Running;
             Assert.Contains(guardian, running);
-            Assert.Equal(0, Kill(guardian, SIGKILL));
+            Signals.Send(guardian, Signals.SIGKILL);
             await workers.UntilAsync(now => !now.Intersect(running).Any());
         }
 
@@ -343,8 +339,8 @@ public sealed partial class WorkerFaultTests
         options.DotNet = Script("stopped-dotnet", $"echo > {fifo}\nsleep 1000\n");
         await using WorkerPool pool = await WorkerPool.StartAsync(options);
         Task<PoolStartReport> start = pool.StartWorkersAsync([new PoolHost("localhost")]);
-        await File.ReadAllTextAsync(fifo).WaitAsync(LocalNetwork.TestTimeout);
-        await pool.StopAsync().WaitAsync(LocalNetwork.TestTimeout);
+        await File.ReadAllTextAsync(fifo).WaitAsync(Wait.Limit);
+        await pool.StopAsync().WaitAsync(Wait.Limit);
         Assert.Empty(workers.Running);
         Assert.Single((await start).Failures);
     }
@@ -368,9 +364,9 @@ public sealed partial class WorkerFaultTests
             Task.FromCanceled(new CancellationToken(canceled: true)),
             stop.Token
         );
-        await File.ReadAllTextAsync(told).WaitAsync(LocalNetwork.TestTimeout);
+        await File.ReadAllTextAsync(told).WaitAsync(Wait.Limit);
         await stop.CancelAsync();
-        PoolStartFailure? failure = (await start.WaitAsync(LocalNetwork.TestTimeout)).Failure;
+        PoolStartFailure? failure = (await start.WaitAsync(Wait.Limit)).Failure;
         Assert.Contains("the start was cancelled", failure?.Reason, StringComparison.Ordinal);
     }
 
@@ -397,14 +393,14 @@ public sealed partial class WorkerFaultTests
         ProgramCache.Fill(WorkerFiles.OfThisProcess());
         Task<WorkerPool> start = WorkerPool.StartAsync(options);
         int id = int.Parse(
-            await File.ReadAllTextAsync(told).WaitAsync(LocalNetwork.TestTimeout),
+            await File.ReadAllTextAsync(told).WaitAsync(Wait.Limit),
             System.Globalization.CultureInfo.InvariantCulture
         );
-        Assert.Equal(0, Kill(id, SIGKILL));
+        Signals.Send(id, Signals.SIGKILL);
         await using WorkerPool pool = await start;
         PoolStartFailure failure = Assert.Single(pool.Report.Failures);
         Assert.Contains("ended with code 137", failure.Reason, StringComparison.Ordinal);
-        await File.WriteAllTextAsync(go, "go\n").WaitAsync(LocalNetwork.TestTimeout);
+        await File.WriteAllTextAsync(go, "go\n").WaitAsync(Wait.Limit);
         await workers.GoneAsync();
         // Its lifeline and its joining are both refused; whichever is first ends it.
         Assert.Matches(
@@ -532,7 +528,7 @@ public sealed partial class WorkerFaultTests
         string fifo = Fifo("fifo");
         options.DotNet = Script("telling-dotnet", $"echo > {fifo}\nsleep 1000\n");
         Task<WorkerPool> start = WorkerPool.StartAsync(options, cancellationToken: stop.Token);
-        await File.ReadAllTextAsync(fifo).WaitAsync(LocalNetwork.TestTimeout);
+        await File.ReadAllTextAsync(fifo).WaitAsync(Wait.Limit);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
         await workers.GoneAsync();
@@ -567,7 +563,7 @@ public sealed partial class WorkerFaultTests
 
     /// <summary>Waits until a worker that was lost is a member again.</summary>
     private static Task BackAsync(WorkerPool pool, PoolMemberInfo lost) =>
-        Until.TrueAsync(() => pool.Member.Members.Any(m => m.Node == lost.Node && m.Incarnation > lost.Incarnation));
+        Wait.UntilAsync(() => pool.Member.Members.Any(m => m.Node == lost.Node && m.Incarnation > lost.Incarnation));
 
     private static PoolOptions Options(string name, WorkerProcesses workers, int count) =>
         new()
@@ -592,9 +588,6 @@ public sealed partial class WorkerFaultTests
         Assert.Equal(0, MakeFifo(path, 0x180));
         return path;
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 
     [LibraryImport("libc", EntryPoint = "mkfifo", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int MakeFifo(string path, uint mode);

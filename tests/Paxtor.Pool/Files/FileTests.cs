@@ -71,7 +71,7 @@ public sealed class FileTests
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         Pid writer = Pid.Parse(await network.Pool.RunAsync(() => FileJobs.WriteAsync("part", 10, false)));
-        await network.Pool.Processes.WaitForExitAsync(writer).WaitAsync(LocalNetwork.TestTimeout);
+        await network.Pool.Processes.WaitForExitAsync(writer).WaitAsync(Wait.Limit);
         await Settled(network);
         Assert.Empty(Directory.GetFileSystemEntries(network.Directory));
         JobFaultedException error = await Assert.ThrowsAsync<JobFaultedException>(() =>

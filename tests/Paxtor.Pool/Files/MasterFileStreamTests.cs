@@ -26,7 +26,7 @@ public sealed class MasterFileStreamTests
         Assert.False(read.IsCompleted);
         Assert.True(opened[0].Chunks.Writer.TryWrite([1, 2, 3]));
         Assert.True(opened[0].Chunks.Writer.TryWrite([4]));
-        Assert.Equal((2, "1,2"), (await read.WaitAsync(Kit.LocalNetwork.TestTimeout), string.Join(',', second)));
+        Assert.Equal((2, "1,2"), (await read.WaitAsync(Wait.Limit), string.Join(',', second)));
         Assert.Equal((1, 3), (await stream.ReadAsync(second), second[0]));
         Assert.Equal((1, 4), (await stream.ReadAsync(second), second[0]));
         Assert.Equal("0,0", string.Join(',', first));
@@ -46,12 +46,12 @@ public sealed class MasterFileStreamTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
         stream.Position = 50;
         Task<int> read = stream.ReadAsync(buffer).AsTask();
-        await Kit.Until.TrueAsync(() => opened.Count == 2);
+        await Kit.Wait.UntilAsync(() => opened.Count == 2);
         opened[0].Chunks.Writer.TryWrite([1]);
         opened[1].Chunks.Writer.TryWrite([2]);
         Assert.Equal(
             (1, 2, 51L),
-            (await read.WaitAsync(Kit.LocalNetwork.TestTimeout), (int)buffer[0], stream.Position)
+            (await read.WaitAsync(Wait.Limit), (int)buffer[0], stream.Position)
         );
         Assert.Equal([0, 50], opened.Select(static o => o.Position));
     }
@@ -81,7 +81,7 @@ public sealed class MasterFileStreamTests
         await cancelled.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
         Assert.Equal(1, within);
-        await stream.DisposeAsync().AsTask().WaitAsync(Kit.LocalNetwork.TestTimeout);
+        await stream.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
         Assert.Equal(0, within);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => stream.ReadExactlyAsync(new byte[1]).AsTask());
     }

@@ -7,8 +7,6 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>Members that do not have a job's code.</summary>
 public sealed class CodeRefusalTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Fact]
     public async Task MemberThatRefuses_IsPassedOver()
     {
@@ -16,7 +14,7 @@ public sealed class CodeRefusalTests
             name.StartsWith("w1", StringComparison.Ordinal) ? new Refusing() : new LocalCode(name)
         );
         for (int i = 0; i < 5; i++)
-            Assert.Equal("w2@localhost", await network.Pool.RunAsync(() => Work.Where()).WaitAsync(TestTimeout));
+            Assert.Equal("w2@localhost", await network.Pool.RunAsync(() => Work.Where()).WaitAsync(Wait.Limit));
         for (int i = 0; i < 5; i++)
             Assert.Equal("w2@localhost", (await network.Pool.SpawnAsync(() => Work.Add(1, 2))).Node);
         int ran = 0;
@@ -35,7 +33,7 @@ public sealed class CodeRefusalTests
             "takes none",
             (
                 await Assert.ThrowsAsync<JobCodeException>(() =>
-                    network.Pool.RunAsync(() => Work.Where()).WaitAsync(TestTimeout)
+                    network.Pool.RunAsync(() => Work.Where()).WaitAsync(Wait.Limit)
                 )
             ).Message,
             StringComparison.Ordinal
@@ -50,7 +48,7 @@ public sealed class CodeRefusalTests
             StringComparison.Ordinal
         );
         await Assert.ThrowsAsync<JobCodeException>(() =>
-            network.Pool.RunAsync(() => Work.Where(), new JobOptions { Node = "w1@localhost" }).WaitAsync(TestTimeout)
+            network.Pool.RunAsync(() => Work.Where(), new JobOptions { Node = "w1@localhost" }).WaitAsync(Wait.Limit)
         );
     }
 
@@ -62,14 +60,14 @@ public sealed class CodeRefusalTests
             "the disk is full",
             (
                 await Assert.ThrowsAsync<JobCodeException>(() =>
-                    network.Pool.RunAsync(() => Work.Where()).WaitAsync(TestTimeout)
+                    network.Pool.RunAsync(() => Work.Where()).WaitAsync(Wait.Limit)
                 )
             ).Message,
             StringComparison.Ordinal
         );
         StringWriter output = new();
         Pid pid = await network.Pool.SpawnAsync(() => Work.Add(1, 2), new JobOptions { Output = output });
-        await network.Pool.Processes.WaitForExitAsync(pid).WaitAsync(TestTimeout);
+        await network.Pool.Processes.WaitForExitAsync(pid).WaitAsync(Wait.Limit);
         Assert.Contains("the disk is full", output.ToString(), StringComparison.Ordinal);
         Assert.Equal(0, network.Dispatchers[1].Runner.Queue.Ready);
     }

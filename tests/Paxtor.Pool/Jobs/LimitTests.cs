@@ -16,11 +16,11 @@ public sealed class LimitTests
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         Task[] runs = [.. Enumerable.Range(0, 100).Select(_ => network.Pool.RunAsync(() => AwaitAsync()))];
-        await Task.WhenAll(runs).WaitAsync(LocalNetwork.TestTimeout);
+        await Task.WhenAll(runs).WaitAsync(Wait.Limit);
         List<Task> ends = [];
         for (int i = 0; i < 50; i++)
             ends.Add(network.Pool.Processes.WaitForExitAsync(await network.Pool.SpawnAsync(() => Block())));
-        await Task.WhenAll(ends).WaitAsync(LocalNetwork.TestTimeout);
+        await Task.WhenAll(ends).WaitAsync(Wait.Limit);
         // The member has two slots.
         Assert.Equal(2, most);
     }
@@ -60,7 +60,7 @@ public sealed class LimitTests
                     await network.Pool.SpawnLinkAsync(context, () => Work.Add(1, 2), new JobOptions { Processors = 2 })
                 )
         );
-        ExitReason end = await network.Pool.Processes.WaitForExitAsync(caller).WaitAsync(LocalNetwork.TestTimeout);
+        ExitReason end = await network.Pool.Processes.WaitForExitAsync(caller).WaitAsync(Wait.Limit);
         Assert.Equal(ExitReason.Normal, end);
         Assert.Equal("w1@localhost", (await job.Task).Node);
     }
@@ -73,16 +73,16 @@ public sealed class LimitTests
         [
             .. Enumerable.Range(0, 4).Select(i => network.Pool.RunAsync(() => Work.WaitAsync($"long {i}", default))),
         ];
-        await Until.TrueAsync(() => network.Dispatchers[1].Runner.Slots.Waiting == 2);
+        await Wait.UntilAsync(() => network.Dispatchers[1].Runner.Slots.Waiting == 2);
         await network.JoinAsync();
         network.Settle();
         List<string> nodes = [];
         for (int i = 0; i < 4; i++)
-            nodes.Add(Pid.Parse(await Work.Gate($"long {i} begun").Task.WaitAsync(LocalNetwork.TestTimeout)).Node);
+            nodes.Add(Pid.Parse(await Work.Gate($"long {i} begun").Task.WaitAsync(Wait.Limit)).Node);
         Assert.Equal(["w1@localhost", "w1@localhost", "w2@localhost", "w2@localhost"], nodes.Order());
         for (int i = 0; i < 4; i++)
             Work.Gate($"long {i}").SetResult("done");
-        await Task.WhenAll(all).WaitAsync(LocalNetwork.TestTimeout);
+        await Task.WhenAll(all).WaitAsync(Wait.Limit);
     }
 
     [Theory]

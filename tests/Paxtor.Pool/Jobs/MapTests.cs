@@ -9,7 +9,6 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>The same job for many inputs.</summary>
 public sealed class MapTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
     private static readonly ConcurrentDictionary<string, int> Begun = new();
 
     [Fact]
@@ -70,10 +69,10 @@ public sealed class MapTests
             .GetAsyncEnumerator();
         ValueTask<bool> first = results.MoveNextAsync();
         // Two members with two processors each.
-        await Until.TrueAsync(() => Begun.GetValueOrDefault(key) == 4);
+        await Wait.UntilAsync(() => Begun.GetValueOrDefault(key) == 4);
         for (int i = 0; i < 20; i++)
             Work.Gate($"{key} {i}").TrySetResult("");
-        Assert.True(await first.AsTask().WaitAsync(TestTimeout));
+        Assert.True(await first.AsTask().WaitAsync(Wait.Limit));
         int count = 1;
         while (await results.MoveNextAsync())
             count++;
@@ -98,7 +97,7 @@ public sealed class MapTests
             JobResult<int, string> _ in network.Pool.MapAsync(Enumerable.Range(0, 2), x => FirstEndsAsync("leave", x))
         )
             break;
-        await Work.Gate("leave cancelled").Task.WaitAsync(TestTimeout);
+        await Work.Gate("leave cancelled").Task.WaitAsync(Wait.Limit);
     }
 
     [Fact]
@@ -115,14 +114,14 @@ public sealed class MapTests
             )
             .GetAsyncEnumerator();
         ValueTask<bool> first = results.MoveNextAsync();
-        await Until.TrueAsync(() => Begun.GetValueOrDefault(key) == 2);
+        await Wait.UntilAsync(() => Begun.GetValueOrDefault(key) == 2);
         await network.Workers[0].Node.KillAsync();
         network.Workers.RemoveAt(0);
-        await Until.TrueAsync(() => Begun.GetValueOrDefault(key) == 3);
+        await Wait.UntilAsync(() => Begun.GetValueOrDefault(key) == 3);
         Work.Gate($"{key} 0").TrySetResult("");
         Work.Gate($"{key} 1").TrySetResult("");
         List<JobResult<int, string>> all = [];
-        Assert.True(await first.AsTask().WaitAsync(TestTimeout));
+        Assert.True(await first.AsTask().WaitAsync(Wait.Limit));
         do all.Add(results.Current);
         while (await results.MoveNextAsync());
         Assert.Equal([1, 2], all.Select(static r => r.Attempts).Order());
@@ -138,9 +137,9 @@ public sealed class MapTests
             .Pool.MapAsync([0], x => HoldAsync(key, x), new MapOptions { RunAgainWhenLost = false })
             .GetAsyncEnumerator();
         ValueTask<bool> first = results.MoveNextAsync();
-        await Until.TrueAsync(() => Begun.GetValueOrDefault(key) == 1);
+        await Wait.UntilAsync(() => Begun.GetValueOrDefault(key) == 1);
         await network.Workers[0].Node.KillAsync();
-        Assert.True(await first.AsTask().WaitAsync(TestTimeout));
+        Assert.True(await first.AsTask().WaitAsync(Wait.Limit));
         JobLostException lost = Assert.IsType<JobLostException>(results.Current.Error);
         Assert.Contains(nameof(MapOptions.RunAgainWhenLost), lost.Message, StringComparison.Ordinal);
         Assert.False(await results.MoveNextAsync());
@@ -161,9 +160,9 @@ public sealed class MapTests
         ValueTask<bool> first = results.MoveNextAsync();
 
         // Two jobs at first, as the worker has two processors, and then some again.
-        await Until.TrueAsync(() => network.Pool.Loads.Balancer.Placed > 2);
+        await Wait.UntilAsync(() => network.Pool.Loads.Balancer.Placed > 2);
         await processes.StartAsync(ProcessSpec.For<JobHostProcess>(), new StartOptions { Name = IJobHost.Name });
-        Assert.True(await first.AsTask().WaitAsync(TestTimeout));
+        Assert.True(await first.AsTask().WaitAsync(Wait.Limit));
         int count = 1;
         do Assert.Equal(2 * results.Current.Input, results.Current.Result);
         while (await results.MoveNextAsync() && count++ < 5);
@@ -205,17 +204,17 @@ public sealed class MapTests
         {
             // Begins the first; the second is then taken by the thread on which that one ends, since nobody reads.
             Task first = run.NextAsync(reader.Token).AsTask();
-            await Until.TrueAsync(() => Begun.GetValueOrDefault(key) == 1);
+            await Wait.UntilAsync(() => Begun.GetValueOrDefault(key) == 1);
             await reader.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         }
 
         Work.Gate($"{key} 0").TrySetResult("");
-        await inputs.Taking.Task.WaitAsync(TestTimeout);
+        await inputs.Taking.Task.WaitAsync(Wait.Limit);
         Task ended = run.DisposeAsync().AsTask();
         Assert.Equal((false, false), (inputs.IsDisposed, ended.IsCompleted));
         inputs.Go.Set();
-        await ended.WaitAsync(TestTimeout);
+        await ended.WaitAsync(Wait.Limit);
         Assert.Equal((true, false), (inputs.IsDisposed, inputs.WasDisposedWithin));
         Assert.Equal(1, Begun[key]);
     }
@@ -280,7 +279,7 @@ public sealed class MapTests
             {
                 within = true;
                 Taking.TrySetResult();
-                Go.Wait(TestTimeout);
+                Go.Wait(Wait.Limit);
                 within = false;
             }
 

@@ -5,8 +5,6 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>Jobs between two nodes: results, exceptions, ends.</summary>
 public sealed class RunTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Fact]
     public async Task Run_GivesTheResultOfWhateverKindOfMethod()
     {
@@ -45,7 +43,7 @@ public sealed class RunTests
         await using JobNetwork network = await JobNetwork.StartAsync();
         string greeting = await network.Pool.RunAsync(() => JobContext.Service<IGreeter>().Greet("Ada"));
         Assert.StartsWith("Hello Ada from <w1@localhost#", greeting, StringComparison.Ordinal);
-        await Work.Gate($"disposed {greeting["Hello Ada from ".Length..]}").Task.WaitAsync(TestTimeout);
+        await Work.Gate($"disposed {greeting["Hello Ada from ".Length..]}").Task.WaitAsync(Wait.Limit);
         Assert.StartsWith(
             "Hello Eve from <w1@localhost#",
             await network.Pool.RunAsync(() => Work.Use(JobContext.Service<IGreeter>(), "Eve")),
@@ -85,15 +83,15 @@ public sealed class RunTests
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         JobFaultedException error = await Assert.ThrowsAsync<JobFaultedException>(() =>
-            network.Pool.RunAsync(() => Work.ThrowMuch(20_000_000)).WaitAsync(TestTimeout)
+            network.Pool.RunAsync(() => Work.ThrowMuch(20_000_000)).WaitAsync(Wait.Limit)
         );
         Assert.True(error.Is<InvalidDataException>());
         Assert.StartsWith("xxxxxxxx", error.Fault.Message, StringComparison.Ordinal);
         error = await Assert.ThrowsAsync<JobFaultedException>(() =>
-            network.Pool.RunAsync(() => Work.ThrowRude()).WaitAsync(TestTimeout)
+            network.Pool.RunAsync(() => Work.ThrowRude()).WaitAsync(Wait.Limit)
         );
         Assert.True(error.Is<Rude>());
-        Assert.Equal(5, await network.Pool.RunAsync(() => Work.Add(2, 3)).WaitAsync(TestTimeout));
+        Assert.Equal(5, await network.Pool.RunAsync(() => Work.Add(2, 3)).WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -102,10 +100,10 @@ public sealed class RunTests
         await using JobNetwork network = await JobNetwork.StartAsync();
         using CancellationTokenSource source = new();
         Task<string> run = network.Pool.RunAsync(() => Work.WaitAsync("cancel", default), null, source.Token);
-        await Work.Gate("cancel begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate("cancel begun").Task.WaitAsync(Wait.Limit);
         await source.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.WaitAsync(TestTimeout));
-        await Work.Gate("cancel cancelled").Task.WaitAsync(TestTimeout);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.WaitAsync(Wait.Limit));
+        await Work.Gate("cancel cancelled").Task.WaitAsync(Wait.Limit);
     }
 
     [Fact]
@@ -114,10 +112,10 @@ public sealed class RunTests
         await using JobNetwork network = await JobNetwork.StartAsync();
         using CancellationTokenSource source = new();
         Task<string> run = network.Pool.RunAsync(() => Work.WaitAsync("token", source.Token));
-        await Work.Gate("token begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate("token begun").Task.WaitAsync(Wait.Limit);
         await source.CancelAsync();
         OperationCanceledException error = await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            run.WaitAsync(TestTimeout)
+            run.WaitAsync(Wait.Limit)
         );
         Assert.Equal(source.Token, error.CancellationToken);
         Assert.True(Work.Gate("token cancelled").Task.IsCompleted);
@@ -128,9 +126,9 @@ public sealed class RunTests
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         Task<string> run = network.Pool.RunAsync(() => Work.WaitAsync("exit", default));
-        Pid pid = Pid.Parse(await Work.Gate("exit begun").Task.WaitAsync(TestTimeout));
+        Pid pid = Pid.Parse(await Work.Gate("exit begun").Task.WaitAsync(Wait.Limit));
         network.Pool.Processes.Exit(pid, ExitReason.Custom("enough"));
-        JobEndedException error = await Assert.ThrowsAsync<JobEndedException>(() => run.WaitAsync(TestTimeout));
+        JobEndedException error = await Assert.ThrowsAsync<JobEndedException>(() => run.WaitAsync(Wait.Limit));
         Assert.Equal(("enough", pid), (error.Reason.Info, error.Pid));
     }
 
@@ -139,9 +137,9 @@ public sealed class RunTests
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         Task<string> run = network.Pool.RunAsync(() => Work.WaitAsync("lost", default));
-        await Work.Gate("lost begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate("lost begun").Task.WaitAsync(Wait.Limit);
         await network.Workers[0].Node.KillAsync();
-        JobLostException error = await Assert.ThrowsAsync<JobLostException>(() => run.WaitAsync(TestTimeout));
+        JobLostException error = await Assert.ThrowsAsync<JobLostException>(() => run.WaitAsync(Wait.Limit));
         Assert.Equal("w1@localhost", error.Node);
     }
 
@@ -150,7 +148,7 @@ public sealed class RunTests
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         network.Settle();
-        Assert.Equal(12, await network.Pool.RunAsync(() => Work.BlockOn(12)).WaitAsync(TestTimeout));
+        Assert.Equal(12, await network.Pool.RunAsync(() => Work.BlockOn(12)).WaitAsync(Wait.Limit));
     }
 
     [Fact]

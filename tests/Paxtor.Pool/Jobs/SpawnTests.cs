@@ -8,18 +8,16 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>Jobs as processes.</summary>
 public sealed class SpawnTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Fact]
     public async Task Spawn_AnswersThePidAndTheExitTellsTheEnd()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         Pid pid = await network.Pool.SpawnAsync(() => Work.WaitAsync("spawn", default));
-        Assert.Equal(pid.ToString(), await Work.Gate("spawn begun").Task.WaitAsync(TestTimeout));
+        Assert.Equal(pid.ToString(), await Work.Gate("spawn begun").Task.WaitAsync(Wait.Limit));
         Task<ExitReason> exit = network.Pool.Processes.WaitForExitAsync(pid);
         Assert.True(await network.Pool.Processes.IsAliveAsync(pid));
         Work.Gate("spawn").TrySetResult("done");
-        Assert.Equal(ExitReason.Normal, await exit.WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.Normal, await exit.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -34,7 +32,7 @@ public sealed class SpawnTests
         Task<ExitReason> exit = network.Pool.Processes.WaitForExitAsync(pid);
         Assert.True(await network.Pool.Processes.IsAliveAsync(pid));
         Work.Gate("spawn throws").TrySetResult("bad");
-        Assert.Equal((ExitKind.Error, "bad"), ((await exit.WaitAsync(TestTimeout)).Kind, (await exit).Fault!.Message));
+        Assert.Equal((ExitKind.Error, "bad"), ((await exit.WaitAsync(Wait.Limit)).Kind, (await exit).Fault!.Message));
         Assert.Contains("threw System.IO.InvalidDataException: bad", output.ToString(), StringComparison.Ordinal);
     }
 
@@ -48,14 +46,14 @@ public sealed class SpawnTests
             await network.Pool.SpawnAsync(() => Work.SpinUntil("spinners go")),
             await network.Pool.SpawnAsync(() => Work.SpinUntil("spinners go")),
         ];
-        await Until.TrueAsync(() => network.Dispatchers[1].Runner.Queue.Running == 2);
+        await Wait.UntilAsync(() => network.Dispatchers[1].Runner.Queue.Running == 2);
         using CancellationTokenSource source = new();
         Task<string> waited = network.Pool.RunAsync(
             () => Work.WaitAsync("behind spinners", default),
             cancellationToken: source.Token
         );
         Pid unawaited = await network.Pool.SpawnAsync(() => Work.WaitAsync("behind spinners", default));
-        await Until.TrueAsync(() => network.Dispatchers[1].Runner.Queue.Unended == 4);
+        await Wait.UntilAsync(() => network.Dispatchers[1].Runner.Queue.Unended == 4);
         Task<ExitReason> end = network.Pool.Processes.WaitForExitAsync(unawaited);
         network.Pool.Processes.Exit(unawaited, ExitReason.Killed);
         await source.CancelAsync();
@@ -63,10 +61,10 @@ public sealed class SpawnTests
         // Both know by now: what is sent after that to the member is answered.
         await network.Dispatchers[0].HostOf("w1@localhost").GetLoadAsync();
         go.SetResult("");
-        Assert.Equal(ExitReason.Killed, await end.WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.Killed, await end.WaitAsync(Wait.Limit));
         foreach (Pid spinner in spinners)
-            await network.Pool.Processes.WaitForExitAsync(spinner).WaitAsync(TestTimeout);
-        await Until.TrueAsync(() => network.Dispatchers[1].Runner.Queue is { Unended: 0, Ready: 0, Running: 0 });
+            await network.Pool.Processes.WaitForExitAsync(spinner).WaitAsync(Wait.Limit);
+        await Wait.UntilAsync(() => network.Dispatchers[1].Runner.Queue is { Unended: 0, Ready: 0, Running: 0 });
         Assert.False(Work.Gates.ContainsKey("behind spinners begun"));
     }
 
@@ -90,7 +88,7 @@ public sealed class SpawnTests
         Task<ExitReason> end = network.Pool.Processes.WaitForExitAsync(process.Pid);
         request.Ticket = new JobTicket(request, process);
         service.Runner.Slots.Enter(request.Ticket);
-        Assert.Equal(ExitReason.Shutdown, await end.WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.Shutdown, await end.WaitAsync(Wait.Limit));
         Assert.Equal("", network.Output.ToString());
         Assert.Equal(0, service.Runner.Queue.Unended);
     }
@@ -108,11 +106,11 @@ public sealed class SpawnTests
                 await new TaskCompletionSource().Task.WaitAsync(stop);
             }
         );
-        Pid job = await linked.Task.WaitAsync(TestTimeout);
-        await Work.Gate("link begun").Task.WaitAsync(TestTimeout);
+        Pid job = await linked.Task.WaitAsync(Wait.Limit);
+        await Work.Gate("link begun").Task.WaitAsync(Wait.Limit);
         Task<ExitReason> jobEnd = pool.Processes.WaitForExitAsync(job);
         pool.Processes.Exit(caller, ExitReason.Custom("tired"));
-        Assert.Equal("tired", (await jobEnd.WaitAsync(TestTimeout)).Info);
+        Assert.Equal("tired", (await jobEnd.WaitAsync(Wait.Limit)).Info);
 
         linked = new();
         caller = pool.Processes.Start(
@@ -122,10 +120,10 @@ public sealed class SpawnTests
                 await new TaskCompletionSource().Task.WaitAsync(stop);
             }
         );
-        await linked.Task.WaitAsync(TestTimeout);
+        await linked.Task.WaitAsync(Wait.Limit);
         Task<ExitReason> callerEnd = pool.Processes.WaitForExitAsync(caller);
         Work.Gate("link throws").TrySetResult("broken");
-        Assert.Equal("broken", (await callerEnd.WaitAsync(TestTimeout)).Fault!.Message);
+        Assert.Equal("broken", (await callerEnd.WaitAsync(Wait.Limit)).Fault!.Message);
     }
 
     [Fact]
@@ -134,10 +132,10 @@ public sealed class SpawnTests
         await using JobNetwork network = await JobNetwork.StartAsync();
         using CancellationTokenSource source = new();
         Pid pid = await network.Pool.SpawnAsync(() => Work.WaitAsync("spawn token", source.Token));
-        await Work.Gate("spawn token begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate("spawn token begun").Task.WaitAsync(Wait.Limit);
         Task<ExitReason> exit = network.Pool.Processes.WaitForExitAsync(pid);
         await source.CancelAsync();
-        Assert.Equal(ExitKind.Shutdown, (await exit.WaitAsync(TestTimeout)).Kind);
+        Assert.Equal(ExitKind.Shutdown, (await exit.WaitAsync(Wait.Limit)).Kind);
     }
 
     /// <summary>

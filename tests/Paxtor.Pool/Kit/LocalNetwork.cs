@@ -9,9 +9,6 @@ namespace Paxtor.Pool.Tests.Kit;
 /// </summary>
 internal sealed class LocalNetwork : IAsyncDisposable
 {
-    /// <summary>Nothing is waited for longer than this; a machine with much else to do takes long.</summary>
-    public static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     private readonly Action<ProcessOptions> declare;
     private readonly List<PoolNode> nodes = [];
 

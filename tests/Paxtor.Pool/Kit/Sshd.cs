@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Pool.Tests.Kit;
 
@@ -89,7 +88,7 @@ internal sealed class Sshd : IAsyncDisposable
         StringBuilder said = new();
         for (int listening = 0; listening < 2; )
         {
-            string line = await process.StandardError.ReadLineAsync().WaitAsync(LocalNetwork.TestTimeout)
+            string line = await process.StandardError.ReadLineAsync().WaitAsync(Wait.Limit)
                 ?? throw new InvalidOperationException($"sshd has ended: {said}");
             said.AppendLine(line);
             if (line.StartsWith("Server listening", StringComparison.Ordinal))

@@ -52,7 +52,7 @@ internal sealed class WorkerProcesses
     /// <summary>Waits until the processes that run are as they are to be.</summary>
     public async Task UntilAsync(Func<int[], bool> condition)
     {
-        using CancellationTokenSource stop = new(LocalNetwork.TestTimeout);
+        using CancellationTokenSource stop = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (Running is var running && !condition(running))
         {
@@ -65,7 +65,7 @@ internal sealed class WorkerProcesses
     /// <summary>Waits until none is left, guardians included.</summary>
     public async Task GoneAsync(TimeSpan? limit = null)
     {
-        using CancellationTokenSource stop = new(limit ?? LocalNetwork.TestTimeout);
+        using CancellationTokenSource stop = new(limit ?? Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (Running is { Length: > 0 } left)
         {
@@ -81,7 +81,7 @@ internal sealed class WorkerProcesses
     /// </summary>
     public static async Task EndedAsync(int id)
     {
-        using CancellationTokenSource stop = new(LocalNetwork.TestTimeout);
+        using CancellationTokenSource stop = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (Read(id, "stat") is { Length: > 0 } stat && stat[stat.LastIndexOf(')') + 2] is not ('Z' or 'X'))
         {

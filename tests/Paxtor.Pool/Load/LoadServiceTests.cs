@@ -18,7 +18,7 @@ public sealed class LoadServiceTests
         PoolNode a = await network.JoinAsync("a", start: node => AddAsync(loads, node));
         PoolNode b = await network.JoinAsync("b", PoolRole.Attached, node => AddAsync(loads, node));
         foreach (LoadService each in loads.Values)
-            await Until.TrueAsync(() =>
+            await Wait.UntilAsync(() =>
                 each.Read() is { Count: 3 } known && known.All(static m => m.Reported is not null)
             );
 
@@ -30,7 +30,7 @@ public sealed class LoadServiceTests
 
         foreach (LoadService each in loads.Values)
         {
-            await Until.TrueAsync(() => each.Read() is [{ Load: 100 }, { Load: 100 }, { Load: 0 }]);
+            await Wait.UntilAsync(() => each.Read() is [{ Load: 100 }, { Load: 100 }, { Load: 0 }]);
             Assert.Equal(b.Name, each.Choose());
         }
 
@@ -40,7 +40,7 @@ public sealed class LoadServiceTests
         );
         await loads[b.Name].DisposeAsync();
         await b.DisposeAsync();
-        await Until.TrueAsync(() => loads[a.Name].Read().Count == 2 && loads[a.Name].Balancer.Read().Count == 2);
+        await Wait.UntilAsync(() => loads[a.Name].Read().Count == 2 && loads[a.Name].Balancer.Read().Count == 2);
         Assert.NotEqual(b.Name, loads[a.Name].Choose());
         foreach (LoadService each in loads.Values)
             await each.DisposeAsync();
@@ -81,14 +81,14 @@ public sealed class LoadServiceTests
         await AddAsync(loads, network.Master);
         PoolNode a = await network.JoinAsync("a", start: node => AddAsync(loads, node));
         LoadService master = loads[network.Master.Name];
-        await Until.TrueAsync(() => Known() is not null);
+        await Wait.UntilAsync(() => Known() is not null);
         long first = Known()!.Number;
 
         // A report is made in each interval; when one with work comes, it is the first to come since.
-        await Until.TrueAsync(() => loads[a.Name].Queue.Report().Number > first + 20);
+        await Wait.UntilAsync(() => loads[a.Name].Queue.Report().Number > first + 20);
         long lastIdle = loads[a.Name].Queue.Report().Number;
         loads[a.Name].Queue.Arrived();
-        await Until.TrueAsync(() => Known()!.Ready == 1);
+        await Wait.UntilAsync(() => Known()!.Ready == 1);
         // The first report of each member, and those with work. A member with work reports in each interval.
         long heard = master.Heard;
         Assert.InRange(heard, 2, 2 + Known()!.Number - lastIdle);

@@ -32,7 +32,7 @@ public sealed class AttachTests
             Assert.Equal(["a@localhost", "b@localhost", "joined-master@localhost"], Names(pool));
 
             await b.DisposeAsync();
-            await Until.TrueAsync(() => !Names(pool).Contains("b@localhost"));
+            await Wait.UntilAsync(() => !Names(pool).Contains("b@localhost"));
 
             PoolException refused = await Assert.ThrowsAsync<PoolException>(() => pool.AttachAsync("b@localhost"));
             Assert.Contains("b@localhost cannot be attached", refused.Message, StringComparison.Ordinal);

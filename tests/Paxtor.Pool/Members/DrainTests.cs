@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Paxtor.Pool.Tests.Jobs;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pools;
@@ -7,10 +6,8 @@ using Paxtor.Workers;
 namespace Paxtor.Pool.Tests.Members;
 
 /// <summary>Members that get no new jobs, and leave the pool when they have finished their own.</summary>
-public sealed partial class DrainTests
+public sealed class DrainTests
 {
-    private const int SIGKILL = 9;
-
     /// <summary>
     /// The master and another worker map, and the master starts single jobs. A job that runs a second time fails.
     /// </summary>
@@ -33,7 +30,7 @@ public sealed partial class DrainTests
             {
                 string node = i % 2 == 0 ? "drained-2@localhost" : "drained-3@localhost";
                 await pool.RunAsync(() => Chores.Sum(1), new JobOptions { Node = node });
-                await pool.DrainAsync(node).WaitAsync(LocalNetwork.TestTimeout);
+                await pool.DrainAsync(node).WaitAsync(Wait.Limit);
                 Assert.DoesNotContain(pool.Members, m => m.Node == node);
                 Assert.Equal(2, workers.Programs.Length);
                 PoolStartReport again = await pool.StartWorkersAsync([host]);
@@ -80,7 +77,7 @@ public sealed partial class DrainTests
         {
             string first = Path.Combine(folder, "first");
             Task<string> job = pool.RunAsync(() => Chores.RunOnce(folder), new JobOptions { RunAgainWhenLost = true });
-            await Until.TrueAsync(() => File.Exists(first));
+            await Wait.UntilAsync(() => File.Exists(first));
             string[] ran = (await File.ReadAllTextAsync(first)).Split(' ');
             Task drained = pool.DrainAsync(ran[1]);
             Assert.True(Shown(pool).Members.Single(m => m.Node == ran[1]).IsDraining);
@@ -92,9 +89,9 @@ public sealed partial class DrainTests
             Assert.Contains("being drained", Assert.Single(early.Failures).Reason, StringComparison.Ordinal);
             Assert.False(drained.IsCompleted);
 
-            Assert.Equal(0, Kill(int.Parse(ran[0], System.Globalization.CultureInfo.InvariantCulture), SIGKILL));
-            Assert.Equal("the first has ended", await job.WaitAsync(LocalNetwork.TestTimeout));
-            await drained.WaitAsync(LocalNetwork.TestTimeout);
+            Signals.Send(int.Parse(ran[0], System.Globalization.CultureInfo.InvariantCulture), Signals.SIGKILL);
+            Assert.Equal("the first has ended", await job.WaitAsync(Wait.Limit));
+            await drained.WaitAsync(Wait.Limit);
             Assert.False(pool.Member.ExpectsWorkers);
             Assert.Single(workers.Programs);
         }
@@ -154,13 +151,13 @@ public sealed partial class DrainTests
             () => Work.WaitAsync("lent", default),
             new JobOptions { Node = attached.Name }
         );
-        await Work.Gate("lent begun").Task.WaitAsync(LocalNetwork.TestTimeout);
+        await Work.Gate("lent begun").Task.WaitAsync(Wait.Limit);
         Task drained = pool.DrainAsync(attached.Name);
         Assert.Equal(pool.Node, await pool.RunAsync(() => Work.Where()));
         Assert.False(drained.IsCompleted);
         Work.Gate("lent").SetResult("done");
         Assert.Equal("done", await job);
-        await drained.WaitAsync(LocalNetwork.TestTimeout);
+        await drained.WaitAsync(Wait.Limit);
         Assert.Equal(AttachResult.Attached, await pool.AttachAsync(attached.Name));
     }
 
@@ -174,7 +171,4 @@ public sealed partial class DrainTests
             Hosts = [host],
             Arguments = [workers.Tag],
         };
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

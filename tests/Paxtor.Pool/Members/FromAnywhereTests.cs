@@ -27,7 +27,7 @@ public sealed class FromAnywhereTests
         );
 
         await pool.SpawnAsync(() => Chores.StopThePoolAsync());
-        await pool.Stopped.WaitAsync(LocalNetwork.TestTimeout);
+        await pool.Stopped.WaitAsync(Wait.Limit);
         await workers.GoneAsync();
     }
 }

@@ -57,12 +57,12 @@ public sealed class MemberEndTimesTests
         time.Advance(Surely - TimeSpan.FromMilliseconds(1));
         Assert.False(ended.IsCompleted);
         time.Advance(TimeSpan.FromMilliseconds(1));
-        Assert.True(SpinWait.SpinUntil(() => ended.IsCompletedSuccessfully, LocalNetwork.TestTimeout));
+        Assert.True(SpinWait.SpinUntil(() => ended.IsCompletedSuccessfully, Wait.Limit));
 
         ends.Begin(new PoolMemberInfo("a@h", PoolRole.Worker, 2));
         ended = ends.WhenEndedAsync("a@h", default);
         ends.End("a@h", 2);
-        Assert.True(SpinWait.SpinUntil(() => ended.IsCompletedSuccessfully, LocalNetwork.TestTimeout));
+        Assert.True(SpinWait.SpinUntil(() => ended.IsCompletedSuccessfully, Wait.Limit));
     }
 
     /// <summary>
@@ -96,7 +96,7 @@ public sealed class MemberEndTimesTests
         time.Advance(TimeSpan.FromSeconds(7));
         Assert.False(both.IsCompleted);
         time.Advance(TimeSpan.FromSeconds(5));
-        Assert.True(SpinWait.SpinUntil(() => both.IsCompletedSuccessfully, LocalNetwork.TestTimeout));
+        Assert.True(SpinWait.SpinUntil(() => both.IsCompletedSuccessfully, Wait.Limit));
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class MemberEndTimesTests
         time.Advance(TimeSpan.FromSeconds(11));
         Assert.False(ended.IsCompleted);
         time.Advance(TimeSpan.FromSeconds(1));
-        Assert.True(SpinWait.SpinUntil(() => ended.IsCompletedSuccessfully, LocalNetwork.TestTimeout));
+        Assert.True(SpinWait.SpinUntil(() => ended.IsCompletedSuccessfully, Wait.Limit));
     }
 
     [Fact]

@@ -19,12 +19,12 @@ public sealed class PoolNodeTests
         await a.DisposeAsync();
         await UntilAsync(network.Master, all[0], all[2]);
         await UntilAsync(b, all[0], all[2]);
-        Assert.Contains("left", await a.MasterLost.WaitAsync(LocalNetwork.TestTimeout), StringComparison.Ordinal);
+        Assert.Contains("left", await a.MasterLost.WaitAsync(Wait.Limit), StringComparison.Ordinal);
 
         await network.Master.DisposeAsync();
         Assert.Contains(
             "test-master@localhost",
-            await b.MasterLost.WaitAsync(LocalNetwork.TestTimeout),
+            await b.MasterLost.WaitAsync(Wait.Limit),
             StringComparison.Ordinal
         );
     }
@@ -58,7 +58,7 @@ public sealed class PoolNodeTests
         PoolNode a = await network.JoinAsync("a");
         PoolNode b = await network.JoinAsync("b");
         await UntilAsync(a, "0 0 test-master@localhost", "1 0 a@localhost", "1 0 b@localhost");
-        Task<WorkerEnd?> soon = a.HowEndedAsync(b.Name, b.Incarnation, LocalNetwork.TestTimeout);
+        Task<WorkerEnd?> soon = a.HowEndedAsync(b.Name, b.Incarnation, Wait.Limit);
         Assert.False(a.ExpectsWorkers);
         await b.DisposeAsync();
         await UntilAsync(a, "0 0 test-master@localhost", "1 0 a@localhost");
@@ -67,7 +67,7 @@ public sealed class PoolNodeTests
         Assert.Null(await a.HowEndedAsync(b.Name, b.Incarnation, TimeSpan.FromMilliseconds(10)));
         Assert.False(end.IsCompleted);
         network.Master.Ends.End(b.Name, b.Incarnation, WorkerEnd.Of(137, ["one", "two"]));
-        foreach (WorkerEnd? known in await Task.WhenAll(soon, end).WaitAsync(LocalNetwork.TestTimeout))
+        foreach (WorkerEnd? known in await Task.WhenAll(soon, end).WaitAsync(Wait.Limit))
         {
             Assert.StartsWith("killed by signal 9", known?.Reason, StringComparison.Ordinal);
             Assert.Equal(["one", "two"], known!.LastLines);
@@ -81,7 +81,7 @@ public sealed class PoolNodeTests
             (IReadOnlyList<PoolMemberInfo> members, Task changed) = node.Table.Read();
             if (MemberListFormat.Write(members).Split('\n').SequenceEqual(expected))
                 return;
-            await changed.WaitAsync(LocalNetwork.TestTimeout);
+            await changed.WaitAsync(Wait.Limit);
         }
     }
 }

@@ -8,8 +8,6 @@ namespace Paxtor.Pool.Tests.Output;
 /// <summary>What jobs print appears where they were started.</summary>
 public sealed class OutputTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Fact]
     public async Task Print_AppearsWhereTheJobWasStarted_InOrder_BeforeItsResult()
     {
@@ -112,7 +110,7 @@ public sealed class OutputTests
         await closed.DisposeAsync();
         await network
             .Pool.RunAsync(() => Printing.Lines("x", 2), new JobOptions { Output = closed })
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
     }
 }
 

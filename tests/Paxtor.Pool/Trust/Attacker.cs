@@ -43,7 +43,7 @@ internal sealed class Attacker : IAsyncDisposable
             NullLoggerFactory.Instance
         );
         foreach (string victim in victims)
-            await node.Node.WhenMemberAsync(victim, default).WaitAsync(LocalNetwork.TestTimeout);
+            await node.Node.WhenMemberAsync(victim, default).WaitAsync(Wait.Limit);
         return new Attacker(node);
     }
 
@@ -70,7 +70,7 @@ internal sealed class Attacker : IAsyncDisposable
             .Get<IJobHost>(ProcessRef.Named(IJobHost.Name, victim))
             .StartAsync(RequestOf(call, origin));
         if (reply.Refusal is null)
-            await Processes.WaitForExitAsync(reply.Pid).WaitAsync(LocalNetwork.TestTimeout);
+            await Processes.WaitForExitAsync(reply.Pid).WaitAsync(Wait.Limit);
         return reply.Refusal;
     }
 
@@ -95,7 +95,7 @@ internal sealed class Attacker : IAsyncDisposable
         // The reason of an exit is known only to those that have waited for it.
         Task<ExitReason> end = Processes.WaitForExitAsync(starter);
         watched.SetResult();
-        return await end.WaitAsync(LocalNetwork.TestTimeout);
+        return await end.WaitAsync(Wait.Limit);
     }
 
     public async ValueTask DisposeAsync()

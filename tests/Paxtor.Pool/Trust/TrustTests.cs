@@ -9,8 +9,6 @@ namespace Paxtor.Pool.Tests.Trust;
 /// <summary>What members can have run on the master and on attached nodes.</summary>
 public sealed class TrustTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -62,7 +60,7 @@ public sealed class TrustTests
             new PoolOptions { Name = "trust-marked", Hosts = [] }
         );
         await using Attacker attacker = await Attacker.JoinAsync(pool, pool.Node);
-        Assert.Equal(pool.Node, await pool.RunAsync(() => Work.Where()).WaitAsync(TestTimeout));
+        Assert.Equal(pool.Node, await pool.RunAsync(() => Work.Where()).WaitAsync(Wait.Limit));
         Assert.Null(
             await attacker.AskAsync(
                 pool.Node,
@@ -108,15 +106,15 @@ public sealed class TrustTests
         await using JobNetwork network = await JobNetwork.StartAsync(workers: 2, masterTakesJobs: true);
         IPool worker = network.Pools[1];
         JobOptions onMaster = new() { Node = network.MasterNode.Name };
-        Assert.Equal(onMaster.Node, await worker.RunAsync(() => Marked.Where(), onMaster).WaitAsync(TestTimeout));
+        Assert.Equal(onMaster.Node, await worker.RunAsync(() => Marked.Where(), onMaster).WaitAsync(Wait.Limit));
         JobCodeException refused = await Assert.ThrowsAsync<JobCodeException>(() =>
-            worker.RunAsync(() => Work.Where(), onMaster).WaitAsync(TestTimeout)
+            worker.RunAsync(() => Work.Where(), onMaster).WaitAsync(Wait.Limit)
         );
         Assert.Contains("mark it with [PoolJob]", refused.Message, StringComparison.Ordinal);
 
         // As many as surely reach each member that takes them.
         string[] nodes = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => worker.RunAsync(() => Work.Where())))
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         Assert.DoesNotContain(onMaster.Node, nodes);
         await foreach (JobResult<int, string> result in worker.MapAsync(Enumerable.Range(0, 100), _ => Work.Where()))
             Assert.NotEqual(onMaster.Node, result.Node);
@@ -140,9 +138,9 @@ public sealed class TrustTests
         };
         await using WorkerPool pool = await WorkerPool.StartAsync(options);
         await pool.AttachAsync(a.Node.Name);
-        Assert.Equal(a.Node.Name, await pool.RunAsync(() => Marked.Where()).WaitAsync(TestTimeout));
+        Assert.Equal(a.Node.Name, await pool.RunAsync(() => Marked.Where()).WaitAsync(Wait.Limit));
         JobCodeException refused = await Assert.ThrowsAsync<JobCodeException>(() =>
-            pool.RunAsync(() => Work.Where()).WaitAsync(TestTimeout)
+            pool.RunAsync(() => Work.Where()).WaitAsync(Wait.Limit)
         );
         Assert.Contains("mark it with [PoolJob]", refused.Message, StringComparison.Ordinal);
         refused = await Assert.ThrowsAsync<JobCodeException>(async () =>
@@ -155,7 +153,7 @@ public sealed class TrustTests
             [PoolMemberKind.Master, PoolMemberKind.Attached, PoolMemberKind.Attached],
             pool.Members.Select(static m => m.Kind)
         );
-        Assert.Equal(open.Node.Name, await pool.RunAsync(() => Work.Where()).WaitAsync(TestTimeout));
+        Assert.Equal(open.Node.Name, await pool.RunAsync(() => Work.Where()).WaitAsync(Wait.Limit));
     }
 
     private static MethodInfo Method(string name) => typeof(Marked).GetMethod(name)!;

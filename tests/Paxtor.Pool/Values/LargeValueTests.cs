@@ -12,7 +12,6 @@ namespace Paxtor.Pool.Tests.Values;
 /// <summary>Jobs with large arguments and results.</summary>
 public sealed class LargeValueTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
     private static readonly ConcurrentDictionary<object, int> Seen = new(ReferenceEqualityComparer.Instance);
 
     [Fact]
@@ -64,10 +63,10 @@ public sealed class LargeValueTests
         byte[] large = new byte[40_000_000];
         new Random(7).NextBytes(large);
         Task<byte[]>[] runs = [.. Enumerable.Range(0, 3).Select(_ => network.Pool.RunAsync(() => Work.Echo(large)))];
-        Assert.Equal(5, await network.Pool.RunAsync(() => Work.Add(2, 3)).WaitAsync(TestTimeout));
+        Assert.Equal(5, await network.Pool.RunAsync(() => Work.Add(2, 3)).WaitAsync(Wait.Limit));
         foreach (Task<byte[]> run in runs)
         {
-            byte[] result = await run.WaitAsync(TestTimeout);
+            byte[] result = await run.WaitAsync(Wait.Limit);
             Assert.True(large.AsSpan().SequenceEqual(result));
         }
 
@@ -80,11 +79,11 @@ public sealed class LargeValueTests
         await using JobNetwork network = await JobNetwork.StartAsync();
         byte[] large = new byte[20_000_000];
         Pid pid = await network.Pool.SpawnAsync(() => HoldAsync("large spawn", large));
-        Assert.Equal("20000000", await Work.Gate("large spawn begun").Task.WaitAsync(TestTimeout));
+        Assert.Equal("20000000", await Work.Gate("large spawn begun").Task.WaitAsync(Wait.Limit));
         Assert.Equal(1, network.Dispatchers[0].Values.Count);
         Work.Gate("large spawn").SetResult("");
-        await network.Pool.Processes.WaitForExitAsync(pid).WaitAsync(TestTimeout);
-        await Until.TrueAsync(() => network.Dispatchers[0].Values.Count == 0);
+        await network.Pool.Processes.WaitForExitAsync(pid).WaitAsync(Wait.Limit);
+        await Wait.UntilAsync(() => network.Dispatchers[0].Values.Count == 0);
         Assert.Equal(0, network.Dispatchers[1].Runner.Values.Count);
     }
 
@@ -94,12 +93,12 @@ public sealed class LargeValueTests
         await using JobNetwork network = await JobNetwork.StartAsync();
         using CancellationTokenSource source = new();
         Task<byte[]> run = network.Pool.RunAsync(() => ReturnLaterAsync("large dropped"), null, source.Token);
-        await Work.Gate("large dropped begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate("large dropped begun").Task.WaitAsync(Wait.Limit);
         await source.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
         Work.Gate("large dropped").SetResult("");
-        await Until.TrueAsync(() => network.Dispatchers[1].Runner.Queue.Unended == 0);
-        Assert.Equal(5, await network.Pool.RunAsync(() => Work.Add(2, 3)).WaitAsync(TestTimeout));
+        await Wait.UntilAsync(() => network.Dispatchers[1].Runner.Queue.Unended == 0);
+        Assert.Equal(5, await network.Pool.RunAsync(() => Work.Add(2, 3)).WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -121,9 +120,9 @@ public sealed class LargeValueTests
             );
         Assert.Null(started.Refusal);
         // The output is shown before the job ends. A StringWriter must not be read while it is written.
-        await network.Pool.Processes.WaitForExitAsync(started.Pid).WaitAsync(TestTimeout);
+        await network.Pool.Processes.WaitForExitAsync(started.Pid).WaitAsync(Wait.Limit);
         Assert.Contains($"could not be fetched from {asker.Node}", network.Output.ToString(), StringComparison.Ordinal);
-        Assert.Equal(large, await network.Pool.RunAsync(() => Work.Echo(large)).WaitAsync(TestTimeout));
+        Assert.Equal(large, await network.Pool.RunAsync(() => Work.Echo(large)).WaitAsync(Wait.Limit));
     }
 
     [Fact]

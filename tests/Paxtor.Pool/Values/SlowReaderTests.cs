@@ -22,7 +22,7 @@ public sealed class SlowReaderTests
             Assert.True(await results.MoveNextAsync());
             // The reader does nothing now. Jobs begin until the limit is reached, and then no more.
             int usual = (int)(MapResults<int, byte[]>.BytesMax / ResultBytes);
-            await Until.TrueAsync(() =>
+            await Wait.UntilAsync(() =>
                 Volatile.Read(ref ran) >= usual - 8 && network.Dispatchers.All(static d => d.Runner.Queue.Unended == 0)
             );
             Assert.InRange(Volatile.Read(ref ran), usual - 8, usual + 8);

@@ -24,7 +24,7 @@ public sealed class AcceptLoopTests
         {
             if (accepts.TryDequeue(out Func<Socket>? next))
                 return next();
-            closed.Wait(LocalNetwork.TestTimeout);
+            closed.Wait(Wait.Limit);
             throw new ObjectDisposedException("listener");
         }
 
@@ -50,10 +50,10 @@ public sealed class AcceptLoopTests
         {
             IsBackground = true,
         }.Start();
-        await second.Task.WaitAsync(LocalNetwork.TestTimeout);
+        await second.Task.WaitAsync(Wait.Limit);
         loop.Dispose();
         closed.Release();
-        await ended.Task.WaitAsync(LocalNetwork.TestTimeout);
+        await ended.Task.WaitAsync(Wait.Limit);
         Assert.Equal([LogLevel.Debug, LogLevel.Error], log.Levels);
     }
 

@@ -40,7 +40,7 @@ public sealed class LifelineServerTests
             await stranger.SendAsync((byte[])[0x16, 0x03]);
         }
 
-        Assert.True(await IsClosedAsync(strangers[0]).WaitAsync(LocalNetwork.TestTimeout));
+        Assert.True(await IsClosedAsync(strangers[0]).WaitAsync(Wait.Limit));
 
         using TlsIdentity identity = secret.CreateIdentity(Worker, TimeProvider.System)!;
         using TcpClient client = new();
@@ -50,7 +50,7 @@ public sealed class LifelineServerTests
         await lifeline.WriteAsync(LifelineFormat.Hello(Worker, incarnation: 1));
         await lifeline.WriteAsync((byte[])[LifelineFormat.Beat]);
         byte[] answer = new byte[1];
-        await lifeline.ReadExactlyAsync(answer).AsTask().WaitAsync(LocalNetwork.TestTimeout);
+        await lifeline.ReadExactlyAsync(answer).AsTask().WaitAsync(Wait.Limit);
         Assert.Equal(LifelineFormat.Kept, answer[0]);
         foreach (Socket stranger in strangers)
             stranger.Dispose();

@@ -1,27 +1,23 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
 
 /// <summary>Three shells stand for a master, the shell of its worker, and the worker.</summary>
-public sealed partial class MasterParentTests
+public sealed class MasterParentTests
 {
-    private const int SIGKILL = 9;
-    private const int SIGSTOP = 19;
-
     [Fact]
     public async Task Master_PausedAndThenKilled_HasEndedOnlyThen()
     {
         using Family family = await Family.StartAsync();
         MasterParent parent = MasterParent.Find(family.Worker, family.Master)!;
         Assert.False(parent.HasEnded);
-        Assert.Equal(0, Kill(family.Master, SIGSTOP));
+        Signals.Send(family.Master, Signals.SIGSTOP);
         Assert.False(parent.HasEnded);
-        Assert.Equal(0, Kill(family.Master, SIGKILL));
-        await Until.TrueAsync(() => parent.HasEnded);
+        Signals.Send(family.Master, Signals.SIGKILL);
+        await Wait.UntilAsync(() => parent.HasEnded);
     }
 
     /// <summary>The worker has another parent then. That parent's parent is not the master either.</summary>
@@ -30,7 +26,7 @@ public sealed partial class MasterParentTests
     {
         using Family family = await Family.StartAsync();
         MasterParent parent = MasterParent.Find(family.Worker, family.Master)!;
-        Assert.Equal(0, Kill(family.Shell, SIGKILL));
+        Signals.Send(family.Shell, Signals.SIGKILL);
         await WorkerProcesses.EndedAsync(family.Shell);
         Assert.False(parent.HasEnded);
         Assert.Null(MasterParent.Find(family.Worker, family.Master));
@@ -44,9 +40,6 @@ public sealed partial class MasterParentTests
         // A process of that number runs here, too.
         Assert.Null(MasterParent.Find(family.Worker, Environment.ProcessId));
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 
     private sealed record Family(Process Process, int Master, int Shell, int Worker) : IDisposable
     {
@@ -70,7 +63,7 @@ public sealed partial class MasterParentTests
         public void Dispose()
         {
             foreach (int process in (int[])[Master, Shell, Worker])
-                _ = Kill(process, SIGKILL);
+                Signals.TrySend(process, Signals.SIGKILL);
             Process.Dispose();
         }
     }

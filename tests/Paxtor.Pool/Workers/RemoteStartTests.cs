@@ -126,10 +126,10 @@ public sealed class RemoteStartTests(ITestOutputHelper output)
                 pool.RunAsync(() => Chores.Die("fail fast"), new JobOptions { Node = node })
             );
             Assert.Equal(node, lost.Node);
-            WorkerEnd? end = await pool.Member.WhenEndedAsync(node).WaitAsync(LocalNetwork.TestTimeout);
+            WorkerEnd? end = await pool.Member.WhenEndedAsync(node).WaitAsync(Wait.Limit);
             Assert.StartsWith("ended with code 134", end?.Reason, StringComparison.Ordinal);
             Assert.Contains(end!.LastLines, static l => l.Contains("had enough", StringComparison.Ordinal));
-            await Until.TrueAsync(() => pool.Member.Members.Count == 2);
+            await Wait.UntilAsync(() => pool.Member.Members.Count == 2);
             Assert.Equal(3, await pool.RunAsync(() => Chores.Add(1, 2), new JobOptions { Node = node }));
         }
 

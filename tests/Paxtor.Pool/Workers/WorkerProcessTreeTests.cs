@@ -17,9 +17,9 @@ public sealed class WorkerProcessTreeTests
         using Process program = Process.Start(start)!;
         // The start returns while the program is in exec. Its environment is empty then.
         string environment = $"/proc/{program.Id}/environ";
-        await Until.TrueAsync(() => File.ReadAllText(environment).Contains(id, StringComparison.Ordinal));
+        await Wait.UntilAsync(() => File.ReadAllText(environment).Contains(id, StringComparison.Ordinal));
         Assert.Equal(0, WorkerProcessTree.Kill(id, mark: 0, since: 0, isAlone: false));
         Assert.Equal(1, WorkerProcessTree.Kill(id, mark: 0, since: 0, isAlone: true));
-        await program.WaitForExitAsync().WaitAsync(LocalNetwork.TestTimeout);
+        await program.WaitForExitAsync().WaitAsync(Wait.Limit);
     }
 }

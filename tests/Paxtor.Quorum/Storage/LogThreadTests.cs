@@ -7,7 +7,6 @@ namespace Paxtor.Quorum.Tests.Storage;
 /// <summary>The real thread, on a real directory where the disk itself matters.</summary>
 public sealed class LogThreadTests : IDisposable
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
     private static readonly StorageOptions Options = new()
     {
         SegmentBytes = 256 << 10,
@@ -161,7 +160,7 @@ public sealed class LogThreadTests : IDisposable
             lock (gate)
             {
                 while (!condition(this))
-                    Assert.True(Monitor.Wait(gate, TestTimeout), $"Nothing happened; last {Last}, error {Error}");
+                    Assert.True(Monitor.Wait(gate, Wait.Limit), $"Nothing happened; last {Last}, error {Error}");
             }
         }
 

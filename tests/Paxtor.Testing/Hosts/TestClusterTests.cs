@@ -5,8 +5,6 @@ namespace Paxtor.Testing.Tests.Hosts;
 /// <summary>A cluster for the tests of applications, by its nodes.</summary>
 public sealed class TestClusterTests : IAsyncDisposable
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     private readonly TestCluster cluster = new();
 
     public ValueTask DisposeAsync() => cluster.DisposeAsync();
@@ -19,7 +17,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         LockHandle held = await a.Locks.AcquireAsync("report");
         Assert.Null(await b.Locks.TryAcquireAsync("report"));
         await held.DisposeAsync();
-        await using LockHandle next = await b.Locks.AcquireAsync("report", TestTimeout);
+        await using LockHandle next = await b.Locks.AcquireAsync("report", Wait.Limit);
         Assert.True(next.Token > held.Token);
     }
 
@@ -37,7 +35,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         else
             cluster.CutOff("a");
         Assert.False(held.IsHeld);
-        await using LockHandle taken = await next.WaitAsync(TestTimeout);
+        await using LockHandle taken = await next.WaitAsync(Wait.Limit);
         Assert.True(held.Lost.IsCancellationRequested);
     }
 
@@ -48,14 +46,14 @@ public sealed class TestClusterTests : IAsyncDisposable
         PaxtorNode b = await cluster.StartNodeAsync("b");
         LockHandle held = await a.Locks.AcquireAsync("report");
         cluster.Pause("a");
-        await using (LockHandle taken = await b.Locks.AcquireAsync("report", TestTimeout))
+        await using (LockHandle taken = await b.Locks.AcquireAsync("report", Wait.Limit))
             Assert.True(taken.Token > held.Token);
         Assert.True(held.IsHeld);
         TaskCompletionSource lost = new();
         await using CancellationTokenRegistration registration = held.Lost.Register(lost.SetResult);
         cluster.Heal();
-        await lost.Task.WaitAsync(TestTimeout);
-        await using LockHandle again = await a.Locks.AcquireAsync("report", TestTimeout);
+        await lost.Task.WaitAsync(Wait.Limit);
+        await using LockHandle again = await a.Locks.AcquireAsync("report", Wait.Limit);
     }
 
     [Fact]
@@ -65,7 +63,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         PaxtorNode b = await cluster.StartNodeAsync("b");
         LockResult held = await a.Locks.LockAsync("report", new LockOptions { OnLost = OnLost.FailFast });
         cluster.CutOff("a");
-        await using LockHandle next = await b.Locks.AcquireAsync("report", TestTimeout);
+        await using LockHandle next = await b.Locks.AcquireAsync("report", Wait.Limit);
         Assert.False(held.Handle!.IsHeld);
     }
 
@@ -92,7 +90,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         cluster.CutOff(other.Name);
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => other.Locks.TryAcquireAsync("any"));
         cluster.Heal();
-        await using (await other.Locks.AcquireAsync("any", TestTimeout))
+        await using (await other.Locks.AcquireAsync("any", Wait.Limit))
             Assert.Equal(new Score(2, owner.Name), await other.Names.Get<ITally>("apples").AddAsync(1));
     }
 
@@ -110,7 +108,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         Assert.True(alarm.IsCompleted);
         Assert.False(late.IsCompleted);
         await cluster.AdvanceAsync(TimeSpan.FromHours(1));
-        await Assert.ThrowsAsync<TimeoutException>(() => late.WaitAsync(TestTimeout));
+        await Assert.ThrowsAsync<TimeoutException>(() => late.WaitAsync(Wait.Limit));
         await cluster.AdvanceAsync(TimeSpan.FromDays(9_000));
         Assert.True(held.IsHeld);
         Assert.InRange(cluster.Time.GetUtcNow() - before, TimeSpan.FromDays(9_001), TimeSpan.FromDays(9_002));
@@ -141,7 +139,7 @@ public sealed class TestClusterTests : IAsyncDisposable
             for (int j = 0; j < i % 10; j++)
                 await Task.Yield();
             own.Kill("a");
-            await own.DisposeAsync().AsTask().WaitAsync(TestTimeout);
+            await own.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
         }
     }
 
@@ -166,7 +164,7 @@ public sealed class TestClusterTests : IAsyncDisposable
                     PaxtorNode a = await own.StartNodeAsync("a");
                     PaxtorNode b = await own.StartNodeAsync("b");
                     LockHandle held = await a.Locks.AcquireAsync("report");
-                    Task<LockHandle> next = b.Locks.AcquireAsync("report", TestTimeout);
+                    Task<LockHandle> next = b.Locks.AcquireAsync("report", Wait.Limit);
                     await Task.WhenAll(
                         Enumerable.Range(0, 10).Select(async i => await (await b.Locks.AcquireAsync(i)).DisposeAsync())
                     );

@@ -45,7 +45,7 @@ public sealed class FloodTests
     {
         await using var voter = new TestNode("v@x", WithFewPlaces, securityOf("v@x"));
         await using var flood = new Flood(voter.Port, enough: 200);
-        await flood.Filled.WaitAsync(TestNode.TestTimeout);
+        await flood.Filled.WaitAsync(Wait.Limit);
         for (int i = 0; i < 10; i++)
         {
             await using var member = new TestNode($"m{i}@x", security: securityOf($"m{i}@x"));

@@ -52,7 +52,7 @@ internal sealed class RawClient : IDisposable
     public Task SayAsync(HandshakeMessage message) => SendAsync(HandshakeMessage.Encode(message));
 
     public Task<HandshakeMessage> HearAsync() =>
-        HandshakeStream.ReadAsync(Stream, CancellationToken.None).WaitAsync(TestNode.TestTimeout);
+        HandshakeStream.ReadAsync(Stream, CancellationToken.None).WaitAsync(Wait.Limit);
 
     /// <summary>
     /// Goes through a handshake that the node accepts; the client's name must make it the arbiter or not, as it likes.
@@ -76,7 +76,7 @@ internal sealed class RawClient : IDisposable
         try
         {
             int count;
-            while ((count = await Stream.ReadAsync(buffer).AsTask().WaitAsync(TestNode.TestTimeout)) > 0)
+            while ((count = await Stream.ReadAsync(buffer).AsTask().WaitAsync(Wait.Limit)) > 0)
                 all.Write(buffer, 0, count);
         }
         catch (IOException)

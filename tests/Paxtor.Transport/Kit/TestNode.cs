@@ -8,7 +8,6 @@ namespace Paxtor.Transport.Tests;
 /// </summary>
 public sealed class TestNode : INetworkHandler, IAsyncDisposable
 {
-    public static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
     private static int incarnations;
 
     private readonly List<(Func<TestNode, bool> Condition, TaskCompletionSource Done)> waits = [];
@@ -43,7 +42,7 @@ public sealed class TestNode : INetworkHandler, IAsyncDisposable
 
     public TcpNetwork Network { get; }
 
-    public LogSink Log { get; } = new();
+    public TestLog Log { get; } = new(Microsoft.Extensions.Logging.LogLevel.Trace);
 
     public string Name => Options.LocalName;
 
@@ -150,7 +149,7 @@ public sealed class TestNode : INetworkHandler, IAsyncDisposable
             },
             (Node: this, Function: function, Done: done)
         );
-        return done.Task.WaitAsync(TestTimeout);
+        return done.Task.WaitAsync(Wait.Limit);
     }
 
     /// <summary>Waits until something holds, looked at on the loop after each event.</summary>
@@ -171,7 +170,7 @@ public sealed class TestNode : INetworkHandler, IAsyncDisposable
         );
         try
         {
-            await done.Task.WaitAsync(TestTimeout);
+            await done.Task.WaitAsync(Wait.Limit);
         }
         catch (TimeoutException)
         {

@@ -5,7 +5,7 @@ namespace Paxtor.Transport.Tests;
 public class LogLevelTests
 {
     private readonly Clock clock = new();
-    private readonly LogSink log = new();
+    private readonly TestLog log = new(Microsoft.Extensions.Logging.LogLevel.Trace);
 
     [Fact]
     public void A_name_that_does_not_resolve_is_a_warning_and_a_refused_connection_is_not()

@@ -71,7 +71,7 @@ public sealed class LossTests
             n.Loop.CreateTimer(_ => passed.SetResult(), null).Arm(TimeSpan.FromSeconds(6));
             return true;
         });
-        await passed.Task.WaitAsync(TestNode.TestTimeout);
+        await passed.Task.WaitAsync(Wait.Limit);
         Assert.Equal((1, 0), await a.RunAsync(n => (n.Connects, n.Disconnects)));
         Assert.Equal((1, 0), await b.RunAsync(n => (n.Connects, n.Disconnects)));
     }
@@ -137,14 +137,14 @@ public sealed class LossTests
                 Incarnation = 1,
                 DrainTimeout = TimeSpan.FromMilliseconds(100),
             },
-            new LogSink()
+            new TestLog()
         );
         network.Start(new Deadly());
         loop.Post(static s => s.network.Open("b@x", s.Endpoint), (network, b.Endpoint));
         await b.UntilConnectedAsync("a@x");
         loop.Post<object?>(static _ => throw new InvalidOperationException("on purpose"), null);
-        await failed.Task.WaitAsync(TestNode.TestTimeout);
-        await network.DisposeAsync().AsTask().WaitAsync(TestNode.TestTimeout);
+        await failed.Task.WaitAsync(Wait.Limit);
+        await network.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
         await b.UntilAsync(n => n.Disconnects == 1);
     }
 
@@ -158,7 +158,7 @@ public sealed class LossTests
         await a.UntilConnectedAsync("b@x");
         proxy.Silent = true;
         Assert.True(await a.SendAsync(peer, "into the void"));
-        await a.DisposeAsync().AsTask().WaitAsync(TestNode.TestTimeout);
+        await a.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
         await a.DisposeAsync();
     }
 
@@ -166,8 +166,8 @@ public sealed class LossTests
     public async Task Disposal_without_start_or_peers_is_fine()
     {
         using var loop = new SerialLoop(TimeProvider.System, 1, e => throw e);
-        var network = new TcpNetwork(loop, new TcpNetworkOptions { LocalName = "a@x", Incarnation = 1 }, new LogSink());
-        await network.DisposeAsync().AsTask().WaitAsync(TestNode.TestTimeout);
+        var network = new TcpNetwork(loop, new TcpNetworkOptions { LocalName = "a@x", Incarnation = 1 }, new TestLog());
+        await network.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
         Assert.Throws<ObjectDisposedException>(() => network.Start(new Deadly()));
     }
 

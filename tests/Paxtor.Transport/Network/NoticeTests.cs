@@ -38,7 +38,7 @@ public sealed class NoticeTests
         NoticeConnection prepared;
         await using (var receiver = new TestNode("a@test"))
             prepared = await PrepareAsync(sender, receiver, "never sent");
-        await prepared.Ended.WaitAsync(TestNode.TestTimeout);
+        await prepared.Ended.WaitAsync(Wait.Limit);
         prepared.Dispose();
     }
 

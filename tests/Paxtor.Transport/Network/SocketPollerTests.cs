@@ -6,8 +6,6 @@ namespace Paxtor.Transport.Tests;
 
 public sealed class SocketPollerTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(1);
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -31,7 +29,7 @@ public sealed class SocketPollerTests
         await a.UntilConnectedAsync("b@x");
 
         // A node that still does something else, such as a timer, handles the frame on that thread.
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         while (!onPoller)
         {
             Assert.True(await a.SendAsync(peer, "x"));
@@ -60,7 +58,7 @@ public sealed class SocketPollerTests
         transport.SetCallbacks(received.SetResult, static () => { });
         Assert.True(transport.Receive(new byte[8], 0, 8));
         await peer.SendAsync(new byte[3]);
-        await received.Task.WaitAsync(TestTimeout);
+        await received.Task.WaitAsync(Wait.Limit);
         Assert.Equal(3, transport.Received);
         transport.Release();
     }
@@ -76,13 +74,13 @@ public sealed class SocketPollerTests
         await far.SendAsync(new byte[3]);
         far.Shutdown(SocketShutdown.Both);
         far.Dispose();
-        Assert.True(near.Poll(TestTimeout, SelectMode.SelectRead));
+        Assert.True(near.Poll(Wait.Limit, SelectMode.SelectRead));
         foreach (int expected in (int[])[3, 0])
         {
             TaskCompletionSource received = new(TaskCreationOptions.RunContinuationsAsynchronously);
             transport.SetCallbacks(received.SetResult, static () => { });
             if (transport.Receive(new byte[8], 0, 8))
-                await received.Task.WaitAsync(TestTimeout);
+                await received.Task.WaitAsync(Wait.Limit);
             Assert.Equal(expected, transport.Received);
         }
 
@@ -99,7 +97,7 @@ public sealed class SocketPollerTests
         transport.SetCallbacks(received.SetResult, static () => { });
         Assert.True(transport.Receive(new byte[8], 0, 8));
         transport.Abort();
-        await received.Task.WaitAsync(TestTimeout);
+        await received.Task.WaitAsync(Wait.Limit);
         Assert.Equal(-1, transport.Received);
         transport.Release();
     }

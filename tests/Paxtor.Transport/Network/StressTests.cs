@@ -118,7 +118,7 @@ public abstract class StressTests : IDisposable
         b.OnFrameLength = (_, _) =>
         {
             if (got++ == 0)
-                release.Wait(TestNode.TestTimeout);
+                release.Wait(Wait.Limit);
         };
         PeerId peer = await a.OpenAsync(b);
         await a.UntilConnectedAsync("b@x");

@@ -169,7 +169,7 @@ public sealed class CertificateTests : IDisposable
         await tls.WriteAsync(HandshakeMessage.Encode(new HandshakeMessage(Hello: RawClient.HelloOf("c@x", b))));
         HandshakeMessage answer = await HandshakeStream
             .ReadAsync(tls, CancellationToken.None)
-            .WaitAsync(TestNode.TestTimeout);
+            .WaitAsync(Wait.Limit);
         Assert.Equal(RefusalCode.Name, answer.Refusal?.Code);
         await b.Log.UntilAsync("its certificate does not name 'c@x'");
     }

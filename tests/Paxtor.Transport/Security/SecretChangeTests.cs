@@ -77,7 +77,7 @@ public sealed class SecretChangeTests
     public async Task A_renewal_that_has_failed_is_tried_again(bool isDialerFirst)
     {
         // A connection that is not renewed stays for twice this time.
-        static TcpNetworkOptions Patient(TcpNetworkOptions o) => o with { HandshakeTimeout = TestNode.TestTimeout };
+        static TcpNetworkOptions Patient(TcpNetworkOptions o) => o with { HandshakeTimeout = Wait.Limit };
         await using var a = new TestNode("a@x", Patient, Of("1"));
         await using var b = new TestNode("b@x", Patient, Of("1"));
         await a.OpenAsync(b);
@@ -183,7 +183,7 @@ public sealed class SecretChangeTests
     private static async Task ArriveAsync(TestNode from, PeerId peer, TestNode to, string text)
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        using CancellationTokenSource limit = new(TestNode.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         while (!await to.RunAsync(n => n.Frames.Contains((from.Name, text))))
         {
             await from.SendAsync(peer, text);
@@ -263,7 +263,7 @@ public sealed class SecretChangeTests
         await tls.WriteAsync(HandshakeMessage.Encode(new HandshakeMessage(Hello: RawClient.HelloOf("a@x", b))));
         HandshakeMessage answer = await HandshakeStream
             .ReadAsync(tls, CancellationToken.None)
-            .WaitAsync(TestNode.TestTimeout);
+            .WaitAsync(Wait.Limit);
         Assert.Equal(RefusalCode.Name, answer.Refusal?.Code);
         Assert.Equal(0, await b.RunAsync(n => n.Connects));
     }
@@ -293,7 +293,7 @@ public sealed class SecretChangeTests
     {
         string id = Of(secret).Accepted[0];
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
-        using CancellationTokenSource limit = new(TestNode.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         while (await node.RunAsync(n => n.Network.InfoOf(new PeerId(0)).Proof!.Authority) != id)
             await timer.WaitForNextTickAsync(limit.Token);
     }

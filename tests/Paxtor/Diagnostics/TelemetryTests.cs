@@ -13,8 +13,6 @@ namespace Paxtor.Tests.Diagnostics;
 /// <summary>What real nodes measure and trace, and that guide and dashboard speak of what there is.</summary>
 public sealed partial class TelemetryTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task LockRequest_IsOneTrace_FromTheCallToTheLeader()
     {
@@ -22,7 +20,7 @@ public sealed partial class TelemetryTests
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
         PaxtorNode client = await cluster.ClientAsync();
-        await (await client.Locks.AcquireAsync("formed", TestTimeout)).DisposeAsync();
+        await (await client.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
         using ActivitySource source = new("test.application");
         ConcurrentQueue<Activity> ended = [];
         using ActivityListener listener = new()
@@ -37,7 +35,7 @@ public sealed partial class TelemetryTests
         using (Activity work = source.StartActivity("work")!)
         {
             trace = work.TraceId;
-            await using LockHandle held = await client.Locks.AcquireAsync("traced", TestTimeout);
+            await using LockHandle held = await client.Locks.AcquireAsync("traced", Wait.Limit);
             Assert.Same(work, Activity.Current);
         }
 
@@ -83,7 +81,7 @@ public sealed partial class TelemetryTests
         await using LoopbackCluster cluster = new();
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
-        LockHandle held = await cluster.Nodes[0]!.Locks.AcquireAsync("k", TestTimeout);
+        LockHandle held = await cluster.Nodes[0]!.Locks.AcquireAsync("k", Wait.Limit);
         listener.RecordObservableInstruments();
         await held.DisposeAsync();
         // Made with the first singleton, and with the first call of another node.

@@ -38,7 +38,7 @@ public sealed class AddPaxtorTests
         ILocks locks = host.Services.GetRequiredService<ILocks>();
         Assert.Equal("starting", host.Services.GetRequiredService<PaxtorNode>().Status.Role);
         Assert.Throws<InvalidOperationException>(locks.CreateOwner);
-        Task<LockHandle> early = locks.AcquireAsync("k", TestHost.TestTimeout);
+        Task<LockHandle> early = locks.AcquireAsync("k", Wait.Limit);
         Task<Pid?> whereIs = locks.WhereIsAsync("other");
         Assert.False(early.IsCompleted);
         await host.StartAsync();
@@ -116,13 +116,13 @@ public sealed class AddPaxtorTests
         using IHost host = builder.Build();
         await host.StartAsync();
         ILocks orders = host.Services.GetRequiredKeyedService<ILocks>("orders");
-        await using LockHandle here = await orders.AcquireAsync("k", TestHost.TestTimeout);
+        await using LockHandle here = await orders.AcquireAsync("k", Wait.Limit);
         await using LockHandle there = await host
             .Services.GetRequiredKeyedService<ILocks>("stock")
-            .AcquireAsync("k", TestHost.TestTimeout);
+            .AcquireAsync("k", Wait.Limit);
         await using LockHandle unnamed = await host
             .Services.GetRequiredService<ILocks>()
-            .AcquireAsync("k", TestHost.TestTimeout);
+            .AcquireAsync("k", Wait.Limit);
         Assert.Equal("stock@localhost", host.Services.GetRequiredKeyedService<PaxtorNode>("stock").Name);
         Assert.Equal(
             "orders",
@@ -156,7 +156,7 @@ public sealed class AddPaxtorTests
         await host.StartAsync();
         await using LockHandle held = await host
             .Services.GetRequiredService<ILocks>()
-            .AcquireAsync("k", TestHost.TestTimeout);
+            .AcquireAsync("k", Wait.Limit);
         Assert.True(held.IsHeld);
         await host.StopAsync();
     }
@@ -185,7 +185,7 @@ public sealed class AddPaxtorTests
 
         private async Task OwnAsync()
         {
-            await using LockHandle held = await locks.AcquireAsync("k", TestHost.TestTimeout);
+            await using LockHandle held = await locks.AcquireAsync("k", Wait.Limit);
             tokens.Seen.Add(held.Token);
         }
     }

@@ -71,7 +71,7 @@ public sealed class ClusterSingletonTests
             absent.Configure
         );
         Assert.Empty(stage.Acts);
-        await host.StopAsync().WaitAsync(TestHost.TestTimeout);
+        await host.StopAsync().WaitAsync(Wait.Limit);
     }
 
     [Theory]
@@ -164,7 +164,7 @@ public sealed class ClusterSingletonTests
         if (onLost == OnLost.FailFast)
             Assert.Contains(
                 "\"stage\"",
-                (await fatal.Task.WaitAsync(TestHost.TestTimeout)).Message,
+                (await fatal.Task.WaitAsync(Wait.Limit)).Message,
                 StringComparison.Ordinal
             );
         else

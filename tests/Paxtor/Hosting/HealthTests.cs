@@ -5,7 +5,6 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Hosting;
 using Paxtor.Tests.Node;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Tests.Hosting;
 
@@ -88,7 +87,7 @@ public sealed class HealthTests
         await host.StartAsync();
         PaxtorNode node = host.Services.GetRequiredKeyedService<PaxtorNode>("orders");
         node.Failure!.Report(new IOException("The disk is gone."));
-        Assert.Equal("The disk is gone.", (await told.Task.WaitAsync(TestHost.TestTimeout)).Message);
+        Assert.Equal("The disk is gone.", (await told.Task.WaitAsync(Wait.Limit)).Message);
         HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(
             (HealthStatus.Unhealthy, HealthStatus.Unhealthy),
@@ -156,7 +155,7 @@ public sealed class HealthTests
 
     private static async Task UntilReadyAsync(PaxtorNode node)
     {
-        using CancellationTokenSource limit = new(TestHost.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while ((await ReadyAsync(node)).Status != HealthStatus.Healthy)
             await timer.WaitForNextTickAsync(limit.Token);

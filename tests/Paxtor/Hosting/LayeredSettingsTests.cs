@@ -5,7 +5,6 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Paxtor.Node;
 using Paxtor.Tests.Node;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Tests.Hosting;
 

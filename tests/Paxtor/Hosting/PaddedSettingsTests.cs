@@ -126,7 +126,7 @@ public sealed class PaddedSettingsTests : IDisposable
     private static async Task<long> TokenAsync(string directory)
     {
         await using PaxtorNode node = await PaxtorNode.StartAsync(Options(directory));
-        await using LockHandle held = await node.Locks.AcquireAsync("k", TestHost.TestTimeout);
+        await using LockHandle held = await node.Locks.AcquireAsync("k", Wait.Limit);
         return held.Token;
     }
 

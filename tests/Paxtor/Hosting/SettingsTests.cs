@@ -128,7 +128,7 @@ public sealed class SettingsTests
             await host.StartAsync();
             await using LockHandle held = await host
                 .Services.GetRequiredService<ILocks>()
-                .AcquireAsync("k", TestHost.TestTimeout);
+                .AcquireAsync("k", Wait.Limit);
             await host.StopAsync();
             return held.Token;
         }
@@ -160,7 +160,7 @@ public sealed class SettingsTests
             await host.StartAsync();
             await using LockHandle held = await host
                 .Services.GetRequiredService<ILocks>()
-                .AcquireAsync("k", TestHost.TestTimeout);
+                .AcquireAsync("k", Wait.Limit);
             await host.StopAsync();
             return held.Pid.Node;
         }
@@ -177,7 +177,7 @@ public sealed class SettingsTests
             await Task.WhenAll(hosts.Select(static h => h.StartAsync()));
             LockHandle[] held = await Task.WhenAll(
                 hosts.Select(static h =>
-                    h.Services.GetRequiredService<ILocks>().AcquireAsync("k", TestHost.TestTimeout)
+                    h.Services.GetRequiredService<ILocks>().AcquireAsync("k", Wait.Limit)
                 )
             );
             Assert.All(held, static h => Assert.True(h.IsHeld));

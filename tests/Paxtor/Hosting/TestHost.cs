@@ -10,8 +10,6 @@ namespace Paxtor.Tests.Hosting;
 /// </summary>
 internal static class TestHost
 {
-    public static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     /// <summary>A builder with the settings, the environment Production, and a log of its own.</summary>
     public static HostApplicationBuilder Builder(params (string Key, string Value)[] settings) =>
         Builder("Production", null, settings);

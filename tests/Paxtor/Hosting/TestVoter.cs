@@ -1,5 +1,3 @@
-using Paxtor.Tests.Ports;
-
 namespace Paxtor.Tests.Hosting;
 
 /// <summary>A voter that is the whole quorum, for hosts whose nodes are its clients.</summary>

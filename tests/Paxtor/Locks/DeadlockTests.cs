@@ -7,7 +7,7 @@ namespace Paxtor.Tests.Locks;
 /// <summary>Real deadlocks, and what the queues and the log say about them.</summary>
 public sealed class DeadlockTests
 {
-    private static readonly TimeSpan Bound = TestNode.TestTimeout;
+    private static readonly TimeSpan Bound = Wait.Limit;
 
     [Fact]
     public async Task TwoCallers_AreNamedWithTheirCalls_AndLogged()
@@ -41,7 +41,7 @@ public sealed class DeadlockTests
     [Fact]
     public async Task CallersOnTwoNodes_AreNamedByTheThird()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
+        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
         for (int i = 0; i < cluster.Nodes.Length; i++)
             await cluster.StartAsync(i);
         using CancellationTokenSource stop = new();

@@ -46,7 +46,7 @@ public sealed class ForgottenLockTests
             "the long wait to be logged"
         );
         await held.DisposeAsync();
-        await (await waits.WaitAsync(TestNode.TestTimeout)).DisposeAsync();
+        await (await waits.WaitAsync(Wait.Limit)).DisposeAsync();
     }
 
     private static Task<TestNode> StartAsync() =>
@@ -55,7 +55,7 @@ public sealed class ForgottenLockTests
     /// <summary>Collects garbage until the lock is free.</summary>
     private static async Task<LockHandle> AcquireCollectedAsync(ILocks locks, LockKey key)
     {
-        Task<LockHandle> next = locks.AcquireAsync(key, TestNode.TestTimeout);
+        Task<LockHandle> next = locks.AcquireAsync(key, Wait.Limit);
         await LoopbackCluster.UntilAsync(
             () =>
             {

@@ -1,5 +1,4 @@
 using Paxtor.Tests.Names;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Tests.Locks;
 

@@ -68,7 +68,7 @@ public sealed class PermanentNameTests
                 new NameOptions { Restart = NameRestart.Permanent }
             );
         Pid pid = await nodes["a"].Processes.Get<ICounter>(name).SelfAsync();
-        Assert.True(await nodes["b"].Names.RemoveAsync("cart").WaitAsync(TestNode.TestTimeout));
+        Assert.True(await nodes["b"].Names.RemoveAsync("cart").WaitAsync(Wait.Limit));
         Assert.Null(await nodes["a"].Names.LookupAsync("cart"));
         Assert.False(await nodes["a"].Processes.IsAliveAsync(pid));
         Assert.Equal(1, board.Lines.Count(static l => l == "start \"cart\""));
@@ -133,7 +133,7 @@ public sealed class PermanentNameTests
                             .AsTask()
                     )
             )
-            .WaitAsync(TestNode.TestTimeout);
+            .WaitAsync(Wait.Limit);
         await nodes.KillAsync("c");
         await board.Saw(
             static l => l.Count(static x => x.StartsWith("started", StringComparison.Ordinal)) == 2 * Count,
@@ -147,7 +147,7 @@ public sealed class PermanentNameTests
     internal static async Task<Pid?> UntilOtherAsync(PaxtorNode node, LockKey key, Pid? than)
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        using CancellationTokenSource limit = new(TestNode.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         Pid? pid = await node.Names.LookupAsync(key);
         while (pid is null || pid == than)
         {

@@ -37,9 +37,9 @@ public sealed class ResendableCallTests
             await timer.WaitForNextTickAsync();
         board.Open("gate");
 
-        await held.WaitAsync(TestNode.TestTimeout);
-        Assert.Equal(ExitReason.Shutdown, await ended.WaitAsync(TestNode.TestTimeout));
-        int[] sums = await Task.WhenAll([.. waiting, last]).WaitAsync(TestNode.TestTimeout);
+        await held.WaitAsync(Wait.Limit);
+        Assert.Equal(ExitReason.Shutdown, await ended.WaitAsync(Wait.Limit));
+        int[] sums = await Task.WhenAll([.. waiting, last]).WaitAsync(Wait.Limit);
         // The one that ended had 1: none was handled by it, and each was handled once by the next.
         Assert.Equal(110, sums.Max());
         Assert.Equal(111, await cart.AddAsync(1));
@@ -68,7 +68,7 @@ public sealed class ResendableCallTests
         Assert.False(waiting.IsCompleted);
         await source.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
-            await waiting.WaitAsync(TestNode.TestTimeout)
+            await waiting.WaitAsync(Wait.Limit)
         );
 
         board.Open("stop");

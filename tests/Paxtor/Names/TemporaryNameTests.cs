@@ -105,7 +105,7 @@ public sealed class TemporaryNameTests
         Pid pid = await cart.SelfAsync();
         Task<ExitReason> ended = nodes["a"].Processes.WaitForExitAsync(pid);
         await cart.ExitAsync(null);
-        Assert.Equal(ExitReason.Normal, await ended.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(ExitReason.Normal, await ended.WaitAsync(Wait.Limit));
 
         // Whoever is told of the end finds name and locks free.
         Assert.Null(await nodes["a"].Names.LookupAsync("cart"));
@@ -129,7 +129,7 @@ public sealed class TemporaryNameTests
         await board.Saw("stop \"cart\": normal");
         Assert.False(waiting.IsCompleted);
         board.Open("stop");
-        Assert.NotEqual(first, await waiting.WaitAsync(TestNode.TestTimeout));
+        Assert.NotEqual(first, await waiting.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class TemporaryNameTests
                     );
                 }),
         ];
-        int[] sums = await Task.WhenAll(calls).WaitAsync(TestNode.TestTimeout);
+        int[] sums = await Task.WhenAll(calls).WaitAsync(Wait.Limit);
         Assert.Equal(Enumerable.Range(1, 64), sums.Order());
         Assert.Equal(1, board.Lines.Count(static l => l == "start \"cart\""));
     }
@@ -167,7 +167,7 @@ public sealed class TemporaryNameTests
         Task<int> second = nodes["b"].Processes.Get<ICounter>(nodes["b"].Names.Name("cart", spec)).AddAsync(1).AsTask();
         Task<int> third = nodes["c"].Processes.Get<ICounter>(nodes["c"].Names.Name("cart", spec)).AddAsync(1).AsTask();
         board.Open("start");
-        int[] sums = await Task.WhenAll(first, second, third).WaitAsync(TestNode.TestTimeout);
+        int[] sums = await Task.WhenAll(first, second, third).WaitAsync(Wait.Limit);
         Assert.Equal([1, 2, 3], sums.Order());
         Assert.Equal(1, board.Lines.Count(static l => l == "start \"cart\""));
     }
@@ -280,7 +280,7 @@ public sealed class TemporaryNameTests
         Task<int> call = nodes["a"].Processes.Get<ICounter>(name).AddAsync(1).AsTask();
         await board.Saw("start \"cart\"");
         board.Open("start");
-        await call.WaitAsync(TestNode.TestTimeout);
+        await call.WaitAsync(Wait.Limit);
         Assert.Equal(
             Enumerable.Range(0, Count).Select(static i => $"line {i}"),
             board.Lines.Where(static l => l.StartsWith("line", StringComparison.Ordinal))
@@ -334,7 +334,7 @@ public sealed class TemporaryNameTests
     /// </summary>
     internal static async Task<T> RetryAsync<T>(Func<ValueTask<T>> call)
     {
-        using CancellationTokenSource limit = new(TestNode.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
         while (true)
         {

@@ -16,7 +16,6 @@ namespace Paxtor.Tests.Node;
 /// <summary>What the roles of operator, member and viewer may do, and what they try all the same.</summary>
 public sealed class AccessTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
     private static readonly ClusterSecret Secret = ClusterSecret.New();
 
     private static string Of(AccessRole role, params string[] prefixes) =>
@@ -24,7 +23,7 @@ public sealed class AccessTests
 
     private static async Task<LoopbackCluster> StartAsync()
     {
-        LoopbackCluster cluster = new() { Secret = Secret.Reveal(), RequestTimeout = LoopbackCluster.PatientRequests };
+        LoopbackCluster cluster = new() { Secret = Secret.Reveal(), RequestTimeout = TestOptions.RequestTimeout };
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
         return cluster;
@@ -35,7 +34,7 @@ public sealed class AccessTests
     {
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode member = await cluster.ClientAsync(Of(AccessRole.Member), static o => o.Processes.Add<Idle>());
-        await using LockHandle held = await member.Locks.AcquireAsync("story", TestTimeout);
+        await using LockHandle held = await member.Locks.AcquireAsync("story", Wait.Limit);
         Pid named = await PidAsync(
             member,
             member.Names.Name("writer", ProcessSpec.For<Idle>(), new NameOptions { Restart = NameRestart.Permanent })
@@ -52,7 +51,7 @@ public sealed class AccessTests
         Assert.False(viewer.Status.SessionValid);
 
         AccessDeniedException error = await Assert.ThrowsAsync<AccessDeniedException>(() =>
-            viewer.Locks.AcquireAsync("other", TestTimeout)
+            viewer.Locks.AcquireAsync("other", Wait.Limit)
         );
         Assert.Contains("member", error.Message);
         await Assert.ThrowsAsync<AccessDeniedException>(() => viewer.Names.RemoveAsync("writer"));
@@ -70,7 +69,7 @@ public sealed class AccessTests
     {
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode victim = await cluster.ClientAsync(Of(AccessRole.Member));
-        await using LockHandle held = await victim.Locks.AcquireAsync("orders/1", TestTimeout);
+        await using LockHandle held = await victim.Locks.AcquireAsync("orders/1", Wait.Limit);
         LeaseId lease = SessionOf(victim);
         KeyRange queue = LockQueueKeys.QueueOf("orders/1");
         StoreKey entry = (await OnStoreAsync(victim, s => s.CommitAsync(Transaction.Of(Operation.Get(queue)))))
@@ -144,14 +143,14 @@ public sealed class AccessTests
         });
         PaxtorNode limited = await cluster.ClientAsync(Of(AccessRole.Member, "orders/"));
         foreach (LockKey key in (LockKey[])["orders/1", LockKey.Tuple("orders/eu", 5)])
-            await (await limited.Locks.AcquireAsync(key, TestTimeout)).DisposeAsync();
+            await (await limited.Locks.AcquireAsync(key, Wait.Limit)).DisposeAsync();
         foreach (
             LockKey key in (LockKey[])["order", "", 5, LockKey.Tuple(5, "orders/1"), LockKey.From(Array.Empty<int>())]
         )
             Assert.Contains(
                 "orders/",
                 (
-                    await Assert.ThrowsAsync<AccessDeniedException>(() => limited.Locks.AcquireAsync(key, TestTimeout))
+                    await Assert.ThrowsAsync<AccessDeniedException>(() => limited.Locks.AcquireAsync(key, Wait.Limit))
                 ).Message
             );
 
@@ -187,7 +186,7 @@ public sealed class AccessTests
         byte[] session = new SessionRecord("slow@x", 1).Encode();
         await OnStoreAsync(cluster.Nodes[0]!, async s =>
         {
-            await s.GrantLeaseAsync(lease, TestTimeout).ConfigureAwait(false);
+            await s.GrantLeaseAsync(lease, Wait.Limit).ConfigureAwait(false);
             await s.CommitAsync(Transaction.Of(Operation.Put(LeaseCheckpoint.KeyOf(lease.Value), new byte[1], lease)))
                 .ConfigureAwait(false);
             return await s.CommitAsync(Transaction.Of(Operation.Put(SessionRecord.KeyOf(lease), session, lease)))
@@ -252,7 +251,7 @@ public sealed class AccessTests
     {
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode member = await cluster.ClientAsync(Of(AccessRole.Member), static o => o.Processes.Add<Idle>());
-        await (await member.Locks.AcquireAsync("formed", TestTimeout)).DisposeAsync();
+        await (await member.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
         await PidAsync(
             member,
             member.Names.Name("writer", ProcessSpec.For<Idle>(), new NameOptions { Restart = NameRestart.Permanent })
@@ -316,7 +315,7 @@ public sealed class AccessTests
             static s => LoopTasks.Run(s.Store.Loop, RunAsync(s.Store, s.Action, s.Done)),
             (Store: store, Action: action, Done: done)
         );
-        return await done.Task.WaitAsync(TestTimeout);
+        return await done.Task.WaitAsync(Wait.Limit);
     }
 
     private static async ValueTask RunAsync<T>(

@@ -13,10 +13,8 @@ namespace Paxtor.Tests.Node;
 [UnsupportedOSPlatform("windows")]
 public sealed class CredentialChangeTests : IAsyncLifetime
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(90);
-
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-credentials-").FullName;
-    private readonly LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
+    private readonly LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
     private readonly CancellationTokenSource working = new();
     private readonly List<Task<int>> load = [];
     private readonly List<PaxtorNode> nodes = [];
@@ -65,7 +63,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
         await UntilLoggedAsync("do both nodes have the same secret");
         Assert.False(stranger.Status.HasQuorum);
         await using PaxtorNode fresh = await cluster.ClientAsync(next);
-        await using LockHandle free = await fresh.Locks.AcquireAsync("held", TestTimeout);
+        await using LockHandle free = await fresh.Locks.AcquireAsync("held", Wait.Limit);
         Assert.False(stranger.Status.HasQuorum);
     }
 
@@ -147,7 +145,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
                 cluster.Nodes[nodes.Count - 1] = node;
         }
 
-        held = await nodes[3].Locks.AcquireAsync("held", TestTimeout);
+        held = await nodes[3].Locks.AcquireAsync("held", Wait.Limit);
         load.AddRange(nodes.Skip(2).Select(WorkAsync));
     }
 
@@ -172,7 +170,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
             l.Contains("is no longer accepted", StringComparison.Ordinal)
         );
         await working.CancelAsync();
-        int[] taken = await Task.WhenAll(load).WaitAsync(TestTimeout);
+        int[] taken = await Task.WhenAll(load).WaitAsync(Wait.Limit);
         Assert.All(taken, static t => Assert.NotEqual(0, t));
         Assert.True(held!.IsHeld);
         await held.DisposeAsync();
@@ -195,7 +193,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
 
     private async Task UntilAsync(Func<Task<bool>> condition)
     {
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (!await condition())
         {

@@ -10,8 +10,6 @@ namespace Paxtor.Tests.Node;
 
 public sealed class HungDiskTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Dispose_DiskThatNeverAnswers_EndsAfterTheStopTimeout_AndClosesTheDirectoryOnceItAnswers()
     {
@@ -44,14 +42,14 @@ public sealed class HungDiskTests
             engine.CreateStore(loop, network);
             engine.Voter!.Start();
         });
-        await disk.Hung.WaitAsync(TestTimeout);
+        await disk.Hung.WaitAsync(Wait.Limit);
 
-        await engine.DisposeAsync().AsTask().WaitAsync(TestTimeout);
+        await engine.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
         Assert.Contains(log.Lines, static line => line.Contains("has not answered", StringComparison.Ordinal));
         Assert.False(disk.Closed.IsCompleted);
 
         disk.Answer();
-        await disk.Closed.WaitAsync(TestTimeout);
+        await disk.Closed.WaitAsync(Wait.Limit);
     }
 
     /// <summary>

@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Tests.Node;
 
@@ -117,33 +115,5 @@ internal sealed class LoopbackCluster : IAsyncDisposable
 
         Directory.Delete(folder, recursive: true);
         Assert.Empty(Fatal);
-    }
-}
-
-/// <summary>Keeps what is logged.</summary>
-internal sealed class TestLog : ILoggerFactory, ILogger
-{
-    public ConcurrentQueue<string> Lines { get; } = new();
-
-    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-    public ILogger CreateLogger(string categoryName) => this;
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-    public void Log<TState>(
-        LogLevel logLevel,
-        EventId eventId,
-        TState state,
-        Exception? exception,
-        Func<TState, Exception?, string> formatter
-    ) => Lines.Enqueue($"{logLevel}: {formatter(state, exception)} {exception}");
-
-    public void Dispose()
-    {
-        // Nothing to let go of.
     }
 }

@@ -6,7 +6,6 @@ namespace Paxtor.Tests.Node;
 /// <summary>The commands of an operator at one node to another one, over real connections.</summary>
 public sealed class NodeCommandsTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
     private static readonly ClusterSecret Secret = ClusterSecret.New();
 
     private static async Task<LoopbackCluster> StartAsync()
@@ -15,8 +14,8 @@ public sealed class NodeCommandsTests
         LoopbackCluster cluster = new()
         {
             Secret = Secret.Reveal(),
-            SessionTimeToLive = TestTimeout,
-            RequestTimeout = LoopbackCluster.PatientRequests,
+            SessionTimeToLive = Wait.Limit,
+            RequestTimeout = TestOptions.RequestTimeout,
         };
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
@@ -47,8 +46,8 @@ public sealed class NodeCommandsTests
         PaxtorNode other = await OperatorAsync(cluster);
         foreach (PaxtorNode asks in (PaxtorNode[])[owner, cluster.Nodes[0]!, other])
         {
-            await using LockHandle held = await owner.Locks.AcquireAsync("k", TestTimeout);
-            Task<LockHandle> next = cluster.Nodes[1]!.Locks.AcquireAsync("k", TestTimeout);
+            await using LockHandle held = await owner.Locks.AcquireAsync("k", Wait.Limit);
+            Task<LockHandle> next = cluster.Nodes[1]!.Locks.AcquireAsync("k", Wait.Limit);
             Assert.True(await asks.ReleaseLockAsync("k", held.Token));
             Assert.True(held.Lost.IsCancellationRequested);
             await using LockHandle got = await next;
@@ -66,7 +65,7 @@ public sealed class NodeCommandsTests
     public async Task Only_an_operator_may_command_other_nodes()
     {
         await using LoopbackCluster cluster = await StartAsync();
-        await using LockHandle held = await cluster.Nodes[0]!.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle held = await cluster.Nodes[0]!.Locks.AcquireAsync("k", Wait.Limit);
         foreach (AccessRole role in (AccessRole[])[AccessRole.Member, AccessRole.Viewer])
         {
             PaxtorNode client = await cluster.ClientAsync(Secret.Derive(new PeerAccess(role)).Reveal());
@@ -96,7 +95,7 @@ public sealed class NodeCommandsTests
                                 Token = held.Token,
                             }.Write(writer),
                         static (in ReplyFrame reply, NodeLink _) => CommandResult.Read(reply.Payload),
-                        TestTimeout,
+                        Wait.Limit,
                         CancellationToken.None
                     )
                 );
@@ -112,7 +111,7 @@ public sealed class NodeCommandsTests
     {
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode operators = await OperatorAsync(cluster);
-        LockHandle held = await cluster.Nodes[2]!.Locks.AcquireAsync("k", TestTimeout);
+        LockHandle held = await cluster.Nodes[2]!.Locks.AcquireAsync("k", Wait.Limit);
         string name = cluster.Nodes[2]!.Name;
         await cluster.KillAsync(2);
         foreach (PaxtorNode node in (PaxtorNode[])[operators, cluster.Nodes[0]!, cluster.Nodes[1]!])
@@ -133,7 +132,7 @@ public sealed class NodeCommandsTests
             await store.RevokeLeaseAsync(operators.Members.Single(m => m.Name == name).Lease);
             return true;
         });
-        await using LockHandle next = await operators.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle next = await operators.Locks.AcquireAsync("k", Wait.Limit);
         Assert.False(await operators.ReleaseLockAsync("k", held.Token));
     }
 
@@ -143,7 +142,7 @@ public sealed class NodeCommandsTests
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode operators = cluster.Nodes[0]!;
         PaxtorNode old = cluster.Nodes[1]!;
-        await using LockHandle held = await old.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle held = await old.Locks.AcquireAsync("k", Wait.Limit);
         Remoting remoting = (Remoting)operators.ProcessRuntime.Remoting!;
         await LoopbackCluster.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 }, "the connection");
         remoting.LinkOf(old.Name)!.Version = 1;
@@ -160,7 +159,7 @@ public sealed class NodeCommandsTests
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode old = await cluster.ClientAsync();
         PaxtorNode operators = await OperatorAsync(cluster);
-        await using LockHandle held = await old.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle held = await old.Locks.AcquireAsync("k", Wait.Limit);
         foreach (PaxtorNode? voter in cluster.Nodes)
         {
             Remoting remoting = (Remoting)voter!.ProcessRuntime.Remoting!;

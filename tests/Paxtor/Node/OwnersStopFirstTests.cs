@@ -42,7 +42,6 @@ internal sealed class Stubborn([StartArgument] string id, ProcessContext context
 /// <summary>Real nodes that lose or give up their session while their owners work.</summary>
 public sealed class OwnersStopFirstTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
     private static readonly LockOptions FailFast = new() { OnLost = OnLost.FailFast };
     private readonly TaskCompletionSource<Exception> fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly string id = Guid.NewGuid().ToString();
@@ -67,7 +66,7 @@ public sealed class OwnersStopFirstTests
         PaxtorNode node = await SingleAsync(static o =>
         {
             o.StopTimeout = TimeSpan.FromMilliseconds(1);
-            o.SessionMargin = TestTimeout;
+            o.SessionMargin = Wait.Limit;
         });
         StubbornWork work = await BeginWorkAsync(node, isNamed: true, heedsLoss: true);
         await node.DisposeAsync();
@@ -104,7 +103,7 @@ public sealed class OwnersStopFirstTests
         });
         await owner.Locks.LockAsync("k", FailFast);
         await owner.DisposeAsync();
-        await using LockHandle next = await cluster.Nodes[0]!.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle next = await cluster.Nodes[0]!.Locks.AcquireAsync("k", Wait.Limit);
         Assert.True(fatal.Task.IsCompleted);
     }
 
@@ -112,7 +111,7 @@ public sealed class OwnersStopFirstTests
     public async Task CrashDelay_ExtendsTheLease()
     {
         await using PaxtorNode node = await SingleAsync(static o => o.SessionCrashDelay = TimeSpan.FromSeconds(29.5));
-        await using LockHandle held = await node.Locks.AcquireAsync("k", TestTimeout);
+        await using LockHandle held = await node.Locks.AcquireAsync("k", Wait.Limit);
         Coordination.LeaseId lease = node.LockService!.Sessions.Valid!.Lease;
         Assert.Equal(TimeSpan.FromSeconds(150), await node.OnStoreAsync(store => store.KeepAliveAsync(lease)));
     }
@@ -144,10 +143,10 @@ public sealed class OwnersStopFirstTests
                     Interlocked.Increment(ref early);
                 if (Interlocked.Increment(ref begun) == tokens.Length)
                     allBegun.SetResult();
-                allBegun.Task.Wait(TestTimeout * 2);
+                allBegun.Task.Wait(Wait.Limit * 2);
             });
         await node.RaiseTokensAsync(1_000_000);
-        await allBegun.Task.WaitAsync(TestTimeout);
+        await allBegun.Task.WaitAsync(Wait.Limit);
         Assert.Equal(0, early);
         GC.KeepAlive(held);
     }
@@ -157,11 +156,11 @@ public sealed class OwnersStopFirstTests
         ProcessSpec spec = ProcessSpec.For<Stubborn>(id);
         ProcessRef process = isNamed ? node.Names.Name(id, spec) : await node.Processes.StartAsync(spec);
         _ = node
-            .Processes.Get<IStubborn>(process, new CallOptions { Timeout = TestTimeout })
+            .Processes.Get<IStubborn>(process, new CallOptions { Timeout = Wait.Limit })
             .WorkAsync(takesLock: !isNamed, heedsLoss)
             .AsTask();
         StubbornWork work = StubbornWork.Of(id);
-        await work.Begun.Task.WaitAsync(TestTimeout);
+        await work.Begun.Task.WaitAsync(Wait.Limit);
         return work;
     }
 
@@ -171,8 +170,8 @@ public sealed class OwnersStopFirstTests
         {
             Quorum = { "single" },
             Durability = DurabilityMode.Memory,
-            SessionTimeToLive = TestTimeout * 2,
-            RequestTimeout = LoopbackCluster.PatientRequests,
+            SessionTimeToLive = Wait.Limit * 2,
+            RequestTimeout = TestOptions.RequestTimeout,
             OnFatal = fatal.SetResult,
         };
         options.Processes.Add<Stubborn>();
@@ -184,8 +183,8 @@ public sealed class OwnersStopFirstTests
     {
         LoopbackCluster cluster = new()
         {
-            SessionTimeToLive = TestTimeout * 2,
-            RequestTimeout = LoopbackCluster.PatientRequests,
+            SessionTimeToLive = Wait.Limit * 2,
+            RequestTimeout = TestOptions.RequestTimeout,
         };
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);

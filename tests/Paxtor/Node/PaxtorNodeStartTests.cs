@@ -4,8 +4,6 @@ namespace Paxtor.Tests.Node;
 
 public sealed class PaxtorNodeStartTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Start_NothingOfADeadNodeIsLeft_SameDirectoryAndPortAtOnce()
     {
@@ -70,7 +68,7 @@ public sealed class PaxtorNodeStartTests
         };
         await using (PaxtorNode node = await PaxtorNode.StartAsync(options, new BrokenLoggers(throwsWhenAsked)))
         {
-            await using LockHandle held = await node.Locks.AcquireAsync("x").WaitAsync(TestTimeout);
+            await using LockHandle held = await node.Locks.AcquireAsync("x").WaitAsync(Wait.Limit);
         }
 
         Assert.Empty(fatal);
@@ -114,7 +112,7 @@ public sealed class PaxtorNodeStartTests
         // That it is two seconds at most is held in virtual time.
         LockResult answer = await client
             .Locks.LockAsync("a", new LockOptions { NoQuorum = NoQuorum.Return })
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
         Assert.Equal(LockStatus.NoQuorum, answer.Status);
         Assert.False(client.Status.HasQuorum);
         Assert.Equal("client", client.Status.Role);
@@ -127,12 +125,12 @@ public sealed class PaxtorNodeStartTests
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
         PaxtorNode node = cluster.Nodes[1]!;
-        LockHandle held = await node.Locks.AcquireAsync("a", TestTimeout);
+        LockHandle held = await node.Locks.AcquireAsync("a", Wait.Limit);
         TaskCompletionSource lost = new();
         held.Lost.Register(lost.SetResult);
         node.Failure!.Report(new IOException("The disk is gone."));
         node.Failure!.Report(new IOException("It is still gone."));
-        await lost.Task.WaitAsync(TestTimeout);
+        await lost.Task.WaitAsync(Wait.Limit);
         Assert.False(held.IsHeld);
         await node.DisposeAsync();
         Assert.Equal("The disk is gone.", node.Status.Problem);
@@ -142,7 +140,7 @@ public sealed class PaxtorNodeStartTests
 
         // Its lease was not revoked: the lock is free after the time to live, and neither before nor much later.
         await cluster.StartAsync(1);
-        await using LockHandle next = await cluster.Nodes[1]!.Locks.AcquireAsync("a", TestTimeout);
+        await using LockHandle next = await cluster.Nodes[1]!.Locks.AcquireAsync("a", Wait.Limit);
         Assert.True(next.Token > held.Token);
     }
 

@@ -4,14 +4,12 @@ namespace Paxtor.Tests.Node;
 
 public sealed class PaxtorNodeTests
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task Nodes_LockContendKillTheLeaderRestartAll_TokensOnlyGrow()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
+        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
         PaxtorNode client = await cluster.ClientAsync();
-        Task<LockHandle> early = client.Locks.AcquireAsync("story", TestTimeout);
+        Task<LockHandle> early = client.Locks.AcquireAsync("story", Wait.Limit);
         for (int i = 2; i >= 0; i--)
             await cluster.StartAsync(i);
         LockHandle first = await early;
@@ -23,7 +21,7 @@ public sealed class PaxtorNodeTests
             LockResult.HeldBy(first.Pid),
             await cluster.Nodes[0]!.Locks.LockAsync("story", new LockOptions { Block = false })
         );
-        Task<LockHandle> second = cluster.Nodes[0]!.Locks.AcquireAsync("story", TestTimeout);
+        Task<LockHandle> second = cluster.Nodes[0]!.Locks.AcquireAsync("story", Wait.Limit);
         await LoopbackCluster.UntilAsync(
             () => client.Locks.GetQueueAsync("story").Result.Count == 2,
             "the second to queue"
@@ -39,7 +37,7 @@ public sealed class PaxtorNodeTests
         await LoopbackCluster.UntilAsync(() => client.Status.Leader is not null, "a leader to be known");
         int leader = cluster.LeaderIndex(client.Status.Leader!);
         await cluster.KillAsync(leader);
-        LockHandle third = await client.Locks.AcquireAsync("story", TestTimeout);
+        LockHandle third = await client.Locks.AcquireAsync("story", Wait.Limit);
         Assert.True(third.Token > token);
         token = third.Token;
         await third.DisposeAsync();
@@ -53,7 +51,7 @@ public sealed class PaxtorNodeTests
 
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
-        LockHandle fourth = await client.Locks.AcquireAsync("story", TestTimeout);
+        LockHandle fourth = await client.Locks.AcquireAsync("story", Wait.Limit);
         Assert.True(fourth.Token > token);
         await fourth.DisposeAsync();
     }
@@ -64,7 +62,7 @@ public sealed class PaxtorNodeTests
         await using LoopbackCluster cluster = new()
         {
             SessionTimeToLive = TimeSpan.FromMinutes(2),
-            RequestTimeout = LoopbackCluster.PatientRequests,
+            RequestTimeout = TestOptions.RequestTimeout,
         };
         for (int i = 0; i < 3; i++)
             await cluster.StartAsync(i);
@@ -74,8 +72,8 @@ public sealed class PaxtorNodeTests
         );
         int leader = Array.FindIndex(cluster.Nodes, static n => n!.Status.Role == "leader");
         int other = (leader + 1) % 3;
-        LockHandle held = await cluster.Nodes[leader]!.Locks.AcquireAsync("a", TestTimeout);
-        Task<LockHandle> waiting = cluster.Nodes[other]!.Locks.AcquireAsync("a", TestTimeout);
+        LockHandle held = await cluster.Nodes[leader]!.Locks.AcquireAsync("a", Wait.Limit);
+        Task<LockHandle> waiting = cluster.Nodes[other]!.Locks.AcquireAsync("a", Wait.Limit);
         await LoopbackCluster.UntilAsync(
             () => cluster.Nodes[other]!.Locks.GetQueueAsync("a").Result.Count == 2,
             "the other to queue"
@@ -104,13 +102,13 @@ public sealed class PaxtorNodeTests
         PaxtorOptions options = cluster.Options(null);
         options.StopTimeout = TimeSpan.FromSeconds(1);
         PaxtorNode client = await PaxtorNode.StartAsync(options, cluster.Log);
-        LockHandle held = await client.Locks.AcquireAsync("a", TestTimeout);
+        LockHandle held = await client.Locks.AcquireAsync("a", Wait.Limit);
         for (int i = 0; i < 3; i++)
             await cluster.KillAsync(i);
-        Task<LockHandle> waiting = client.Locks.AcquireAsync("b", TestTimeout);
+        Task<LockHandle> waiting = client.Locks.AcquireAsync("b", Wait.Limit);
         long begun = TimeProvider.System.GetTimestamp();
         await client.DisposeAsync();
-        Assert.True(TimeProvider.System.GetElapsedTime(begun) < TestTimeout, "It waited for the end of its session.");
+        Assert.True(TimeProvider.System.GetElapsedTime(begun) < Wait.Limit, "It waited for the end of its session.");
         Assert.False(held.IsHeld);
         Assert.True(held.Lost.IsCancellationRequested);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting);
@@ -138,7 +136,7 @@ public sealed class PaxtorNodeTests
                 long last = 0;
                 for (int i = 0; i < 20; i++)
                 {
-                    await using LockHandle handle = await node.Locks.AcquireAsync("a", TestTimeout);
+                    await using LockHandle handle = await node.Locks.AcquireAsync("a", Wait.Limit);
                     Assert.True(handle.Token > last);
                     last = handle.Token;
                 }
@@ -176,7 +174,7 @@ public sealed class PaxtorNodeTests
             nodes[i] = cluster.Nodes[i] = await PaxtorNode.StartAsync(options);
         }
 
-        await using LockHandle held = await nodes[1].Locks.AcquireAsync("a", TestTimeout);
+        await using LockHandle held = await nodes[1].Locks.AcquireAsync("a", Wait.Limit);
         PaxtorOptions stranger = cluster.Options(null);
         stranger.Secret = ClusterSecret.New().Reveal();
         await using PaxtorNode outside = await PaxtorNode.StartAsync(stranger);

@@ -1,5 +1,3 @@
-using Paxtor.Tests.Ports;
-
 namespace Paxtor.Tests.Node;
 
 /// <summary>Changes of the voters of real nodes, as an operator makes them.</summary>

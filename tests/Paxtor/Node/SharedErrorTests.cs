@@ -16,7 +16,7 @@ public sealed class SharedErrorTests(ITestOutputHelper output)
     private const int Callers = 2_000;
     private const long MaxBytesACaller = 50_000;
 
-    private static readonly CallOptions Patient = new() { Timeout = TestNode.TestTimeout };
+    private static readonly CallOptions Patient = new() { Timeout = Wait.Limit };
 
     [Fact]
     public async Task NameWhoseProcessDoesNotStart()
@@ -68,7 +68,7 @@ public sealed class SharedErrorTests(ITestOutputHelper output)
         Task<TError>[] calls = [.. Enumerable.Range(0, Callers).Select(_ => CatchAsync<TError>(call))];
         long before = GC.GetTotalAllocatedBytes(precise: true);
         fail();
-        TError[] errors = await Task.WhenAll(calls).WaitAsync(TestNode.TestTimeout);
+        TError[] errors = await Task.WhenAll(calls).WaitAsync(Wait.Limit);
         long bytes = (GC.GetTotalAllocatedBytes(precise: true) - before) / Callers;
         output.WriteLine($"{bytes} bytes a caller");
         Assert.InRange(bytes, 1, MaxBytesACaller);

@@ -12,7 +12,7 @@ public sealed class SingleNodeSettingsTests
     [Fact]
     public async Task KeptDirectories_AreUnhealthyWithTheRemedy_WhichWorks()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
+        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
         for (int i = 0; i < 3; i++)
         {
             await StartSingleAsync(cluster, i);
@@ -76,7 +76,7 @@ public sealed class SingleNodeSettingsTests
     [Fact]
     public async Task Single_Grows_OnlyAfterFoundIsFalse()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = LoopbackCluster.PatientRequests };
+        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
         await StartSingleAsync(cluster, 0);
         await cluster.StartAsync(1);
         await cluster.StartAsync(2);

@@ -1,5 +1,3 @@
-using Paxtor.Tests.Ports;
-
 namespace Paxtor.Tests.Node;
 
 /// <summary>Real nodes whose cluster moves to other voters, while a client with the old settings goes on.</summary>

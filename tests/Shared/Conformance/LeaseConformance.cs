@@ -92,7 +92,7 @@ public abstract class LeaseConformance : StoreConformance
             long before = await Put("c");
             WatchRecorder watch = Watch(Prefix(), before + 1);
             await Store.RevokeLeaseAsync(lease);
-            await watch.Await(2, TestTimeout);
+            await watch.Await(2, Wait.Limit);
             Assert.Equal([before + 1, before + 1], watch.Events.Select(e => e.Item.ModRevision));
             Assert.Single(watch.Batches);
             Assert.Equal("c", NamesOf(await Read(Operation.Get(Prefix()))));
@@ -168,7 +168,7 @@ public abstract class LeaseConformance : StoreConformance
             long revision = await Put("a", "1", lease);
             await Put("b", "1", lease);
             WatchRecorder watch = Watch(Prefix(), revision + 2);
-            await watch.Await(2, granted + TestTimeout);
+            await watch.Await(2, granted + Wait.Limit);
             Assert.True(Since(asked) >= granted, $"It ended after {Since(asked)}, and was granted for {granted}.");
             Assert.Equal((WatchEventKind.Delete, 1), (watch.Events[0].Kind, watch.Batches.Count));
             Assert.Equal(0, (await Read(Operation.Get(Prefix(), countOnly: true))).Count);
@@ -193,7 +193,7 @@ public abstract class LeaseConformance : StoreConformance
             }
 
             Assert.Empty(watch.Events);
-            await watch.Await(1, granted + TestTimeout);
+            await watch.Await(1, granted + Wait.Limit);
             Assert.True(
                 Since(renewed) >= granted,
                 $"It ended {Since(renewed)} after its last renewal, and was granted for {granted}."

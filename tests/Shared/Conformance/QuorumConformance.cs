@@ -61,12 +61,12 @@ public abstract class QuorumConformance : StoreConformance
         {
             long before = await Put("a");
             WatchRecorder watch = Watch(Prefix(), before);
-            await watch.Await(1, TestTimeout);
+            await watch.Await(1, Wait.Limit);
             await Harness.SetQuorumAsync(false);
             await Fails<NoQuorumException>(async () => await Put("never"));
             await Harness.SetQuorumAsync(true);
             await Put("b");
-            await watch.Await(2, TestTimeout);
+            await watch.Await(2, Wait.Limit);
             Assert.Equal("+a +b", watch.Story);
             Assert.Null(watch.Ended);
         });

@@ -10,9 +10,6 @@ namespace Paxtor.Tests.Conformance;
 /// </summary>
 public abstract class StoreConformance
 {
-    /// <summary>The longest wait for anything.</summary>
-    protected static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     private static int prefixes;
 
     private readonly string prefix = $"conformance/{Environment.ProcessId}/{Interlocked.Increment(ref prefixes)}/";

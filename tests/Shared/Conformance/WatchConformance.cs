@@ -16,7 +16,7 @@ public abstract class WatchConformance : StoreConformance
             long second = await Put("a", "1");
             await Put("b", "not told");
             long fourth = await Delete("a");
-            await watch.Await(2, TestTimeout);
+            await watch.Await(2, Wait.Limit);
             KeyValue put = watch.Events[0].Item;
             Assert.Equal(
                 (WatchEventKind.Put, Key("a"), "1", before, second, 2L),
@@ -46,9 +46,9 @@ public abstract class WatchConformance : StoreConformance
             await Put("b");
             await Delete("a");
             WatchRecorder watch = Watch(Prefix(), first);
-            await watch.Await(3, TestTimeout);
+            await watch.Await(3, Wait.Limit);
             await Put("c");
-            await watch.Await(4, TestTimeout);
+            await watch.Await(4, Wait.Limit);
             Assert.Equal("+a +b -a +c", watch.Story);
         });
 
@@ -61,7 +61,7 @@ public abstract class WatchConformance : StoreConformance
             await Put("a", "1");
             await Put("a", "2");
             long told = await Put("a", "3");
-            await watch.Await(1, TestTimeout);
+            await watch.Await(1, Wait.Limit);
             Assert.Equal((told, "3"), (watch.Events[0].Item.ModRevision, Text(watch.Events[0].Item.Value)));
             Assert.Equal(now + 3, told);
         });
@@ -81,8 +81,8 @@ public abstract class WatchConformance : StoreConformance
                 )
             );
             WatchRecorder late = Watch(Prefix("q/"), before + 1);
-            await live.Await(3, TestTimeout);
-            await late.Await(3, TestTimeout);
+            await live.Await(3, Wait.Limit);
+            await late.Await(3, Wait.Limit);
             foreach (WatchRecorder watch in new[] { live, late })
             {
                 Assert.Equal("+a +b -gone", string.Join(' ', watch.Story.Split(' ').Order(StringComparer.Ordinal)));
@@ -98,7 +98,7 @@ public abstract class WatchConformance : StoreConformance
             long before = await Revision();
             WatchRecorder watch = Watch(Prefix(), before + 1);
             long revision = await Put("a");
-            await watch.Await(1, TestTimeout);
+            await watch.Await(1, Wait.Limit);
             Assert.Equal(revision, watch.NotifiedRevision);
         });
 
@@ -126,15 +126,15 @@ public abstract class WatchConformance : StoreConformance
 
             await Task.WhenAll(running);
             long last = await Put("end");
-            await all.Until(() => all.NotifiedRevision >= last, TestTimeout);
-            await midway!.Until(() => midway.NotifiedRevision >= last, TestTimeout);
+            await all.Until(() => all.NotifiedRevision >= last, Wait.Limit);
+            await midway!.Until(() => midway.NotifiedRevision >= last, Wait.Limit);
             Assert.Equal(
                 Enumerable.Range((int)(before + 1), (int)(last - before)).Select(r => (long)r),
                 all.Events.Select(e => e.Item.ModRevision).Distinct()
             );
             Assert.Equal(all.Events.Select(Describe), midway.Events.Select(Describe));
             string[] ofOne = [.. all.Events.Where(e => e.Item.Key == Key("3")).Select(Describe)];
-            await one.Await(ofOne.Length, TestTimeout);
+            await one.Await(ofOne.Length, Wait.Limit);
             Assert.Equal(ofOne, one.Events.Select(Describe));
 
             static string Describe(WatchEvent e) =>
@@ -148,7 +148,7 @@ public abstract class WatchConformance : StoreConformance
             long before = await Revision();
             WatchRecorder watch = Watch(KeyRange.Single(Key("a")), before + 1);
             await Harness.Other.CommitAsync(Transaction.Of(Operation.Put(Key("a"), Bytes("1"))));
-            await watch.Await(1, TestTimeout);
+            await watch.Await(1, Wait.Limit);
             Assert.Equal("+a", watch.Story);
         });
 
@@ -162,12 +162,12 @@ public abstract class WatchConformance : StoreConformance
             never.Handle.Dispose();
             WatchRecorder runs = Watch(Prefix(), before + 1);
             await Put("a");
-            await runs.Await(1, TestTimeout);
-            await stopped.Await(1, TestTimeout);
+            await runs.Await(1, Wait.Limit);
+            await stopped.Await(1, Wait.Limit);
             stopped.Handle.Dispose();
             stopped.Handle.Dispose();
             await Put("b");
-            await runs.Await(2, TestTimeout);
+            await runs.Await(2, Wait.Limit);
             Assert.Equal(("+a", "", "+a +b"), (stopped.Story, never.Story, runs.Story));
         });
 
@@ -182,7 +182,7 @@ public abstract class WatchConformance : StoreConformance
             stopped.Handle.Dispose();
             int told = stopped.Events.Count;
             await Put("b");
-            await runs.Await(2, TestTimeout);
+            await runs.Await(2, Wait.Limit);
             Assert.Equal(told, stopped.Events.Count);
             Assert.Null(stopped.Ended);
         });
@@ -196,13 +196,13 @@ public abstract class WatchConformance : StoreConformance
             long third = await Put("a", "3");
             await Harness.CompactAsync(second + 1);
             WatchRecorder watch = Watch(Prefix(), first);
-            await watch.AwaitEnd(TestTimeout);
+            await watch.AwaitEnd(Wait.Limit);
             CompactedException reason = Assert.IsType<CompactedException>(watch.Ended);
             Assert.True(reason.CompactedRevision >= first && reason.CompactedRevision <= third);
             Assert.Empty(watch.Events);
             WatchRecorder again = Watch(Prefix(), reason.CompactedRevision + 1);
             await Put("b");
-            await again.Until(() => again.Story.EndsWith("+b", StringComparison.Ordinal), TestTimeout);
+            await again.Until(() => again.Story.EndsWith("+b", StringComparison.Ordinal), Wait.Limit);
             Assert.Null(again.Ended);
         });
 
@@ -213,10 +213,10 @@ public abstract class WatchConformance : StoreConformance
             long before = await Put("a");
             WatchRecorder watch = Watch(Prefix(), before + 1);
             await Put("b");
-            await watch.Await(1, TestTimeout);
+            await watch.Await(1, Wait.Limit);
             await Harness.CompactAsync(await Put("c"));
             await Put("d");
-            await watch.Await(3, TestTimeout);
+            await watch.Await(3, Wait.Limit);
             Assert.Equal("+b +c +d", watch.Story);
         });
 
@@ -225,7 +225,7 @@ public abstract class WatchConformance : StoreConformance
         OnLoop(async () =>
         {
             WatchRecorder watch = Watch(KeyRange.Single(Key(new string('k', Store.Limits.MaxKeyBytes))), 1);
-            await watch.AwaitEnd(TestTimeout);
+            await watch.AwaitEnd(Wait.Limit);
             Assert.IsType<InvalidStoreRequestException>(watch.Ended);
         });
 }

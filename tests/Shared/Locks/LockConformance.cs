@@ -7,9 +7,6 @@ namespace Paxtor.Tests.Locks;
 /// </summary>
 public abstract class LockConformance : IAsyncLifetime
 {
-    /// <summary>Long enough for a busy machine.</summary>
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(2);
-
     private static readonly LockMode Exclusive = LockMode.Exclusive;
     private static readonly LockMode Shared = LockMode.Shared;
     private static readonly LockMode Upgradeable = LockMode.Upgradeable;
@@ -107,7 +104,7 @@ public abstract class LockConformance : IAsyncLifetime
     {
         int owners = 0;
         await Task.WhenAll(Enumerable.Range(0, 500).Select(i => Task.Run(() => LoopAsync(i % 2 == 0 ? A : B))))
-            .WaitAsync(TestTimeout);
+            .WaitAsync(Wait.Limit);
 
         async Task LoopAsync(ILocks locks)
         {
@@ -175,13 +172,13 @@ public abstract class LockConformance : IAsyncLifetime
         Assert.False(sameNode.IsCompleted || otherNode.IsCompleted);
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => writer);
-        await (await sameNode.WaitAsync(TestTimeout)).DisposeAsync();
-        await (await otherNode.WaitAsync(TestTimeout)).DisposeAsync();
+        await (await sameNode.WaitAsync(Wait.Limit)).DisposeAsync();
+        await (await otherNode.WaitAsync(Wait.Limit)).DisposeAsync();
 
         Task<LockHandle> late = B.AcquireAsync("k", Exclusive, TimeSpan.FromMilliseconds(200));
         Task<LockHandle> patient = A.AcquireAsync("k", Shared);
         await Assert.ThrowsAsync<TimeoutException>(() => late);
-        await (await patient.WaitAsync(TestTimeout)).DisposeAsync();
+        await (await patient.WaitAsync(Wait.Limit)).DisposeAsync();
         await CountAsync(1, "k");
         Assert.True(reader.IsHeld);
     }
@@ -193,7 +190,7 @@ public abstract class LockConformance : IAsyncLifetime
         LockCrowd crowd = new();
         int inside = 0;
         TaskCompletionSource full = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Task.WhenAll(Enumerable.Range(0, 10).Select(i => WorkAsync(i % 2 == 0 ? A : B))).WaitAsync(TestTimeout);
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(i => WorkAsync(i % 2 == 0 ? A : B))).WaitAsync(Wait.Limit);
         Assert.Empty(await A.GetQueueAsync("k"));
 
         async Task WorkAsync(ILocks locks)
@@ -227,7 +224,7 @@ public abstract class LockConformance : IAsyncLifetime
         Assert.Equal([true, true, false], (await A.GetQueueAsync("k")).Select(static e => e.IsHolder));
         Assert.False(stays.IsCompleted);
         await first.DisposeAsync();
-        await (await stays.WaitAsync(TestTimeout)).DisposeAsync();
+        await (await stays.WaitAsync(Wait.Limit)).DisposeAsync();
     }
 
     [Fact]
@@ -236,10 +233,10 @@ public abstract class LockConformance : IAsyncLifetime
         LockHandle reader = await B.AcquireAsync("k", Shared);
         await using LockHandle upgradeable = await A.AcquireAsync("k", Upgradeable);
         Assert.False(await upgradeable.TryUpgradeAsync());
-        await (await B.AcquireAsync("k", Shared).WaitAsync(TestTimeout)).DisposeAsync();
+        await (await B.AcquireAsync("k", Shared).WaitAsync(Wait.Limit)).DisposeAsync();
         await Assert.ThrowsAsync<TimeoutException>(() => upgradeable.UpgradeAsync(TimeSpan.FromMilliseconds(100)));
         Assert.True(upgradeable.IsHeld);
-        await (await B.AcquireAsync("k", Shared).WaitAsync(TestTimeout)).DisposeAsync();
+        await (await B.AcquireAsync("k", Shared).WaitAsync(Wait.Limit)).DisposeAsync();
 
         Task upgrade = upgradeable.UpgradeAsync();
         await UntilAsync(async () =>
@@ -252,7 +249,7 @@ public abstract class LockConformance : IAsyncLifetime
         Assert.False(upgrade.IsCompleted);
         Task<LockHandle> next = (await QueueAsync(B, "k", Shared)).Request;
         await reader.DisposeAsync();
-        await upgrade.WaitAsync(TestTimeout);
+        await upgrade.WaitAsync(Wait.Limit);
         Assert.False(next.IsCompleted);
         Assert.True(await upgradeable.TryUpgradeAsync());
         await GrantedAsync(upgradeable, [next], [0]);
@@ -272,7 +269,7 @@ public abstract class LockConformance : IAsyncLifetime
         ];
         Task upgrade = upgradeable.UpgradeAsync();
         await reader.DisposeAsync();
-        await upgrade.WaitAsync(TestTimeout);
+        await upgrade.WaitAsync(Wait.Limit);
         Assert.DoesNotContain(waiting, static w => w.IsCompleted);
         await GrantedAsync(upgradeable, waiting, [0]);
         LockHandle writer = await waiting[0];
@@ -303,7 +300,7 @@ public abstract class LockConformance : IAsyncLifetime
         {
             await using LockOwner owner = A.CreateOwner();
             LockHandle outer = await owner.AcquireAsync("k", mode);
-            LockHandle inner = await owner.AcquireAsync("k", mode).WaitAsync(TestTimeout);
+            LockHandle inner = await owner.AcquireAsync("k", mode).WaitAsync(Wait.Limit);
             LockHandle? tried = await owner.TryAcquireAsync("k", mode);
             Assert.Equal((outer.Token, outer.Token), (inner.Token, tried!.Token));
             Assert.Single(await B.GetQueueAsync("k"));
@@ -323,7 +320,7 @@ public abstract class LockConformance : IAsyncLifetime
         ConcurrentDictionary<LockKey, LockCrowd> crowds = new(
             keys.Select(static k => KeyValuePair.Create(k, new LockCrowd()))
         );
-        await Task.WhenAll(Enumerable.Range(0, 12).Select(WorkAsync)).WaitAsync(TestTimeout);
+        await Task.WhenAll(Enumerable.Range(0, 12).Select(WorkAsync)).WaitAsync(Wait.Limit);
         foreach (LockKey key in keys)
             Assert.Empty(await B.GetQueueAsync(key));
 
@@ -366,7 +363,7 @@ public abstract class LockConformance : IAsyncLifetime
         Task<LockHandle> waits = B.AcquireAllAsync(["3", "1", "2", "1"]);
         await CountAsync(2, "2");
         await one.DisposeAsync();
-        LockHandle all = await waits.WaitAsync(TestTimeout);
+        LockHandle all = await waits.WaitAsync(Wait.Limit);
         Assert.True(all.Token > one.Token);
         foreach (LockKey key in new LockKey[] { "1", "2", "3" })
         {
@@ -417,7 +414,7 @@ public abstract class LockConformance : IAsyncLifetime
         await dies.KillAsync();
         foreach ((LockKey key, Task<LockHandle> request) in next)
         {
-            await using LockHandle mine = await request.WaitAsync(TestTimeout);
+            await using LockHandle mine = await request.WaitAsync(Wait.Limit);
             Assert.True(mine.Token > held[key].Token);
             Assert.False(held[key].IsHeld);
         }
@@ -437,7 +434,7 @@ public abstract class LockConformance : IAsyncLifetime
             await Task.WhenAll(
                     Enumerable.Range(0, 8).Select(i => histories.RunAsync(i % 2 == 0 ? A : B, keys, (round * 8) + i, 8))
                 )
-                .WaitAsync(TestTimeout);
+                .WaitAsync(Wait.Limit);
             await CountAsync(0, keys);
             histories.Check();
         }
@@ -491,7 +488,7 @@ public abstract class LockConformance : IAsyncLifetime
     {
         await released.DisposeAsync();
         foreach (int number in granted)
-            Assert.True((await requests[number].WaitAsync(TestTimeout)).IsHeld);
+            Assert.True((await requests[number].WaitAsync(Wait.Limit)).IsHeld);
         IEnumerable<long> owners = granted.Select(n => requests[n].Result.Token);
         await UntilAsync(async () =>
             (await A.GetQueueAsync(released.Key))
@@ -513,7 +510,7 @@ public abstract class LockConformance : IAsyncLifetime
 
     private static async Task UntilAsync(Func<Task<bool>> holds)
     {
-        using CancellationTokenSource limit = new(TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
         while (!await holds())
             await timer.WaitForNextTickAsync(limit.Token);

@@ -8,8 +8,6 @@ namespace Paxtor.Tests.Names;
 /// </summary>
 internal sealed class Desk
 {
-    public static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     private static readonly ConcurrentDictionary<string, Desk> Desks = new();
     private static int made;
 
@@ -77,7 +75,7 @@ internal sealed class Desk
 
         try
         {
-            await met.Task.WaitAsync(TestTimeout);
+            await met.Task.WaitAsync(Wait.Limit);
         }
         catch (TimeoutException)
         {

@@ -28,7 +28,7 @@ public abstract class NameConformance : IAsyncLifetime
             nodes[name] = await PaxtorNode.StartAsync(options);
         }
 
-        using CancellationTokenSource limit = new(Desk.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (
             nodes.Values.Any(n => n.Processes.Members.Count(m => nodes.Values.Any(o => o.Name == m.Name)) < nodes.Count)
@@ -84,7 +84,7 @@ public abstract class NameConformance : IAsyncLifetime
         [
             .. Enumerable.Range(0, 64).Select(i => Task.Run(() => Get(names[i % 3], "k").AddAsync(1).AsTask())),
         ];
-        ClerkState[] states = await Task.WhenAll(calls).WaitAsync(Desk.TestTimeout);
+        ClerkState[] states = await Task.WhenAll(calls).WaitAsync(Wait.Limit);
         Assert.Equal(Enumerable.Range(1, 64), states.Select(static s => s.Sum).Order());
         Assert.Single(desk.Tenancies);
     }
@@ -95,7 +95,7 @@ public abstract class NameConformance : IAsyncLifetime
         ClerkState first = await Get("a", "k", on: "b").AddAsync(1);
         Task<ExitReason> end = nodes["c"].Processes.WaitForExitAsync(first.Self);
         await Get("a", "k").ExitAsync();
-        await end.WaitAsync(Desk.TestTimeout);
+        await end.WaitAsync(Wait.Limit);
 
         // An observer of its end finds the name free.
         Assert.Null(await nodes["a"].Names.LookupAsync("k"));
@@ -115,7 +115,7 @@ public abstract class NameConformance : IAsyncLifetime
         await desk.BeganAsync("k", 3);
         NameInfo info = Assert.Single(await ListAsync("c"));
         Assert.Equal((NameRestart.Permanent, 2), (info.Restart, info.Restarts));
-        Assert.True(await nodes["c"].Names.RemoveAsync("k").WaitAsync(Desk.TestTimeout));
+        Assert.True(await nodes["c"].Names.RemoveAsync("k").WaitAsync(Wait.Limit));
         Assert.Null(await nodes["a"].Names.LookupAsync("k"));
         Assert.Empty(await ListAsync("a"));
         Assert.False(await nodes["b"].Names.RemoveAsync("k"));
@@ -167,12 +167,12 @@ public abstract class NameConformance : IAsyncLifetime
             }
         }
 
-        await leave.WaitAsync(Desk.TestTimeout);
+        await leave.WaitAsync(Wait.Limit);
         await desk.BeganAsync("p", 2);
 
         // Also the name that has no callers. Some process has it at each moment.
         await desk.BeganAsync("u", 2);
-        await watched.WaitAsync(Desk.TestTimeout);
+        await watched.WaitAsync(Wait.Limit);
         Assert.Single(desk.Tenancies, static t => t.Key == "ended");
         Assert.True(second.Token > first.Token);
         Assert.NotEqual(first.Self.Node, second.Self.Node);
@@ -191,7 +191,7 @@ public abstract class NameConformance : IAsyncLifetime
         nodes.Remove("c");
 
         // It is unknown whether the call was handled, so it is not sent again.
-        await Assert.ThrowsAsync<CallInterruptedException>(() => handled.WaitAsync(Desk.TestTimeout));
+        await Assert.ThrowsAsync<CallInterruptedException>(() => handled.WaitAsync(Wait.Limit));
 
         // Its session lives for a while. No second process starts before it has ended, and calls wait for that.
         CallOptions hasty = new() { Timeout = TimeSpan.FromMilliseconds(100) };
@@ -201,7 +201,7 @@ public abstract class NameConformance : IAsyncLifetime
         Assert.True(early is PaxtorException or TimeoutException, early.ToString());
         Task<ClerkState> waits = Get("a", "t").AddAsync(1).AsTask();
         await desk.BeganAsync("p", 2);
-        ClerkState second = await waits.WaitAsync(Desk.TestTimeout);
+        ClerkState second = await waits.WaitAsync(Wait.Limit);
         Assert.True(second.Token > first.Token);
         Assert.False(desk.Tenancies.Last().IsHolding);
     }
@@ -218,8 +218,8 @@ public abstract class NameConformance : IAsyncLifetime
         await UntilAsync(async () => !await nodes["b"].Processes.IsAliveAsync(first.Self).AsTask());
         Assert.False(handled.IsCompleted);
         desk.Open();
-        await handled.WaitAsync(Desk.TestTimeout);
-        ClerkState[] states = await Task.WhenAll(waiting).WaitAsync(Desk.TestTimeout);
+        await handled.WaitAsync(Wait.Limit);
+        ClerkState[] states = await Task.WhenAll(waiting).WaitAsync(Wait.Limit);
         Assert.Equal(Enumerable.Range(1, 8), states.Select(static s => s.Sum).Order());
         Assert.All(states, s => Assert.NotEqual(first.Self, s.Self));
         Assert.Equal(2, desk.Tenancies.Count);
@@ -236,7 +236,7 @@ public abstract class NameConformance : IAsyncLifetime
         // One of many is on that node.
         string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"diary {i}")];
         Dictionary<string, Pid> first = [];
-        CallOptions patient = new() { Timeout = Desk.TestTimeout };
+        CallOptions patient = new() { Timeout = Wait.Limit };
         foreach (string key in keys)
             first[key] = await nodes["a"].Names.Get<IDiary>(key, patient).WriteAsync(key);
         Assert.Contains(first.Values, static p => p.Node == "c@127.0.0.1");
@@ -284,7 +284,7 @@ public abstract class NameConformance : IAsyncLifetime
 
     private static async Task UntilAsync(Func<Task<bool>> holds)
     {
-        using CancellationTokenSource limit = new(Desk.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
         while (!await holds())
             await timer.WaitForNextTickAsync(limit.Token);
@@ -297,7 +297,7 @@ public abstract class NameConformance : IAsyncLifetime
         nodes[from]
             .Processes.Get<IClerk>(
                 nodes[from].Names.Name(key, Spec, options: On(on)),
-                options ?? new CallOptions { Timeout = Desk.TestTimeout }
+                options ?? new CallOptions { Timeout = Wait.Limit }
             );
 
     private async Task LeaveAsync(string name)

@@ -1,26 +1,13 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text;
 using Npgsql;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Tests.PostgreSql;
 
 /// <summary>A real PostgreSQL server on the loopback address, with a new database.</summary>
-public sealed partial class PostgreSqlServer : IDisposable
+public sealed class PostgreSqlServer : IDisposable
 {
-    private const int SIGQUIT = 3;
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(2);
-
-    /// <summary>The data, in memory if possible, since syncs of a busy disk take long.</summary>
-    private readonly DirectoryInfo directory = Directory.CreateDirectory(
-        Path.Combine(
-            Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(),
-            $"paxtor-postgresql-{Environment.ProcessId}-{Interlocked.Increment(ref servers)}"
-        )
-    );
-
-    private static int servers;
+    private readonly TempFolder folder = new();
     private readonly StringBuilder output = new();
     private Process? process;
 
@@ -28,7 +15,7 @@ public sealed partial class PostgreSqlServer : IDisposable
     {
         // The server refuses to run as root, so another user owns the data.
 #pragma warning disable CA1416 // The tests run on Linux only.
-        File.SetUnixFileMode(directory.FullName, (UnixFileMode)0b111_111_111);
+        File.SetUnixFileMode(folder.Path, (UnixFileMode)0b111_111_111);
 #pragma warning restore CA1416
         using Process made = Run(
             "initdb",
@@ -53,7 +40,7 @@ public sealed partial class PostgreSqlServer : IDisposable
 
     public string ConnectionString => ConnectionStringOf(Port);
 
-    private string Data => Path.Combine(directory.FullName, "data");
+    private string Data => folder["data"];
 
     private string Output
     {
@@ -85,7 +72,7 @@ public sealed partial class PostgreSqlServer : IDisposable
             }
             catch (NpgsqlException e)
             {
-                if (process.HasExited || Stopwatch.GetElapsedTime(begin) > StartTimeout)
+                if (process.HasExited || Stopwatch.GetElapsedTime(begin) > Wait.Limit)
                     throw new InvalidOperationException($"PostgreSQL does not start: {Output}", e);
                 process.WaitForExit(50);
             }
@@ -98,8 +85,8 @@ public sealed partial class PostgreSqlServer : IDisposable
         if (process is not { } killed)
             return;
         process = null;
-        if (!killed.HasExited && SendSignal(killed.Id, SIGQUIT) != 0)
-            throw new InvalidOperationException($"The signal was not sent: error {Marshal.GetLastPInvokeError()}.");
+        if (!killed.HasExited)
+            Signals.Send(killed.Id, Signals.SIGQUIT);
         killed.WaitForExit();
         killed.Dispose();
     }
@@ -115,11 +102,8 @@ public sealed partial class PostgreSqlServer : IDisposable
     public void Dispose()
     {
         Kill();
-        directory.Delete(recursive: true);
+        folder.Dispose();
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int SendSignal(int process, int signal);
 
     /// <summary>Finds a program of the server. Debian does not put all of them into the PATH.</summary>
     private static string Find(string program) =>

@@ -42,7 +42,7 @@ internal sealed class Application : IAsyncDisposable
 
     /// <summary>How a process ends.</summary>
     public Task<ExitReason> EndOfAsync(Caller caller) =>
-        Node.Processes.WaitForExitAsync(caller.Context.Self).WaitAsync(LocalNetwork.TestTimeout);
+        Node.Processes.WaitForExitAsync(caller.Context.Self).WaitAsync(Wait.Limit);
 
     /// <summary>Nothing more was told to a caller that traps, and nothing is linked with it.</summary>
     public async Task NothingMoreAsync(Caller caller)
@@ -56,7 +56,7 @@ internal sealed class Application : IAsyncDisposable
     public static async Task LinkProcessesEndedAsync(PaxtorNode node)
     {
         foreach (ProcessCell cell in LinkProcesses(node))
-            await node.Processes.WaitForExitAsync(cell.Pid).WaitAsync(LocalNetwork.TestTimeout);
+            await node.Processes.WaitForExitAsync(cell.Pid).WaitAsync(Wait.Limit);
         Assert.Empty(LinkProcesses(node));
     }
 

@@ -25,5 +25,5 @@ internal sealed class Caller : IExitHandler
 
     /// <summary>The next exit that it was told.</summary>
     public async Task<(Pid From, ExitReason Reason)> NextAsync() =>
-        await exits.Reader.ReadAsync().AsTask().WaitAsync(Kit.LocalNetwork.TestTimeout);
+        await exits.Reader.ReadAsync().AsTask().WaitAsync(Wait.Limit);
 }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Processes;
 using Paxtor.Workers;
@@ -9,11 +8,8 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// Links of the application's processes with jobs, when nodes go away; and where nodes of both clusters have the same
 /// name.
 /// </summary>
-public sealed partial class CrossClusterLinkFaultTests
+public sealed class CrossClusterLinkFaultTests
 {
-    private const int SIGKILL = 9;
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Fact]
     public async Task WorkerIsKilled_CallersAreToldOfTheLostConnection()
     {
@@ -36,7 +32,7 @@ public sealed partial class CrossClusterLinkFaultTests
             Pid job = await pool.SpawnLinkAsync(trapping.Context, () => Chores.WaitAsync(default));
             await pool.SpawnLinkAsync(plain.Context, () => Chores.WaitAsync(default));
             Assert.Equal("linked@localhost", job.Node);
-            Assert.Equal(0, Kill(Assert.Single(workers.Programs), SIGKILL));
+            Signals.Send(Assert.Single(workers.Programs), Signals.SIGKILL);
             Assert.Equal((job, ExitReason.NoConnection), await trapping.NextAsync());
             Assert.Equal(ExitReason.NoConnection, await end);
             await app.NothingMoreAsync(trapping);
@@ -65,7 +61,7 @@ public sealed partial class CrossClusterLinkFaultTests
         Pid job = await pool.SpawnLinkAsync(caller.Context, () => Chores.WaitAsync(default));
         Task<ExitReason> end = pool.Processes.WaitForExitAsync(job);
         app.Node.Processes.Exit(caller.Context.Self, ExitReason.Killed);
-        Assert.Equal(ExitReason.Killed, await end.WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.Killed, await end.WaitAsync(Wait.Limit));
         await Application.LinkProcessesEndedAsync(pool.Member.Node);
     }
 
@@ -87,8 +83,8 @@ public sealed partial class CrossClusterLinkFaultTests
         await using (pool)
         {
             job = await pool.SpawnLinkAsync(trapping.Context, () => Work.WaitAsync("across stop", default));
-            await Work.Gate("across stop begun").Task.WaitAsync(TestTimeout);
-            await pool.StopAsync().WaitAsync(TestTimeout);
+            await Work.Gate("across stop begun").Task.WaitAsync(Wait.Limit);
+            await pool.StopAsync().WaitAsync(Wait.Limit);
         }
 
         Assert.Equal((job, ExitReason.NoConnection), await trapping.NextAsync());
@@ -124,7 +120,7 @@ public sealed partial class CrossClusterLinkFaultTests
         await using Application app = await Application.StartAsync();
         Caller caller = await app.CallerAsync(trapExits: true);
         Pid job = await network.Pool.SpawnLinkAsync(caller.Context, () => Work.WaitAsync("across member", default));
-        await Work.Gate("across member begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate("across member begun").Task.WaitAsync(Wait.Limit);
         await network.Workers[0].Node.DisposeAsync();
         (Pid from, ExitReason reason) = await caller.NextAsync();
         Assert.Equal((job, ExitReason.Shutdown), (from, reason));
@@ -181,7 +177,7 @@ public sealed partial class CrossClusterLinkFaultTests
             );
             Task<ExitReason> end = there.Processes.WaitForExitAsync(told);
             a.Node.Processes.Exit(plain.Context.Self, ExitReason.Custom("tired"));
-            Assert.Equal("tired", (await end.WaitAsync(TestTimeout)).Info);
+            Assert.Equal("tired", (await end.WaitAsync(Wait.Limit)).Info);
             Assert.True(await there.Processes.IsAliveAsync(unlinked));
         }
 
@@ -191,13 +187,10 @@ public sealed partial class CrossClusterLinkFaultTests
             () => Work.WaitAsync("across attached last", default),
             new JobOptions { Node = pool.Master }
         );
-        await pool.StopAsync().WaitAsync(TestTimeout);
+        await pool.StopAsync().WaitAsync(Wait.Limit);
         (Pid ended, ExitReason how) = await trapping.NextAsync();
         Assert.Equal(last, ended);
         Assert.Contains(how.Kind, new[] { ExitKind.NoConnection, ExitKind.Shutdown });
         await a.NothingMoreAsync(trapping);
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

@@ -8,8 +8,6 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// </summary>
 public sealed class CrossClusterLinkRaceTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -76,7 +74,7 @@ public sealed class CrossClusterLinkRaceTests
         if (jobEnd == 1)
             pool.Processes.Exit(job, ExitReason.Killed);
         await other;
-        ExitReason reason = await jobEnded.WaitAsync(TestTimeout);
+        ExitReason reason = await jobEnded.WaitAsync(Wait.Limit);
 
         // Of a job that had ended before it was asked for, the end is not known.
         bool isKnown = reason != ExitReason.NoProcess;

@@ -7,8 +7,6 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>Jobs that are linked with processes of the application's own cluster.</summary>
 public sealed class CrossClusterLinkTests
 {
-    private static readonly TimeSpan TestTimeout = LocalNetwork.TestTimeout;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -34,7 +32,7 @@ public sealed class CrossClusterLinkTests
         Work.Gate(gate).TrySetResult("broken");
 
         (Pid from, ExitReason reason) = await trapping.NextAsync();
-        Assert.Equal((first, await jobEnd.WaitAsync(TestTimeout)), (from, reason));
+        Assert.Equal((first, await jobEnd.WaitAsync(Wait.Limit)), (from, reason));
         Assert.Equal((ExitKind.Error, "broken"), (reason.Kind, reason.Fault!.Message));
         Assert.Equal((ExitKind.Error, "broken"), ((await end).Kind, (await end).Fault!.Message));
         await app.NothingMoreAsync(trapping);
@@ -95,11 +93,11 @@ public sealed class CrossClusterLinkTests
         Pid job = await network.Pool.SpawnLinkAsync(caller.Context, () =>
             Work.WaitAsync("across ends " + how, default)
         );
-        await Work.Gate($"across ends {how} begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate($"across ends {how} begun").Task.WaitAsync(Wait.Limit);
         Task<ExitReason> end = network.Pool.Processes.WaitForExitAsync(job);
         app.Node.Processes.Exit(caller.Context.Self, reason);
-        Assert.Equal(reason, await end.WaitAsync(TestTimeout));
-        await Work.Gate($"across ends {how} cancelled").Task.WaitAsync(TestTimeout);
+        Assert.Equal(reason, await end.WaitAsync(Wait.Limit));
+        await Work.Gate($"across ends {how} cancelled").Task.WaitAsync(Wait.Limit);
         await Application.LinkProcessesEndedAsync(network.MasterNode.Node);
     }
 
@@ -116,7 +114,7 @@ public sealed class CrossClusterLinkTests
         Task<ExitReason> end = network.Pool.Processes.WaitForExitAsync(job);
         Assert.True(await network.Pool.Processes.IsAliveAsync(job));
         Work.Gate("across normal").TrySetResult("");
-        Assert.Equal(ExitReason.Normal, await end.WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.Normal, await end.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -131,7 +129,7 @@ public sealed class CrossClusterLinkTests
                 Work.WaitAsync("across race", default)
             );
             app.Node.Processes.Exit(caller.Context.Self, ExitReason.Custom("gone"));
-            ExitReason end = await network.Pool.Processes.WaitForExitAsync(await starting).WaitAsync(TestTimeout);
+            ExitReason end = await network.Pool.Processes.WaitForExitAsync(await starting).WaitAsync(Wait.Limit);
             Assert.Contains(end, new[] { ExitReason.Custom("gone"), ExitReason.NoProcess });
         }
 
@@ -150,10 +148,10 @@ public sealed class CrossClusterLinkTests
         app.Node.Processes.Exit(caller.Context.Self, ExitReason.Custom("gone"));
         await ended;
         Pid job = await network.Pool.SpawnLinkAsync(link.LinkProcess, () => Work.WaitAsync("across between", default));
-        await Work.Gate("across between begun").Task.WaitAsync(TestTimeout);
+        await Work.Gate("across between begun").Task.WaitAsync(Wait.Limit);
         Task<ExitReason> end = network.Pool.Processes.WaitForExitAsync(job);
         link.Started(job);
-        Assert.Equal(ExitReason.Custom("gone"), await end.WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.Custom("gone"), await end.WaitAsync(Wait.Limit));
         await Application.LinkProcessesEndedAsync(network.MasterNode.Node);
     }
 
@@ -173,7 +171,7 @@ public sealed class CrossClusterLinkTests
             new JobOptions { Output = TextWriter.Null }
         );
         // The job's end has come to the link process, whose mailbox is read in order.
-        await network.Pool.Processes.WaitForExitAsync(job).WaitAsync(TestTimeout);
+        await network.Pool.Processes.WaitForExitAsync(job).WaitAsync(Wait.Limit);
         link.Started(job);
         (Pid from, ExitReason reason) = await caller.NextAsync();
         Assert.Equal((job, "early"), (from, reason.Fault!.Message));
@@ -190,7 +188,7 @@ public sealed class CrossClusterLinkTests
         caller.Context.Exit();
         await app.EndOfAsync(caller);
         Pid job = await network.Pool.SpawnLinkAsync(caller.Context, () => Work.WaitAsync("across dead", default));
-        Assert.Equal(ExitReason.NoProcess, await network.Pool.Processes.WaitForExitAsync(job).WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.NoProcess, await network.Pool.Processes.WaitForExitAsync(job).WaitAsync(Wait.Limit));
         await Application.LinkProcessesEndedAsync(network.MasterNode.Node);
     }
 
@@ -217,12 +215,12 @@ public sealed class CrossClusterLinkTests
             await network.Pool.Processes.IsAliveAsync(throws) && await network.Pool.Processes.IsAliveAsync(waits)
         );
         Work.Gate("across unlink throws").TrySetResult("unseen");
-        Assert.Equal(ExitKind.Error, (await throwsEnd.WaitAsync(TestTimeout)).Kind);
+        Assert.Equal(ExitKind.Error, (await throwsEnd.WaitAsync(Wait.Limit)).Kind);
         await app.NothingMoreAsync(trapping);
         app.Node.Processes.Exit(plain.Context.Self, ExitReason.Custom("unseen"));
         await app.EndOfAsync(plain);
         Work.Gate("across unlink").TrySetResult("");
-        Assert.Equal(ExitReason.Normal, await waitsEnd.WaitAsync(TestTimeout));
+        Assert.Equal(ExitReason.Normal, await waitsEnd.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -241,7 +239,7 @@ public sealed class CrossClusterLinkTests
             },
             TimeSpan.Zero
         );
-        await busy.Task.WaitAsync(TestTimeout);
+        await busy.Task.WaitAsync(Wait.Limit);
         Pid job = await network.Pool.SpawnLinkAsync(
             caller.Context,
             () => Work.Throw("taken back"),
@@ -374,7 +372,7 @@ public sealed class CrossClusterLinkTests
 
         Task<ExitReason>[] ends = [.. told.Select(j => network.Pool.Processes.WaitForExitAsync(j))];
         app.Node.Processes.Exit(plain.Context.Self, ExitReason.Custom("all"));
-        Assert.All(await Task.WhenAll(ends).WaitAsync(TestTimeout), static e => Assert.Equal("all", e.Info));
+        Assert.All(await Task.WhenAll(ends).WaitAsync(Wait.Limit), static e => Assert.Equal("all", e.Info));
         Work.Gate("across many").TrySetResult("");
         HashSet<Pid> seen = [];
         for (int i = 0; i < Count; i++)
@@ -409,9 +407,9 @@ public sealed class CrossClusterLinkTests
                     await new TaskCompletionSource().Task.WaitAsync(stop);
                 }
             );
-        await linked.Task.WaitAsync(TestTimeout);
+        await linked.Task.WaitAsync(Wait.Limit);
         Task<ExitReason> end = network.Pools[1].Processes.WaitForExitAsync(caller);
         Work.Gate("across members").TrySetResult("seen");
-        Assert.Equal("seen", (await end.WaitAsync(TestTimeout)).Fault!.Message);
+        Assert.Equal("seen", (await end.WaitAsync(Wait.Limit)).Fault!.Message);
     }
 }

@@ -75,6 +75,6 @@ public sealed class EndTable(OtpNode shared) : IClassFixture<OtpNode>
                 break;
         }
 
-        Assert.True(reason == (await ended.WaitAsync(TestNode.TestTimeout)).ToString(), rule);
+        Assert.True(reason == (await ended.WaitAsync(Wait.Limit)).ToString(), rule);
     }
 }

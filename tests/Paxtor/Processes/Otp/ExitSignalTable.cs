@@ -106,7 +106,7 @@ public sealed class ExitSignalTable(OtpNode shared) : IClassFixture<OtpNode>
             return;
         }
 
-        Assert.Equal(outcome == "gone" ? "normal" : reason, (await ended.WaitAsync(TestNode.TestTimeout)).ToString());
+        Assert.Equal(outcome == "gone" ? "normal" : reason, (await ended.WaitAsync(Wait.Limit)).ToString());
         Assert.Empty(targets.Lines);
         await other.SelfAsync();
         // Whoever is linked hears of it as of any end.

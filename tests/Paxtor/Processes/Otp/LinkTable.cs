@@ -157,7 +157,7 @@ public sealed class LinkTable(OtpNode shared) : IClassFixture<OtpNode>
         }
 
         await other.ExitAsync(Reasons.Of(reason));
-        Assert.Equal(reason, (await peerEnded.WaitAsync(TestNode.TestTimeout)).ToString());
+        Assert.Equal(reason, (await peerEnded.WaitAsync(Wait.Limit)).ToString());
         if (tie == "linked to the dead")
             await Attempt(subject.LinkAsync(peer));
         if (held is not null)
@@ -171,7 +171,7 @@ public sealed class LinkTable(OtpNode shared) : IClassFixture<OtpNode>
         string as_ = parts.Length > 1 ? parts[1] : reason;
         if (parts[0] == "ends")
         {
-            Assert.Equal(as_, (await subjectEnded.WaitAsync(TestNode.TestTimeout)).ToString());
+            Assert.Equal(as_, (await subjectEnded.WaitAsync(Wait.Limit)).ToString());
             return;
         }
 

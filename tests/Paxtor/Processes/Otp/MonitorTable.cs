@@ -113,7 +113,7 @@ public sealed class MonitorTable(OtpNode shared) : IClassFixture<OtpNode>
         }
 
         await other.ExitAsync(Reasons.Of(reason));
-        Assert.Equal(reason, (await ended.WaitAsync(TestNode.TestTimeout)).ToString());
+        Assert.Equal(reason, (await ended.WaitAsync(Wait.Limit)).ToString());
         if (held is not null)
         {
             board.Open("gate");

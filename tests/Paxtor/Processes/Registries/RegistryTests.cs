@@ -98,7 +98,7 @@ public sealed class RegistryTests
         book.Entries["ann"] = pid;
         Task<ExitReason> ended = node.Processes.WaitForExitAsync(Ann);
         await probe.ExitAsync(ExitReason.Custom("custom"));
-        Assert.Equal(ExitReason.Custom("custom"), await ended.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(ExitReason.Custom("custom"), await ended.WaitAsync(Wait.Limit));
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class HostilePeerTests
             static s => s.network.Open("a@localhost", s.Endpoint),
             (network, Endpoint: nodes.Voter["a@".Length..])
         );
-        await stranger.Done.WaitAsync(TestNode.TestTimeout);
+        await stranger.Done.WaitAsync(Wait.Limit);
         for (int i = 1; i <= 100; i++)
             Assert.Equal(i, await probe.AddAsync(1));
         Assert.Empty(fatal);

@@ -24,8 +24,8 @@ public sealed class MailboxFlowControlTests
         Assert.Contains("is full", refused.Message, StringComparison.Ordinal);
 
         board.Open("gate");
-        await pump.WaitAsync(TestNode.TestTimeout);
-        await held.WaitAsync(TestNode.TestTimeout);
+        await pump.WaitAsync(Wait.Limit);
+        await held.WaitAsync(Wait.Limit);
         Assert.Equal(Messages, await sink.CountAsync());
         // The node polls for room now and then, and may notify the sender after the reply.
         await LoopbackCluster.UntilAsync(() => !IsBusy(nodes, pid), "the sender is never told that there is room");
@@ -40,8 +40,8 @@ public sealed class MailboxFlowControlTests
         nodes.A.Exit(pid, ExitReason.Killed);
         board.Open("gate");
         // A message to a process that has ended does nothing.
-        await pump.WaitAsync(TestNode.TestTimeout);
-        await Task.WhenAny(held).WaitAsync(TestNode.TestTimeout);
+        await pump.WaitAsync(Wait.Limit);
+        await Task.WhenAny(held).WaitAsync(Wait.Limit);
         await LoopbackCluster.UntilAsync(() => !IsBusy(nodes, pid), "the sender still waits for one that is gone");
     }
 
@@ -54,9 +54,9 @@ public sealed class MailboxFlowControlTests
         board.Open("gate");
         await nodes.KillAsync("b");
         // Or it was done before the node was.
-        if (await Record.ExceptionAsync(() => pump.WaitAsync(TestNode.TestTimeout)) is { } error)
+        if (await Record.ExceptionAsync(() => pump.WaitAsync(Wait.Limit)) is { } error)
             Assert.IsType<NodeUnreachableException>(error);
-        await Task.WhenAny(held).WaitAsync(TestNode.TestTimeout);
+        await Task.WhenAny(held).WaitAsync(Wait.Limit);
     }
 
     private static Task<Nodes> StartAsync() => Nodes.StartAsync(static o => o.Processes.Add<Sink>());

@@ -75,10 +75,10 @@ public sealed class NodeLossTests
         await board.Saw("at never");
         await nodes.KillAsync("b");
         CallInterruptedException error = await Assert.ThrowsAsync<CallInterruptedException>(() =>
-            call.WaitAsync(TestNode.TestTimeout)
+            call.WaitAsync(Wait.Limit)
         );
         Assert.Equal((far, ExitReason.NoConnection), (error.Pid, error.Reason));
-        Assert.Equal(ExitReason.NoConnection, await waiting.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(ExitReason.NoConnection, await waiting.WaitAsync(Wait.Limit));
         await board.Saw(
             l =>
                 l.Count(x => x == $"down of {far}: no connection") == 2
@@ -132,7 +132,7 @@ public sealed class NodeLossTests
         Assert.False(sent.IsCompleted);
         link.OnRoom(mailbox);
         // As any message to a process that has ended.
-        await sent.WaitAsync(TestNode.TestTimeout);
+        await sent.WaitAsync(Wait.Limit);
         Assert.Equal(1, await next.AddAsync(1));
         Assert.DoesNotContain("too late", board.Lines);
     }
@@ -192,7 +192,7 @@ public sealed class NodeLossTests
 
     private static async Task<ExitKind> AfterEndAsync(Nodes nodes, Pid pid)
     {
-        await nodes.A.WaitForExitAsync(pid).WaitAsync(TestNode.TestTimeout);
-        return (await nodes.A.WaitForExitAsync(pid).WaitAsync(TestNode.TestTimeout)).Kind;
+        await nodes.A.WaitForExitAsync(pid).WaitAsync(Wait.Limit);
+        return (await nodes.A.WaitForExitAsync(pid).WaitAsync(Wait.Limit)).Kind;
     }
 }

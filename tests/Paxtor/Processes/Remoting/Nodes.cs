@@ -1,6 +1,5 @@
 using Paxtor.Processes;
 using Paxtor.Tests.Node;
-using Paxtor.Tests.Ports;
 
 namespace Paxtor.Tests.Processes.Remoting;
 
@@ -95,7 +94,7 @@ internal sealed class Nodes : IAsyncDisposable
                     Node = NameOf(on),
                 }
             )
-            .WaitAsync(TestNode.TestTimeout);
+            .WaitAsync(Wait.Limit);
         return (pid, this[from].Processes.Get<IProbe>(pid, call));
     }
 
@@ -104,7 +103,7 @@ internal sealed class Nodes : IAsyncDisposable
     {
         Pid pid = await this[on]
             .Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, traps))
-            .WaitAsync(TestNode.TestTimeout);
+            .WaitAsync(Wait.Limit);
         return (pid, this[on].Processes.Get<IWatcher>(pid));
     }
 

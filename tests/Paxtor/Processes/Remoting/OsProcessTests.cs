@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using Paxtor.Workers;
 
 namespace Paxtor.Tests.Processes.Remoting;
@@ -7,12 +6,8 @@ namespace Paxtor.Tests.Processes.Remoting;
 /// <summary>
 /// Two OS processes: one is killed, stopped and continued while calls, links, monitors and streams are under way.
 /// </summary>
-public sealed partial class OsProcessTests
+public sealed class OsProcessTests
 {
-    private const int SIGKILL = 9;
-    private const int SIGCONT = 18;
-    private const int SIGSTOP = 19;
-
     /// <summary>
     /// The connection is given up after 6 s of silence, looked at each second; the rest is for a slow machine. Less
     /// than the time-outs of the calls.
@@ -22,8 +17,8 @@ public sealed partial class OsProcessTests
     private readonly Board board = new();
 
     [Theory]
-    [InlineData(SIGKILL)]
-    [InlineData(SIGSTOP)]
+    [InlineData(Signals.SIGKILL)]
+    [InlineData(Signals.SIGSTOP)]
     public async Task Node_KilledOrStopped_AllThatWasUnderWayEndsOnce(int signal)
     {
         await using Nodes nodes = new();
@@ -54,7 +49,7 @@ public sealed partial class OsProcessTests
             });
             Task load = Task.Run(() => AddUntilItEndsAsync(peer));
             await Node.LoopbackCluster.UntilAsync(() => Interlocked.Read(ref ticks) > 1_000, "the stream does not run");
-            Assert.Equal(0, Kill(worker.Id, signal));
+            Signals.Send(worker.Id, signal);
 
             CallInterruptedException unknown = await Assert.ThrowsAsync<CallInterruptedException>(() =>
                 call.WaitAsync(Bound)
@@ -70,11 +65,11 @@ public sealed partial class OsProcessTests
                 "the monitors and the link"
             );
 
-            if (signal == SIGSTOP)
+            if (signal == Signals.SIGSTOP)
             {
                 // It goes on and is connected again: the handler of the lost call was cancelled, and the linked process
                 // ended with its link.
-                Assert.Equal(0, Kill(worker.Id, SIGCONT));
+                Signals.Send(worker.Id, Signals.SIGCONT);
                 IPeer again = nodes.A.Get<IPeer>(hanging);
                 await UntilAnsweredAsync(again);
                 Assert.Equal(worker.Id, await again.OsProcessAsync());
@@ -94,7 +89,7 @@ public sealed partial class OsProcessTests
         }
         finally
         {
-            _ = Kill(worker.Id, SIGKILL);
+            Signals.TrySend(worker.Id, Signals.SIGKILL);
             await worker.WaitForExitAsync();
         }
     }
@@ -112,19 +107,19 @@ public sealed partial class OsProcessTests
                 new CallOptions { Timeout = TimeSpan.FromSeconds(60) }
             );
             Assert.Equal(1, await peer.AddAsync(1));
-            Assert.Equal(0, Kill(worker.Id, SIGSTOP));
+            Signals.Send(worker.Id, Signals.SIGSTOP);
             Task<int>[] calls = [.. Enumerable.Range(0, 1_000).Select(_ => peer.AddAsync(1).AsTask())];
             IPeer hasty = nodes.A.Get<IPeer>(
                 ProcessRef.Named("peer", Nodes.NameOf("w")),
                 new CallOptions { Timeout = TimeSpan.FromMilliseconds(300) }
             );
             await Assert.ThrowsAsync<TimeoutException>(async () => await hasty.AddAsync(0));
-            Assert.Equal(0, Kill(worker.Id, SIGCONT));
-            Assert.Equal(Enumerable.Range(2, 1_000), await Task.WhenAll(calls).WaitAsync(TestNode.TestTimeout));
+            Signals.Send(worker.Id, Signals.SIGCONT);
+            Assert.Equal(Enumerable.Range(2, 1_000), await Task.WhenAll(calls).WaitAsync(Wait.Limit));
         }
         finally
         {
-            _ = Kill(worker.Id, SIGKILL);
+            Signals.TrySend(worker.Id, Signals.SIGKILL);
             await worker.WaitForExitAsync();
         }
     }
@@ -149,7 +144,7 @@ public sealed partial class OsProcessTests
 
     private static async Task UntilAnsweredAsync(IPeer peer)
     {
-        using CancellationTokenSource limit = new(TestNode.TestTimeout);
+        using CancellationTokenSource limit = new(Wait.Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
         while (await timer.WaitForNextTickAsync(limit.Token))
         {
@@ -176,14 +171,11 @@ public sealed partial class OsProcessTests
             RedirectStandardOutput = true,
         };
         Process worker = Process.Start(info)!;
-        Assert.Equal("READY", await worker.StandardOutput.ReadLineAsync().WaitAsync(TestNode.TestTimeout));
+        Assert.Equal("READY", await worker.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
         await Node.LoopbackCluster.UntilAsync(
             () => nodes.A.Members.Any(static m => m.Name == Nodes.NameOf("w")),
             "the worker is no member"
         );
         return worker;
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

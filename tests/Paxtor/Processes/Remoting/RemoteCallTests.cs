@@ -113,8 +113,8 @@ public sealed class RemoteCallTests
 
         async Task<ExitReason> EndAsync(IProcesses processes, Pid of)
         {
-            await processes.WaitForExitAsync(of).WaitAsync(TestNode.TestTimeout);
-            return await processes.WaitForExitAsync(of).WaitAsync(TestNode.TestTimeout);
+            await processes.WaitForExitAsync(of).WaitAsync(Wait.Limit);
+            return await processes.WaitForExitAsync(of).WaitAsync(Wait.Limit);
         }
     }
 

@@ -106,7 +106,7 @@ public sealed class RemoteStreamTests
         await board.Saw("listens");
         await nodes.KillAsync("b");
         await board.Saw("events let go");
-        await Assert.ThrowsAnyAsync<PaxtorException>(() => reading.WaitAsync(TestNode.TestTimeout));
+        await Assert.ThrowsAnyAsync<PaxtorException>(() => reading.WaitAsync(Wait.Limit));
 
         static async Task ReadAsync(IStreamer streamer)
         {
@@ -119,7 +119,7 @@ public sealed class RemoteStreamTests
     {
         Pid pid = await nodes
             .A.StartAsync(ProcessSpec.For<Streamer>(board.Id), new StartOptions { Node = Nodes.NameOf("b") })
-            .WaitAsync(TestNode.TestTimeout);
+            .WaitAsync(Wait.Limit);
         return (pid, nodes.A.Get<IStreamer>(pid));
     }
 }

@@ -39,6 +39,6 @@ public sealed class SecuredProcessTests
 
         Task<ExitReason> end = nodes.A.WaitForExitAsync(far);
         await nodes.KillAsync("b");
-        Assert.Equal(ExitReason.NoConnection, await end.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(ExitReason.NoConnection, await end.WaitAsync(Wait.Limit));
     }
 }

@@ -71,7 +71,7 @@ internal sealed class Board
 
         try
         {
-            await met.Task.WaitAsync(TestNode.TestTimeout);
+            await met.Task.WaitAsync(Wait.Limit);
         }
         catch (TimeoutException)
         {

@@ -24,8 +24,8 @@ public sealed class CallTests
         await board.Saw("in 1");
         Assert.False(second.IsCompleted);
         board.Open("one");
-        Assert.Equal(1, await first.WaitAsync(TestNode.TestTimeout));
-        Assert.Equal(3, await second.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(1, await first.WaitAsync(Wait.Limit));
+        Assert.Equal(3, await second.WaitAsync(Wait.Limit));
         Assert.Equal(["in 1", "out 1", "in 2", "out 2"], board.Lines);
     }
 

@@ -18,8 +18,8 @@ public sealed class ExitTests
         Assert.False(await node.Processes.IsAliveAsync(pid));
         Assert.False(ended.IsCompleted);
         board.Open("gate");
-        Assert.Equal(1, await present.WaitAsync(TestNode.TestTimeout));
-        await Assert.ThrowsAsync<ProcessNotFoundException>(() => waiting.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(1, await present.WaitAsync(Wait.Limit));
+        await Assert.ThrowsAsync<ProcessNotFoundException>(() => waiting.WaitAsync(Wait.Limit));
         Assert.Equal(ExitReason.Custom("enough"), await ended);
         Assert.Equal(["in 1", "out 1", "p stopped: enough", "p disposed"], board.Lines);
     }
@@ -121,7 +121,7 @@ public sealed class ExitTests
             node.Processes.Start(static (_, _) => Task.CompletedTask);
         });
         board.Open("gate");
-        await stop.AsTask().WaitAsync(TestNode.TestTimeout);
+        await stop.AsTask().WaitAsync(Wait.Limit);
         await pass;
         Assert.Equal(
             ["through gate", "p stopped: shutdown", "p disposed"],

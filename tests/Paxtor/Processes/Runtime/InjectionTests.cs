@@ -29,17 +29,17 @@ public sealed class InjectionTests
             processes.Start(static (_, _) => Task.CompletedTask);
         });
         await host.StartAsync();
-        Pid first = await early.WaitAsync(TestNode.TestTimeout);
+        Pid first = await early.WaitAsync(Wait.Limit);
         IInjected one = processes.Get<IInjected>(first);
         Assert.Equal($"7 keyed none {first}", await one.TellAsync());
-        await Task.WhenAny(call).WaitAsync(TestNode.TestTimeout);
+        await Task.WhenAny(call).WaitAsync(Wait.Limit);
         IInjected two = processes.Get<IInjected>(await processes.StartAsync(ProcessSpec.For<Injected>(8)));
         Scoped scope = Scoped.Made[await one.ScopeAsync()];
         Assert.NotSame(scope, Scoped.Made[await two.ScopeAsync()]);
         Assert.False(scope.IsDisposed);
         Task<ExitReason> ended = processes.WaitForExitAsync(first);
         processes.Exit(first, ExitReason.Shutdown);
-        await ended.WaitAsync(TestNode.TestTimeout);
+        await ended.WaitAsync(Wait.Limit);
         Assert.True(scope.IsDisposed);
         Scoped rest = Scoped.Made[await two.ScopeAsync()];
         await host.StopAsync();
@@ -56,7 +56,7 @@ public sealed class InjectionTests
         using IHost host = builder.Build();
         await host.StartAsync();
         IProcesses processes = host.Services.GetRequiredService<IProcesses>();
-        Pid pid = await processes.StartAsync(ProcessSpec.For<Clerk>()).WaitAsync(TestNode.TestTimeout);
+        Pid pid = await processes.StartAsync(ProcessSpec.For<Clerk>()).WaitAsync(Wait.Limit);
         Assert.Equal($"{pid} {pid} {pid}", await processes.Get<IClerk>(pid).OwnersAsync("k"));
 
         // Nobody's process: a singleton, and the services of another scope.
@@ -118,7 +118,7 @@ public sealed class Clerk(ILocks locks, Ledger ledger, Till till) : IClerk
 {
     public async Task<string> OwnersAsync(string key)
     {
-        await using LockHandle held = await locks.AcquireAsync(key, TestNode.TestTimeout);
+        await using LockHandle held = await locks.AcquireAsync(key, Wait.Limit);
         return $"{held.Pid} {await ledger.OwnerAsync(key)} {await till.OwnerAsync(key)}";
     }
 }
@@ -128,7 +128,7 @@ public abstract class Locker(ILocks locks)
 {
     public async Task<Pid> OwnerAsync(string key)
     {
-        await using LockHandle held = await locks.AcquireAsync(key, TestNode.TestTimeout);
+        await using LockHandle held = await locks.AcquireAsync(key, Wait.Limit);
         return held.Pid;
     }
 }

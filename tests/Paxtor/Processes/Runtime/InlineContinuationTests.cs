@@ -18,7 +18,7 @@ public sealed class InlineContinuationTests
         for (int i = 0; i < Rounds; i++)
         {
             await one.AddAsync(1).ConfigureAwait(false);
-            Assert.True(other.AddAsync(1).AsTask().Wait(TestNode.TestTimeout, TestContext.Current.CancellationToken));
+            Assert.True(other.AddAsync(1).AsTask().Wait(Wait.Limit, TestContext.Current.CancellationToken));
             sum = await one.AddAsync(1).ConfigureAwait(false);
         }
 
@@ -44,12 +44,12 @@ public sealed class InlineContinuationTests
         (_, IProbe bystander) = await node.ProbeAsync(new Board());
         for (int i = 1; i <= Rounds; i++)
         {
-            Assert.Equal(i, await bystander.AddAsync(1).AsTask().WaitAsync(TestNode.TestTimeout));
-            await Task.Run(static () => { }).WaitAsync(TestNode.TestTimeout);
+            Assert.Equal(i, await bystander.AddAsync(1).AsTask().WaitAsync(Wait.Limit));
+            await Task.Run(static () => { }).WaitAsync(Wait.Limit);
         }
 
         await over.CancelAsync();
-        Assert.All(await Task.WhenAll(pairs).WaitAsync(TestNode.TestTimeout), static count => Assert.True(count > 0));
+        Assert.All(await Task.WhenAll(pairs).WaitAsync(Wait.Limit), static count => Assert.True(count > 0));
     }
 
     private static async Task<int> CallAsync(IProbe probe, CancellationToken cancellationToken)

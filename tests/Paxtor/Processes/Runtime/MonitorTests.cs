@@ -62,7 +62,7 @@ public sealed class MonitorTests
         await source.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waits);
         await probe.ExitAsync(null);
-        Assert.Equal(ExitReason.Normal, await other.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(ExitReason.Normal, await other.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class MonitorTests
         );
         Assert.Contains(
             nameof(IProcesses.WaitForExitAsync),
-            (await seen.Task.WaitAsync(TestNode.TestTimeout)).Message,
+            (await seen.Task.WaitAsync(Wait.Limit)).Message,
             StringComparison.Ordinal
         );
         Assert.Contains((await node.EndOf(pid)).Kind, new[] { ExitKind.Normal, ExitKind.NoProcess });

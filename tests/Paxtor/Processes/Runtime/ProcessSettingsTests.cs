@@ -32,7 +32,7 @@ public sealed class ProcessSettingsTests
         Assert.Contains("mailbox", sent.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<LimitReachedException>(() => fragile.CountAsync());
         board.Open("gate");
-        await held.WaitAsync(TestNode.TestTimeout);
+        await held.WaitAsync(Wait.Limit);
         Assert.Equal(Fragile.Room, await fragile.CountAsync());
     }
 

@@ -59,7 +59,7 @@ public sealed class StartTests
                 return Task.CompletedTask;
             }
         );
-        Assert.All(await errors.Task.WaitAsync(TestNode.TestTimeout), static e =>
+        Assert.All(await errors.Task.WaitAsync(Wait.Limit), static e =>
             Assert.IsType<ArgumentOutOfRangeException>(e)
         );
     }
@@ -94,7 +94,7 @@ public sealed class StartTests
         Task<int> call = node.Processes.Get<IProbe>(ProcessRef.Named("early")).AddAsync(5).AsTask();
         Assert.False(call.IsCompleted);
         board.Open("start");
-        Assert.Equal(5, await call.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(5, await call.WaitAsync(Wait.Limit));
         await start;
     }
 
@@ -144,7 +144,7 @@ public sealed class StartTests
                 await release.Task;
             }
         );
-        Assert.Equal(pid, await self.Task.WaitAsync(TestNode.TestTimeout));
+        Assert.Equal(pid, await self.Task.WaitAsync(Wait.Limit));
         Assert.True(await node.Processes.IsAliveAsync(pid));
         await Assert.ThrowsAsync<ContractException>(async () => await node.Processes.Get<IProbe>(pid).AddAsync(1));
         Task<ExitReason> ended = node.EndOf(pid);

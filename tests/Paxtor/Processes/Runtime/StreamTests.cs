@@ -25,7 +25,7 @@ public sealed class StreamTests
         await board.Saw("listens");
         Assert.Equal(42, await streamer.AskAsync());
         await streamer.RaiseAsync(7);
-        Assert.True(await first.AsTask().WaitAsync(TestNode.TestTimeout));
+        Assert.True(await first.AsTask().WaitAsync(Wait.Limit));
         Assert.Equal(7, events.Current);
     }
 
@@ -79,7 +79,7 @@ public sealed class StreamTests
         ValueTask<bool> next = events.MoveNextAsync();
         await board.Saw("listens");
         await source.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => next.AsTask().WaitAsync(TestNode.TestTimeout));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => next.AsTask().WaitAsync(Wait.Limit));
         await board.Saw("events let go");
     }
 
@@ -127,7 +127,7 @@ public sealed class StreamTests
         streamer.Leave();
         Assert.Equal(ExitReason.Normal, await ended);
         CallInterruptedException error = await Assert.ThrowsAsync<CallInterruptedException>(() =>
-            next.AsTask().WaitAsync(TestNode.TestTimeout)
+            next.AsTask().WaitAsync(Wait.Limit)
         );
         Assert.Equal(pid, error.Pid);
         List<string> lines = board.Lines;

@@ -194,9 +194,9 @@ public sealed class StressTests
     private static async Task<(Pid Pid, IStress Stress)> StartAsync(TestNode node)
     {
         Pid pid = await node.Processes.StartAsync(ProcessSpec.For<Stress>(true));
-        return (pid, node.Processes.Get<IStress>(pid, new CallOptions { Timeout = TestNode.TestTimeout }));
+        return (pid, node.Processes.Get<IStress>(pid, new CallOptions { Timeout = Wait.Limit }));
     }
 
     private static Task Together(Func<int, Task> work) =>
-        Task.WhenAll(Enumerable.Range(0, Threads).Select(i => Task.Run(() => work(i)))).WaitAsync(TestNode.TestTimeout);
+        Task.WhenAll(Enumerable.Range(0, Threads).Select(i => Task.Run(() => work(i)))).WaitAsync(Wait.Limit);
 }

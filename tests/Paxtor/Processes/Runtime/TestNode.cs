@@ -6,9 +6,6 @@ namespace Paxtor.Tests.Processes;
 /// <summary>A real node that is a quorum by itself and keeps nothing, with the tests' process classes.</summary>
 internal sealed class TestNode : IAsyncDisposable
 {
-    /// <summary>For what comes in microseconds when it works.</summary>
-    public static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     private TestNode(PaxtorNode node, TestLog log, List<Exception> fatal)
     {
         Node = node;
@@ -55,18 +52,18 @@ internal sealed class TestNode : IAsyncDisposable
         CallOptions? call = null
     )
     {
-        Pid pid = await Processes.StartAsync(ProcessSpec.For<Probe>(board.Id, tag), options).WaitAsync(TestTimeout);
+        Pid pid = await Processes.StartAsync(ProcessSpec.For<Probe>(board.Id, tag), options).WaitAsync(Wait.Limit);
         return (pid, Processes.Get<IProbe>(pid, call));
     }
 
     /// <summary>Starts a process that traps exits and handles monitors.</summary>
     public async Task<(Pid Pid, IWatcher Watcher)> WatcherAsync(Board board, bool traps = true)
     {
-        Pid pid = await Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, traps)).WaitAsync(TestTimeout);
+        Pid pid = await Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, traps)).WaitAsync(Wait.Limit);
         return (pid, Processes.Get<IWatcher>(pid));
     }
 
-    public async Task<ExitReason> EndOf(Pid pid) => await Processes.WaitForExitAsync(pid).WaitAsync(TestTimeout);
+    public async Task<ExitReason> EndOf(Pid pid) => await Processes.WaitForExitAsync(pid).WaitAsync(Wait.Limit);
 
     /// <summary>Stops the node; nothing may be left of any process, and no rule broken.</summary>
     public async ValueTask DisposeAsync()

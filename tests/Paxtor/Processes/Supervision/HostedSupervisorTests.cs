@@ -16,11 +16,11 @@ public sealed class HostedSupervisorTests
                 .AddSupervisor("first", new SupervisorSpec { Children = [SupervisorKit.WorkerOf(board, "a")] })
                 .AddSupervisor<Shop>("shop")
         );
-        await host.StartAsync().WaitAsync(TestHost.TestTimeout);
+        await host.StartAsync().WaitAsync(Wait.Limit);
         IProcesses processes = host.Services.GetRequiredService<IProcesses>();
         SupervisedChildren children = await processes.Get<ISupervisor>(ProcessRef.Named("shop")).GetChildrenAsync();
         Assert.Equal(["till", "cellar"], children.Select(static c => c.Key));
-        await host.StopAsync().WaitAsync(TestHost.TestTimeout);
+        await host.StopAsync().WaitAsync(Wait.Limit);
         Assert.Equal(
             [
                 "a starts",
@@ -43,14 +43,14 @@ public sealed class HostedSupervisorTests
                 new SupervisorSpec { MaxRestarts = 0, Children = [SupervisorKit.WorkerOf(board, "a")] }
             )
         );
-        await host.StartAsync().WaitAsync(TestHost.TestTimeout);
+        await host.StartAsync().WaitAsync(Wait.Limit);
         TaskCompletionSource stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
         host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(stopping.SetResult);
         IProcesses processes = host.Services.GetRequiredService<IProcesses>();
         Pid a = (await processes.Get<ISupervisor>(ProcessRef.Named("sup")).GetChildrenAsync()).PidOf("a")!.Value;
         await processes.Get<IWorker>(a).ExitAsync(ExitReason.Custom("custom"));
-        await stopping.Task.WaitAsync(TestHost.TestTimeout);
-        await host.StopAsync().WaitAsync(TestHost.TestTimeout);
+        await stopping.Task.WaitAsync(Wait.Limit);
+        await host.StopAsync().WaitAsync(Wait.Limit);
     }
 
     [Fact]
@@ -60,10 +60,10 @@ public sealed class HostedSupervisorTests
             s.AddSupervisor("sup", new SupervisorSpec { Children = [SupervisorKit.WorkerOf(board, "broken")] })
         );
         ProcessStartException error = await Assert.ThrowsAsync<ProcessStartException>(() =>
-            host.StartAsync().WaitAsync(TestHost.TestTimeout)
+            host.StartAsync().WaitAsync(Wait.Limit)
         );
         Assert.Contains("broken is broken", error.Message, StringComparison.Ordinal);
-        await host.StopAsync().WaitAsync(TestHost.TestTimeout);
+        await host.StopAsync().WaitAsync(Wait.Limit);
     }
 
     private static IHost Build(Action<IServiceCollection> add)

@@ -37,8 +37,8 @@ internal sealed class SupervisorKit : IAsyncDisposable
 
     public async Task SuperviseAsync(SupervisorSpec spec)
     {
-        Pid = await Processes.StartAsync(ProcessSpec.For<Supervisor>(spec)).WaitAsync(TestNode.TestTimeout);
-        Supervisor = Processes.Get<ISupervisor>(Pid, new CallOptions { Timeout = TestNode.TestTimeout });
+        Pid = await Processes.StartAsync(ProcessSpec.For<Supervisor>(spec)).WaitAsync(Wait.Limit);
+        Supervisor = Processes.Get<ISupervisor>(Pid, new CallOptions { Timeout = Wait.Limit });
     }
 
     public static ChildSpec WorkerOf(

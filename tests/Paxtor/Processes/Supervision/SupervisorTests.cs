@@ -30,7 +30,7 @@ public sealed class SupervisorTests
         Board board = new();
         SupervisorKit kit = await SupervisorKit.StartAsync(
             new SupervisorSpec { Children = [.. "abc".Select(k => SupervisorKit.WorkerOf(board, $"{k}"))] },
-            static o => o.StopTimeout = TestNode.TestTimeout,
+            static o => o.StopTimeout = Wait.Limit,
             board
         );
         // Not that of the kit, which kills what traps exits.

@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Paxtor.Etcd.Tests.Servers;
+namespace Paxtor.Tests;
 
 /// <summary>A real etcd process on the loopback address.</summary>
-public sealed partial class EtcdMember(
+public sealed class EtcdMember(
     string name,
     string directory,
     int clientPort,
@@ -13,9 +12,6 @@ public sealed partial class EtcdMember(
     IReadOnlyList<string> more
 ) : IDisposable
 {
-    private const int SIGCONT = 18;
-    private const int SIGSTOP = 19;
-
     private readonly StringBuilder output = new();
     private Process? process;
 
@@ -117,24 +113,21 @@ public sealed partial class EtcdMember(
     /// <summary>Pauses the member. Connections to it stay open. Returns when all of its threads have stopped.</summary>
     public void Pause()
     {
-        Signal(SIGSTOP);
+        Signal(Signals.SIGSTOP);
         if (
             process is { HasExited: false } running
             && !SpinWait.SpinUntil(
                 () => Directory.GetDirectories($"/proc/{running.Id}/task").All(Stands),
-                TimeSpan.FromSeconds(60)
+                Wait.Limit
             )
         )
             throw new InvalidOperationException("etcd does not stop.");
     }
 
     /// <summary>Resumes the member.</summary>
-    public void Resume() => Signal(SIGCONT);
+    public void Resume() => Signal(Signals.SIGCONT);
 
     public void Dispose() => Kill();
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int SendSignal(int process, int signal);
 
     private static void Control(params string[] arguments)
     {
@@ -156,10 +149,8 @@ public sealed partial class EtcdMember(
 
     private void Signal(int signal)
     {
-        if (process is { HasExited: false } running && SendSignal(running.Id, signal) != 0)
-            throw new InvalidOperationException(
-                $"The signal {signal} was not sent: error {Marshal.GetLastPInvokeError()}."
-            );
+        if (process is { HasExited: false } running)
+            Signals.Send(running.Id, signal);
     }
 
     /// <summary>

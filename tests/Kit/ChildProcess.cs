@@ -1,23 +1,12 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text;
+using Xunit;
 
-namespace Paxtor.Cli.Tests.Processes;
+namespace Paxtor.Tests;
 
 /// <summary>A process that a test started, and that is gone when the test is.</summary>
-internal sealed partial class ChildProcess : IAsyncDisposable
+public sealed class ChildProcess : IAsyncDisposable
 {
-    public const int SIGKILL = 9;
-    public const int SIGTERM = 15;
-    public const int SIGCONT = 18;
-    public const int SIGSTOP = 19;
-
-    /// <summary>Nothing is waited for longer than this; a machine with much else to do takes long.</summary>
-    public static readonly TimeSpan TestTimeout = TimeSpan.FromMinutes(3);
-
-    /// <summary>For requests of commands and clients. On a busy machine, an election outlasts the defaults.</summary>
-    public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
-
     private readonly Process process;
     private readonly StringBuilder said = new();
     private readonly Task errors;
@@ -48,7 +37,7 @@ internal sealed partial class ChildProcess : IAsyncDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        info.Environment["PAXTOR_REQUEST_TIMEOUT"] = $"{RequestTimeout.TotalSeconds}";
+        info.Environment["PAXTOR_REQUEST_TIMEOUT"] = $"{TestOptions.RequestTimeout.TotalSeconds}";
         configure?.Invoke(info);
         return new ChildProcess(Process.Start(info)!);
     }
@@ -104,7 +93,7 @@ internal sealed partial class ChildProcess : IAsyncDisposable
         return process.ExitCode;
     }
 
-    public void Signal(int signal) => Assert.Equal(0, Kill(process.Id, signal));
+    public void Signal(int signal) => Signals.Send(process.Id, signal);
 
     /// <summary>Fails as soon as the process has ended.</summary>
     public async Task MustRunAsync()
@@ -117,8 +106,8 @@ internal sealed partial class ChildProcess : IAsyncDisposable
     public async Task KillAsync()
     {
         if (!process.HasExited)
-            _ = Kill(process.Id, SIGKILL);
-        await process.WaitForExitAsync().WaitAsync(TestTimeout);
+            Signals.TrySend(process.Id, Signals.SIGKILL);
+        await process.WaitForExitAsync().WaitAsync(Wait.Limit);
     }
 
     /// <summary>Kills it. What it wrote to its standard error is shown with a test that fails.</summary>
@@ -146,7 +135,7 @@ internal sealed partial class ChildProcess : IAsyncDisposable
     {
         try
         {
-            return await task.WaitAsync(TestTimeout);
+            return await task.WaitAsync(Wait.Limit);
         }
         catch (TimeoutException)
         {
@@ -169,7 +158,4 @@ internal sealed partial class ChildProcess : IAsyncDisposable
                 said.Append(buffer, 0, count);
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int pid, int signal);
 }

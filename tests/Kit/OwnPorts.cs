@@ -1,14 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Paxtor.Tests.Ports;
+namespace Paxtor.Tests;
 
 /// <summary>
 /// Finds ports for servers that are started later, and perhaps again. A port that the system chooses may have another
 /// user by then: a program that asks for any port, or an outgoing connection made while a killed server is away. These
 /// ports are below the range of the system, and each belongs to this process until it ends.
 /// </summary>
-internal static class OwnPorts
+public static class OwnPorts
 {
     private const int First = 15_000;
     private const int Count = 17_000;
