@@ -4,8 +4,11 @@
 # DeliberateBug that asks the environment which bug is on; each patch changes what the code does only where DeliberateBug.Is("its own name").
 # With no bug on, the copy must run like the tree. Fails when a patch is missing, does not apply, does not build or asks for another name, and when
 # a bug survives.
-# Usage: run.sh [NAME...]
+# With --apply-only it checks only that the patches apply, which needs no build.
+# Usage: run.sh [--apply-only] [NAME...]
 set -uo pipefail
+hunts=yes
+if [ "${1:-}" = --apply-only ]; then hunts=; shift; fi
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 program=tests/Paxtor.Testing/bin/Release/net10.0/Paxtor.Testing.Tests
@@ -65,9 +68,13 @@ CS
 }
 chosen=()
 for name in "${names[@]}"; do
-    if ! into "$name"; then failed=1; continue; fi
+    if ! into "$name"; then failed=$((failed + 1)); continue; fi
     if [ $# -eq 0 ] || [[ " $* " == *" $name "* ]]; then chosen+=("$name"); fi
 done
+if [ -z "$hunts" ]; then
+    echo "Total: ${#names[@]}, Errors: 0, Failed: $failed"
+    exit $((failed > 0))
+fi
 
 for project in tests/Paxtor.Testing tests/Paxtor.Raft; do
     dotnet build $project -c Release -v q -nologo -clp:NoSummary \
