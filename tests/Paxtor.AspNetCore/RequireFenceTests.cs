@@ -21,6 +21,8 @@ public sealed class RequireFenceTests : IAsyncLifetime
             new PaxtorOptions
             {
                 Quorum = { PaxtorOptions.SingleQuorum },
+                RequestTimeout = TestOptions.RequestTimeout,
+                SessionTimeToLive = TestOptions.SessionTimeToLive,
                 Durability = DurabilityMode.Memory,
                 Name = "test@localhost",
             }

@@ -32,9 +32,9 @@ public sealed class PublicCallTests : IDisposable
         ["IPool.AttachAsync"] = "It needs a second program that runs a pool node.",
     };
 
-    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("paxtor-contexts-");
+    private readonly TempFolder folder = new();
 
-    public void Dispose() => folder.Delete(recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Theory]
     [InlineData(false)]
@@ -45,7 +45,7 @@ public sealed class PublicCallTests : IDisposable
         int port = OwnPorts.Take();
         PaxtorOptions voter = Options("a", PaxtorOptions.SingleQuorum);
         voter.Listen = $"127.0.0.1:{port}";
-        voter.DataDirectory = folder.CreateSubdirectory("a").FullName;
+        voter.DataDirectory = Directory.CreateDirectory(folder["a"]).FullName;
         voter.Processes.Add<Counter>().Add<Account>();
         voter.Processes.CopyLocalMessages = true;
         PaxtorOptions other = Options("b", $"a@127.0.0.1:{port}");
@@ -54,11 +54,11 @@ public sealed class PublicCallTests : IDisposable
         PaxtorNode client = caller.Call("PaxtorNode.StartAsync", () => PaxtorNode.StartAsync(other));
         try
         {
-            LockCalls.Make(caller, node, folder.FullName);
-            LockCalls.Make(caller, client, folder.FullName);
+            LockCalls.Make(caller, node, folder.Path);
+            LockCalls.Make(caller, client, folder.Path);
             ProcessCalls.Make(caller, node, client);
-            NodeCalls.Make(caller, node, folder.FullName);
-            PoolCalls.Make(caller, folder.CreateSubdirectory("pool").FullName);
+            NodeCalls.Make(caller, node, folder.Path);
+            PoolCalls.Make(caller, Directory.CreateDirectory(folder["pool"]).FullName);
             DatabaseCalls.Make(caller, node);
             FSharpCalls.Make(caller, node);
         }
@@ -85,9 +85,8 @@ public sealed class PublicCallTests : IDisposable
         {
             Name = $"{name}@127.0.0.1",
             Quorum = { quorum },
-            // The machine that runs this may be slow.
-            SessionTimeToLive = TimeSpan.FromMinutes(1),
-            RequestTimeout = TimeSpan.FromSeconds(30),
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
 
     /// <summary>

@@ -26,6 +26,8 @@ public sealed class MemoryNode : IAsyncLifetime
             Name = "one@here",
             Durability = DurabilityMode.Memory,
             Quorum = { PaxtorOptions.SingleQuorum },
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         configure?.Invoke(options);
         return new MemoryNode { node = await PaxtorNode.StartAsync(options) };

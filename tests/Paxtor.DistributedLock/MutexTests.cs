@@ -164,12 +164,11 @@ public sealed class MutexTests(MemoryNode node)
         Mutex mutex = new(own.Provider, kind, "forgotten");
         await ForgetAsync();
         Task<IDistributedSynchronizationHandle> next = mutex.AcquireAsync(MemoryNode.Limit).AsTask();
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!next.IsCompleted)
+        await Wait.UntilAsync(() =>
         {
             GC.Collect();
-            await timer.WaitForNextTickAsync();
-        }
+            return next.IsCompleted;
+        });
 
         (await next).Dispose();
 

@@ -48,6 +48,8 @@ module Nodes =
     let settings (options: PaxtorOptions) =
         options.Quorum.Add PaxtorOptions.SingleQuorum
         options.Durability <- DurabilityMode.Memory
+        options.RequestTimeout <- Paxtor.Tests.TestOptions.RequestTimeout
+        options.SessionTimeToLive <- Paxtor.Tests.TestOptions.SessionTimeToLive
         options.Processes.CopyLocalMessages <- true
         options.Processes.Add<Counter>() |> ignore
 

@@ -36,14 +36,14 @@ module Geometry =
 
 /// A pool with one worker on this machine. The program itself takes no jobs, so each function is sent.
 type PoolFixture() =
-    let home = Directory.CreateTempSubdirectory("paxtor-fsharp-").FullName
+    let home = new Paxtor.Tests.TempFolder()
     let mutable pool = Unchecked.defaultof<WorkerPool>
     member _.Pool = pool :> IPool
 
     interface IAsyncLifetime with
         member _.InitializeAsync() =
             task {
-                Environment.SetEnvironmentVariable("HOME", home)
+                Environment.SetEnvironmentVariable("HOME", home.Path)
                 let hosts = [| PoolHost("localhost", 2) |]
                 let! started = WorkerPool.StartAsync(PoolOptions(Hosts = hosts))
                 pool <- started
@@ -53,7 +53,7 @@ type PoolFixture() =
         member _.DisposeAsync() =
             task {
                 do! pool.DisposeAsync()
-                Directory.Delete(home, true)
+                home.Dispose()
             }
             |> ValueTask
 

@@ -200,8 +200,14 @@ public sealed class FenceTests(PostgreSqlServer server) : IAsyncLifetime
     [Fact]
     public async Task ReleasedLock_IsRefusedBeforeAnythingIsSent()
     {
-        DirectoryInfo data = Directory.CreateTempSubdirectory("paxtor-fences-");
-        PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, DataDirectory = data.FullName };
+        using TempFolder data = new();
+        PaxtorOptions options = new()
+        {
+            Quorum = { PaxtorOptions.SingleQuorum },
+            DataDirectory = data.Path,
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
+        };
         await using (PaxtorNode node = await PaxtorNode.StartAsync(options, cancellationToken: Stop))
         {
             LockHandle first = await node.Locks.AcquireAsync("invoice", cancellationToken: Stop);
@@ -215,8 +221,6 @@ public sealed class FenceTests(PostgreSqlServer server) : IAsyncLifetime
             await WriteAsync(both, "both");
             await Assert.ThrowsAsync<StaleTokenException>(() => WriteAsync(new Owner(first.Token), "late"));
         }
-
-        data.Delete(recursive: true);
     }
 
     private async Task WriteAsync(LockHandle owner, string text, bool append = false)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
 using Paxtor.Tests.PostgreSql;
@@ -13,9 +12,9 @@ namespace Paxtor.PostgreSql.Tests;
 public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
 {
     private readonly NpgsqlDataSource source = NpgsqlDataSource.Create(server.ConnectionString);
-    private readonly DirectoryInfo data = Directory.CreateTempSubdirectory("paxtor-paused-");
+    private readonly TempFolder data = new();
     private readonly string[] voters = [.. OwnPorts.Take(2).Select(static (port, i) => $"n{i}@127.0.0.1:{port}")];
-    private readonly List<Process> owners = [];
+    private readonly List<ChildProcess> owners = [];
 
     public async ValueTask InitializeAsync()
     {
@@ -25,15 +24,11 @@ public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        foreach (Process owner in owners)
-        {
-            owner.Kill();
-            owner.Dispose();
-        }
-
+        foreach (ChildProcess owner in owners)
+            await owner.DisposeAsync();
         await server.ExecuteAsync("DROP TABLE counter");
         await source.DisposeAsync();
-        data.Delete(recursive: true);
+        data.Dispose();
     }
 
     [Fact]
@@ -42,14 +37,14 @@ public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
         Task<PaxtorNode> other = StartVoterAsync(1);
         await using PaxtorNode node = await StartVoterAsync(0);
         await using PaxtorNode _ = await other;
-        Process first = Start("first");
+        ChildProcess first = Start("first");
         string read = await LineAsync(first, "READ");
         string value = await AnswerAsync(read);
         Signals.Send(first.Id, Signals.SIGSTOP);
-        await first.StandardInput.WriteLineAsync(value);
+        await first.Input.WriteLineAsync(value);
 
-        Process next = Start("next");
-        await next.StandardInput.WriteLineAsync(await AnswerAsync(await LineAsync(next, "READ")));
+        ChildProcess next = Start("next");
+        await next.Input.WriteLineAsync(await AnswerAsync(await LineAsync(next, "READ")));
         Assert.Equal("OK", await AnswerAsync(await LineAsync(next, "WRITE")));
 
         Signals.Send(first.Id, Signals.SIGCONT);
@@ -89,21 +84,15 @@ public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
             {
                 Name = $"n{number}@127.0.0.1",
                 Quorum = { voters[0], voters[1] },
-                DataDirectory = Path.Combine(data.FullName, $"{number}"),
+                DataDirectory = data[$"{number}"],
+RequestTimeout = TestOptions.RequestTimeout,
+SessionTimeToLive = TestOptions.SessionTimeToLive,
             }
         );
 
-    private Process Start(string name)
+    private ChildProcess Start(string name)
     {
-        ProcessStartInfo start = new(
-            Path.Combine(AppContext.BaseDirectory, "LockWorker"),
-            [$"{name}@127.0.0.1", string.Join(',', voters), "counter", "3"]
-        )
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        Process owner = Process.Start(start)!;
+        ChildProcess owner = ChildProcess.Start("LockWorker", $"{name}@127.0.0.1", string.Join(',', voters), "counter", "3");
         owners.Add(owner);
         return owner;
     }
@@ -111,12 +100,11 @@ public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
     /// <summary>
     /// Returns the next line that begins with a word. Others tell when the owner gets and loses the lock.
     /// </summary>
-    private static async Task<string> LineAsync(Process owner, string word)
+    private static async Task<string> LineAsync(ChildProcess owner, string word)
     {
         while (true)
         {
-            string line = await owner.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(2))
-                ?? throw new InvalidOperationException($"The owner has ended before it said {word}.");
+            string line = await owner.LineAsync();
             if (line.StartsWith(word, StringComparison.Ordinal))
                 return line;
         }

@@ -29,11 +29,11 @@ public sealed class PostgreSqlFaultTests(PostgreSqlServer server) : IClassFixtur
         await store.GetIdAsync();
         OwnerRun run = new(store, Ada);
         int kills = 0;
-        Task killing = Task.Run(() =>
+        Task killing = Task.Run(async () =>
         {
             for (; kills < 3; kills++)
             {
-                SpinWait.SpinUntil(() => run.Saves >= 50 * (kills + 1));
+                await Wait.UntilAsync(() => run.Saves >= 50 * (kills + 1));
                 killed.Kill();
                 killed.Start();
             }

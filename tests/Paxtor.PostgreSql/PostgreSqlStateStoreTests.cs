@@ -75,9 +75,9 @@ public sealed class PostgreSqlStateStoreTests(PostgreSqlServer server)
     public async Task LargeCart_OutlivesItsProcess_AndItsNode()
     {
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(server.ConnectionString);
-        string data = Directory.CreateTempSubdirectory("paxtor-cart-").FullName;
+        using TempFolder data = new();
         string large = new('x', 1 << 20);
-        await using (PaxtorNode node = await StartAsync(source, data))
+        await using (PaxtorNode node = await StartAsync(source, data.Path))
         {
             ICart cart = node.Names.Get<ICart>("ada");
             Assert.Equal(1, await cart.AddAsync(large));
@@ -85,9 +85,8 @@ public sealed class PostgreSqlStateStoreTests(PostgreSqlServer server)
             Assert.Equal(2, await cart.AddAsync("apples"));
         }
 
-        await using (PaxtorNode node = await StartAsync(source, data))
+        await using (PaxtorNode node = await StartAsync(source, data.Path))
             Assert.Equal(3, await node.Names.Get<ICart>("ada").AddAsync("pears"));
-        Directory.Delete(data, recursive: true);
         Assert.Equal(
             3L,
             await server.ExecuteAsync("""SELECT number FROM paxtor_state WHERE name = '("cart.v1", "ada")'""")
@@ -96,7 +95,10 @@ public sealed class PostgreSqlStateStoreTests(PostgreSqlServer server)
 
     private static Task<PaxtorNode> StartAsync(NpgsqlDataSource source, string data)
     {
-        PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, DataDirectory = data };
+        PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, DataDirectory = data,
+RequestTimeout = TestOptions.RequestTimeout,
+SessionTimeToLive = TestOptions.SessionTimeToLive,
+};
         options.Processes.Add<Cart>(o => o.StateStore = new PostgreSqlStateStore(source));
         return PaxtorNode.StartAsync(options);
     }

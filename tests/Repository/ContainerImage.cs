@@ -16,8 +16,10 @@ public sealed partial class ContainerImage : IAsyncLifetime, ICollectionFixture<
 
     private static readonly string Dockerfile = Tree.Read("Dockerfile");
 
+    private readonly TempFolder folder = new();
+
     /// <summary>The root of the image's own files.</summary>
-    public string Root { get; } = Directory.CreateTempSubdirectory("paxtor-image").FullName;
+    public string Root => folder.Path;
 
     private static bool IsRoot => Environment.UserName == "root";
 
@@ -43,7 +45,7 @@ public sealed partial class ContainerImage : IAsyncLifetime, ICollectionFixture<
 
     public ValueTask DisposeAsync()
     {
-        Directory.Delete(Root, recursive: true);
+        folder.Dispose();
         return default;
     }
 

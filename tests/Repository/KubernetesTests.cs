@@ -61,6 +61,7 @@ public sealed class KubernetesTests(ContainerImage image)
         Assert.False(ClusterSecret.TryParse(Manifest.Secret.At("stringData.secret"), out _, out _));
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Pods_FormAQuorum_AndTheClientsUseIt()
     {
         await using Pods pods = await Pods.CreateAsync(image);
@@ -80,6 +81,7 @@ public sealed class KubernetesTests(ContainerImage image)
 
     /// <summary>An update or a drain must wait for it, and the command of docs/kubernetes.md brings it back.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task PodThatLostItsVolume_IsReadyOnceItIsReplaced()
     {
         await using Pods pods = await Pods.CreateAsync(image);
@@ -101,6 +103,7 @@ public sealed class KubernetesTests(ContainerImage image)
 
     /// <summary>The steps of docs/kubernetes.md after two of three volumes are lost for good.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task LastVolume_BecomesANewCluster_WhichTheOtherPodsJoin()
     {
         await using Pods pods = await Pods.CreateAsync(image);

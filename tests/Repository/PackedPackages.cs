@@ -9,8 +9,10 @@ namespace Repository;
 [CollectionDefinition(nameof(PackedPackages))]
 public sealed class PackedPackages : IAsyncLifetime, ICollectionFixture<PackedPackages>
 {
+    private readonly TempFolder folder = new();
+
     /// <summary>The packages are in <c>packages</c> below it.</summary>
-    public string Folder { get; } = Directory.CreateTempSubdirectory("paxtor-install").FullName;
+    public string Folder => folder.Path;
 
     /// <summary>The version of the packages, which no other run has.</summary>
     public string Version { get; } = $"0.0.0-test.{Environment.ProcessId}";
@@ -47,7 +49,7 @@ public sealed class PackedPackages : IAsyncLifetime, ICollectionFixture<PackedPa
 
     public ValueTask DisposeAsync()
     {
-        Directory.Delete(Folder, recursive: true);
+        folder.Dispose();
         return default;
     }
 

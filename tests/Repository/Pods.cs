@@ -10,7 +10,7 @@ namespace Repository;
 internal sealed class Pods : IAsyncDisposable
 {
     private readonly ContainerImage image;
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-pods").FullName;
+    private readonly TempFolder folder = new();
     private readonly string network;
     private readonly ChildProcess?[] running = new ChildProcess?[3];
 
@@ -30,13 +30,13 @@ internal sealed class Pods : IAsyncDisposable
 
     private static JsonNode Pod => Manifest.Voters.Find("template.spec")!;
 
-    private string Secret => Path.Combine(folder, "secret");
+    private string Secret => folder["secret"];
 
     /// <summary>Makes the secret. No pod runs yet.</summary>
     public static async Task<Pods> CreateAsync(ContainerImage image)
     {
         Pods pods = new(image);
-        ContainerImage.SetMode(pods.folder, (UnixFileMode)0b111_101_101);
+        ContainerImage.SetMode(pods.folder.Path, (UnixFileMode)0b111_101_101);
         await File.WriteAllTextAsync(pods.Secret, ClusterSecret.New().Reveal());
         int mode = Convert.ToInt32(Pod.At("volumes.0.secret.defaultMode"), 8);
         await ContainerImage.ShareAsync(pods.Secret, (UnixFileMode)mode);
@@ -115,8 +115,8 @@ internal sealed class Pods : IAsyncDisposable
                 await pod.DisposeAsync();
         }
 
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
-    private string VolumeOf(int index) => Path.Combine(folder, $"volume-{index}");
+    private string VolumeOf(int index) => folder[$"volume-{index}"];
 }

@@ -11,12 +11,11 @@ public sealed partial class ServiceUnitTests(ContainerImage image)
     [Fact]
     public async Task Systemd_HasNoComplaints()
     {
-        string folder = Directory.CreateTempSubdirectory("paxtor-unit").FullName;
-        string file = Path.Combine(folder, "paxtor.service");
+        using TempFolder folder = new();
+        string file = folder["paxtor.service"];
         string program = Path.Combine(image.Root, "usr/local/bin/paxtor");
         await File.WriteAllTextAsync(file, Unit.Replace("/opt/paxtor/paxtor", program, StringComparison.Ordinal));
         (int code, string output, string errors) = await ChildProcess.RunAsync("systemd-analyze", "verify", file);
-        Directory.Delete(folder, recursive: true);
         Assert.Equal((0, ""), (code, output + errors));
     }
 
@@ -24,14 +23,14 @@ public sealed partial class ServiceUnitTests(ContainerImage image)
     [Fact]
     public async Task Command_StartsAVoter_AndEndsWithSigterm()
     {
-        string folder = Directory.CreateTempSubdirectory("paxtor-unit").FullName;
-        await ContainerImage.ShareAsync(folder, (UnixFileMode)0b111_111_101);
+        using TempFolder folder = new();
+        await ContainerImage.ShareAsync(folder.Path, (UnixFileMode)0b111_111_101);
         Dictionary<string, string> environment = EnvironmentLine()
             .Match(Unit)
             .Groups[1]
             .Value.Split(' ')
             .Select(static v => v.Split('='))
-            .ToDictionary(static v => v[0], v => v[1].Replace("%S", folder, StringComparison.Ordinal));
+            .ToDictionary(static v => v[0], v => v[1].Replace("%S", folder.Path, StringComparison.Ordinal));
         Assert.True(environment.Remove("PAXTOR_SECRET_FILE"));
         environment["PAXTOR_QUORUM"] = "single";
         int port = OwnPorts.Take();
@@ -44,8 +43,7 @@ public sealed partial class ServiceUnitTests(ContainerImage image)
             Assert.Equal(0, await node.ExitAsync());
         }
 
-        Assert.True(Directory.Exists(Path.Combine(folder, "paxtor")));
-        Directory.Delete(folder, recursive: true);
+        Assert.True(Directory.Exists(folder["paxtor"]));
     }
 
     [GeneratedRegex("^Environment=(.+)$", RegexOptions.Multiline)]

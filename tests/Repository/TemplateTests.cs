@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace Repository;
@@ -7,6 +8,7 @@ namespace Repository;
 /// The templates as a user has them: installed from their package, tested, and run by the command of their README.
 /// </summary>
 [Collection(nameof(PackedPackages))]
+[Trait("Run", "Long")]
 public sealed partial class TemplateTests(PackedPackages packages)
 {
     [Fact]
@@ -82,18 +84,15 @@ public sealed partial class TemplateTests(PackedPackages packages)
         try
         {
             await use(cluster);
-            Assert.True(await SignalAsync("INT"));
+            Signals.Send(-cluster.Id, Signals.SIGINT);
             (int code, string output, string errors) = await cluster.EndAsync();
             Assert.True(code == 0, output + errors);
-            Assert.False(await SignalAsync("0"), "Processes are left.");
+            Assert.False(Signals.TrySend(-cluster.Id, 0), "Processes are left.");
         }
         finally
         {
-            await SignalAsync("KILL");
+            Signals.TrySend(-cluster.Id, Signals.SIGKILL);
         }
-
-        async Task<bool> SignalAsync(string signal) =>
-            (await ChildProcess.RunAsync("sh", "-c", $"kill -s {signal} -- -{cluster.Id}")).Code == 0;
     }
 
     /// <summary>Waits for an instance that says that it works.</summary>
@@ -107,28 +106,18 @@ public sealed partial class TemplateTests(PackedPackages packages)
     }
 
     /// <summary>Asks again while the instance starts, or waits for the others.</summary>
-    private static async Task<string> AskAsync(HttpClient http, HttpMethod method, string url)
-    {
-        using CancellationTokenSource timeout = new(Wait.Limit);
-        using PeriodicTimer again = new(TimeSpan.FromMilliseconds(200));
-        while (await again.WaitForNextTickAsync(timeout.Token))
-        {
-            try
+    private static Task<string> AskAsync(HttpClient http, HttpMethod method, string url) =>
+        Wait.RetryAsync(
+            async () =>
             {
                 using HttpRequestMessage request = new(method, url);
-                using HttpResponseMessage response = await http.SendAsync(request, timeout.Token);
-                if (response.IsSuccessStatusCode)
-                    return await response.Content.ReadAsStringAsync(timeout.Token);
-                Assert.InRange((int)response.StatusCode, 503, 504);
-            }
-            catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConnectionError)
-            {
-                // It does not listen yet.
-            }
-        }
-
-        throw new InvalidOperationException("The timer ended.");
-    }
+                using HttpResponseMessage response = await http.SendAsync(request);
+                return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+            },
+            static e =>
+                e is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }
+                    or HttpRequestException { StatusCode: HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout }
+        );
 
     [GeneratedRegex(@"(?<=const int first\w*Port = )\d+")]
     private static partial Regex FirstPort();

@@ -66,6 +66,14 @@ public sealed partial class TidyTests
         Assert.Empty(found);
     }
 
+    /// <summary>The kit has Signals, Wait.Limit and TempFolder. The workers are programs, which do not use it.</summary>
+    [Fact]
+    public void Tests_UseTheKit() =>
+        Assert.DoesNotContain(Grep("tests", OwnTool()), static f =>
+            !f.StartsWith("tests/Kit/", StringComparison.Ordinal)
+            && !f.StartsWith("tests/Workers/", StringComparison.Ordinal)
+        );
+
     [Fact]
     public void Source_SwallowsNoException() => Assert.Empty(Grep("src", Swallowed()));
 
@@ -133,6 +141,9 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"Thread\.Sleep\(|Task\.Delay\([0-9T]|Skip\s*=\s*""")]
     private static partial Regex Sleep();
+
+    [GeneratedRegex(@"EntryPoint = ""kill""|\b(extern|partial) int kill\(|\bTestTimeout\s*=|\.CreateTempSubdirectory\(")]
+    private static partial Regex OwnTool();
 
     [GeneratedRegex(@"catch\s*(\(Exception[^)]*\))?\s*\{\s*\}")]
     private static partial Regex Swallowed();

@@ -26,6 +26,8 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
             new PaxtorOptions
             {
                 Quorum = { PaxtorOptions.SingleQuorum },
+                RequestTimeout = TestOptions.RequestTimeout,
+                SessionTimeToLive = TestOptions.SessionTimeToLive,
                 Durability = DurabilityMode.Memory,
                 Name = "test@localhost",
             }

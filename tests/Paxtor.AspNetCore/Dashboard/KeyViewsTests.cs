@@ -47,7 +47,7 @@ public sealed class KeyViewsTests : IAsyncLifetime
             await handle.DisposeAsync();
         rows = await views.GetLocksAsync(new RowQuery(98, 4), Cancellation);
         Assert.All(rows.Rows, static r => Assert.Equal(0, r.HolderCount));
-        await UntilAsync(() => views.Locks.Total == 0);
+        await Wait.UntilAsync(() => views.Locks.Total == 0);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class KeyViewsTests : IAsyncLifetime
             Task.Run(() => AcquireAsync(0, "x", "y"), Cancellation),
             Task.Run(() => AcquireAsync(1, "y", "x"), Cancellation),
         ];
-        await UntilAsync(() => views.Deadlocks.Count > 0);
+        await Wait.UntilAsync(() => views.Deadlocks.Count > 0);
         DeadlockRow deadlock = Assert.Single(views.Deadlocks);
         Assert.Equal(["\"x\"", "\"y\""], deadlock.Members.Select(static m => m.WaitsFor).Order());
         Assert.Contains("same order", deadlock.Remedy, StringComparison.Ordinal);
@@ -104,7 +104,7 @@ public sealed class KeyViewsTests : IAsyncLifetime
             await owner.DisposeAsync();
         foreach (Task wait in waiting)
             await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await UntilAsync(() => views.Deadlocks.Count == 0 && views.Locks.Total == 1);
+        await Wait.UntilAsync(() => views.Deadlocks.Count == 0 && views.Locks.Total == 1);
         Assert.Null(await views.GetLockAsync("\"x\"", Cancellation));
     }
 
@@ -182,12 +182,5 @@ public sealed class KeyViewsTests : IAsyncLifetime
         Assert.False(idle.IsOpen);
         await idle.GetLocksAsync(All, Cancellation);
         Assert.True(idle.IsOpen);
-    }
-
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!holds())
-            await timer.WaitForNextTickAsync(Cancellation);
     }
 }

@@ -146,22 +146,18 @@ public sealed class LiveIndexTests : IDisposable
             f => truth.Where(r => r.Matches(f)).Select(static r => r.Key),
             n => truth.Count(r => r.Nodes.Contains(n))
         );
-        string found = "";
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(20));
-        while ((found != expected || index.State.Read is not null) && !limit.IsCancellationRequested)
-        {
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-            found = index.Read(static l =>
+        await Wait.UntilAsync(
+            () => Found() == expected && index.State.Read is null,
+            () => $"a complete index of\n{expected}\nIt has:\n{Found()}"
+        );
+
+        string Found() =>
+            index.Read(static l =>
                 Text(
                     f => l.Find(f).All.Select(static e => e.Key),
                     n => l.Sessions.Where(s => s.Node == n).Sum(static s => s.Entries)
                 )
             );
-        }
-
-        Assert.Equal(expected, found);
-        Assert.Null(index.State.Read);
     }
 
     /// <summary>Describes the results of all searches, and the number of entries of each node.</summary>

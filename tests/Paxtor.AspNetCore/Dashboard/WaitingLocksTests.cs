@@ -38,13 +38,8 @@ public sealed class WaitingLocksTests : IDisposable
         await FindAsync(waiting, "\"x\"");
     }
 
-    private static async Task FindAsync(WaitingLocks waiting, string key)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        while (!waiting.Graph.Deadlocks.Any(d => d.Members.Any(m => m.Has.Key.ToString() == key)))
-            await timer.WaitForNextTickAsync(limit.Token);
-    }
+    private static Task FindAsync(WaitingLocks waiting, string key) =>
+        Wait.UntilAsync(() => waiting.Graph.Deadlocks.Any(d => d.Members.Any(m => m.Has.Key.ToString() == key)));
 
     /// <summary>
     /// Makes a deadlock, or ends it: two processes that each have a lock, and wait for the other one.

@@ -5,8 +5,8 @@ namespace Paxtor.Raft.Tests.Fuzz;
 /// </summary>
 public sealed class RaftFuzzTests
 {
-    private const int Seeds = 2_500;
     private const int Steps = 600;
+    private static readonly int Seeds = TestOptions.Scale(1_000, 2_500);
 
     [Fact]
     public void Thousands_of_short_runs_keep_every_promise_of_the_paper_and_recover()
