@@ -7,30 +7,13 @@ using Paxtor.Cli.Running;
 if (args is [GuardProcess.Name, var channel])
     return GuardProcess.Run(channel);
 
-RootCommand root = new("Paxtor: cluster-wide locks, named processes, singletons and worker pools.")
-{
-    NodeCommand.Create(),
-    LockCommand.Create(),
-    StatusCommand.Create(),
-    LocksCommand.Create(),
-    DashboardCommand.Create(),
-    NamesCommand.Create(),
-    NamesCommand.CreateWhereIs(),
-    StateCommand.Create(),
-    BackupCommand.Create(),
-    RestoreCommand.Create(),
-    QuorumCommand.Create(),
-    TokensCommand.Create(),
-    SecretCommand.Create(),
-    CompletionCommand.Create(),
-    PoolCommand.Create(),
-    DemoCommand.Create(),
-    DemoCommand.CreateWorker(),
-    DemoCommand.CreateMember(),
-    DemoCommand.CreateHost(),
-};
-ProgramHelp.Use(root);
+RootCommand root = CommandTree.Create();
 ParseResult parsed = root.Parse(CommandWords.Separate(root, args));
+if (UnknownOptions.Check(parsed) is { } unknown)
+{
+    await Console.Error.WriteLineAsync($"paxtor: {unknown}").ConfigureAwait(false);
+    return ExitCodes.Usage;
+}
 
 // Their help is long, and would hide the error.
 if (

@@ -8,6 +8,9 @@ namespace Paxtor.Cli.Commands;
 /// </summary>
 internal static class CommandWords
 {
+    /// <summary>The name of every argument that takes a program and its arguments.</summary>
+    public const string Name = "command";
+
     /// <summary>Inserts <c>--</c> before the first word that is no option of the command line.</summary>
     /// <param name="root">All commands.</param>
     /// <param name="args">The command line.</param>
@@ -28,7 +31,7 @@ internal static class CommandWords
 
     /// <summary>The argument that takes the words.</summary>
     public static Argument<string[]> Argument(ArgumentArity arity) =>
-        new("command")
+        new(Name)
         {
             Description = "The command and its arguments.",
             Arity = arity,

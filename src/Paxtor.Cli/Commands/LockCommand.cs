@@ -39,7 +39,7 @@ internal static class LockCommand
         ClusterOptions cluster = new();
         EngineOptions engine = new();
         Argument<string> key = new("key") { Description = "The key of the lock, a text.", HelpName = "KEY" };
-        Argument<string[]> command = new("command")
+        Argument<string[]> command = new(CommandWords.Name)
         {
             Description = "The command and its arguments, after '--'.",
             Arity = ArgumentArity.OneOrMore,

@@ -51,6 +51,8 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
         locks.Select(static l => new
         {
             Key = l.Key.ToString(),
+            // For scripts that expect one owner.
+            Holder = l.Entries.Where(static e => e.IsHolder).Select(Json).FirstOrDefault(),
             Holders = l.Entries.Where(static e => e.IsHolder).Select(Json),
             Waiting = l.Entries.Where(static e => !e.IsHolder).Select(Json),
         });

@@ -8,7 +8,7 @@ namespace Paxtor.Cli.Commands;
 /// <summary>Prints the results of commands: tables for people, JSON for programs.</summary>
 internal static class Output
 {
-    private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
+    public static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -51,8 +51,13 @@ internal static class PoolStartCommand
             Description = "Also end when the standard input closes.",
             Hidden = true,
         };
+        Option<bool> noMasterJobs = new("--no-master-jobs")
+        {
+            Description = "Has no effect, because the master of this command never takes jobs.",
+            Hidden = true,
+        };
         ClusterOptions cluster = new();
-        Command command = new("start", Description) { name, arguments, grace, log, untilInputCloses };
+        Command command = new("start", Description) { name, arguments, grace, log, untilInputCloses, noMasterJobs };
         hosts.AddTo(command);
         cluster.AddToClient(command);
         command.SetAction(

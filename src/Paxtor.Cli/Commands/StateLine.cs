@@ -15,7 +15,7 @@ namespace Paxtor.Cli.Commands;
 internal sealed record StateLine
 {
     // An older program must not drop what a newer one has exported. So an unknown property is an error.
-    private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
+    public static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,

@@ -1,0 +1,35 @@
+using System.CommandLine;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary>All commands of <c>paxtor</c>.</summary>
+internal static class CommandTree
+{
+    public static RootCommand Create()
+    {
+        RootCommand root = new("Paxtor: cluster-wide locks, named processes, singletons and worker pools.")
+        {
+            NodeCommand.Create(),
+            LockCommand.Create(),
+            StatusCommand.Create(),
+            LocksCommand.Create(),
+            DashboardCommand.Create(),
+            NamesCommand.Create(),
+            NamesCommand.CreateWhereIs(),
+            StateCommand.Create(),
+            BackupCommand.Create(),
+            RestoreCommand.Create(),
+            QuorumCommand.Create(),
+            TokensCommand.Create(),
+            SecretCommand.Create(),
+            CompletionCommand.Create(),
+            PoolCommand.Create(),
+            DemoCommand.Create(),
+            DemoCommand.CreateWorker(),
+            DemoCommand.CreateMember(),
+            DemoCommand.CreateHost(),
+        };
+        ProgramHelp.Use(root);
+        return root;
+    }
+}

@@ -1,0 +1,51 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary>
+/// Finds mistyped options. The parser gives every word that it does not know to the next positional argument, so
+/// <c>paxtor secret new --jsno</c> would write a file of that name.
+/// </summary>
+internal static class UnknownOptions
+{
+    /// <summary>Returns an error if a positional argument before <c>--</c> looks like an option.</summary>
+    public static string? Check(ParseResult parsed)
+    {
+        // Help and completion accept any command line.
+        if (parsed.Action is not ParseErrorAction && parsed.Action != parsed.CommandResult.Command.Action)
+            return null;
+        List<CommandResult> path = [];
+        for (SymbolResult? result = parsed.CommandResult; result is CommandResult command; result = result.Parent)
+            path.Insert(0, command);
+        HashSet<Token> positional = new(
+            path.SelectMany(static c => c.Children.OfType<ArgumentResult>()).SelectMany(OwnWords),
+            ReferenceEqualityComparer.Instance
+        );
+        Token? unknown = parsed
+            .Tokens.TakeWhile(static t => t.Type != TokenType.DoubleDash)
+            .FirstOrDefault(t => positional.Contains(t) && LooksLikeOption(t.Value, parsed.CommandResult.Command));
+        if (unknown is null)
+            return null;
+        string name = string.Join(' ', path.Skip(1).Select(static c => c.Command.Name));
+        return $"unknown option '{unknown.Value}'. See paxtor {name} --help. If it is an argument, put it after '--'.";
+    }
+
+    /// <summary>The words after the name of a program are that program's: <c>paxtor lock k ls --all</c>.</summary>
+    private static IEnumerable<Token> OwnWords(ArgumentResult result) =>
+        result.Argument.Name == CommandWords.Name ? result.Tokens.Take(1) : result.Tokens;
+
+    /// <summary>
+    /// Matches <c>--name</c>, <c>-x</c>, <c>-x4</c>, and a long option that lacks a dash. Other words with one dash are
+    /// data: a negative number, or a random key in Base64url.
+    /// </summary>
+    private static bool LooksLikeOption(string word, Command command) =>
+        word switch
+        {
+            ['-', '-', ..] => word.TrimStart('-') is [var first, ..] && char.IsLetter(first),
+            ['-', var letter, .. var rest] when char.IsLetter(letter) => rest.All(char.IsAsciiDigit)
+                || command.Options.Any(o => o.Aliases.Append(o.Name).Contains("-" + word.Split('=')[0])),
+            _ => false,
+        };
+}
