@@ -1,0 +1,104 @@
+namespace Paxtor.Formats.Tests;
+
+/// <summary>An application continues on what a release has stored: in place, from a backup or an export.</summary>
+public sealed class ClusterTests : IDisposable
+{
+    private readonly TempFolder folder = new();
+
+    public void Dispose() => folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Fixture.Clusters), MemberType = typeof(Fixture))]
+    public async Task DataDirectories_OpenWhole_AndTokensGrow(string release, int voters)
+    {
+        Fixture fixture = new(release, voters);
+        await using Cluster cluster = await Cluster.StartAsync(
+            fixture.Unpack(folder),
+            voters > 1 ? fixture.Secret : null
+        );
+
+        Assert.Equal(File.ReadAllLines(fixture["listing.txt"]), await Application.ListAsync(cluster.Voter));
+        // The value of each key must still lead to the entry that the release has made for it.
+        foreach (LockKey key in fixture.Keys)
+            Assert.True(Assert.Single(await cluster.Voter.Locks.GetQueueAsync(key)).IsHolder);
+        Assert.Null(await cluster.Voter.Locks.TryAcquireAsync(fixture.Keys[0]));
+        await AssertContinuesAsync(cluster, fixture);
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.Releases), MemberType = typeof(Fixture))]
+    public async Task Backup_IsRestoredWhole_AndTokensGrow(string release)
+    {
+        Fixture fixture = new(release);
+        string[] restore = ["restore", fixture["backup"], "--to", folder["restored"]];
+        await Cluster.RunAsync([.. restore, "--quorum", $"n1@127.0.0.1:{OwnPorts.Take()}"], folder);
+        await using Cluster cluster = await Cluster.StartAsync([folder["restored/n1@127.0.0.1"]]);
+
+        Assert.Equal(
+            Samples.NameKeys.Append("claimed").Select(static key => $"{key}").Order(),
+            (await cluster.Voter.Names.ListAsync().ToListAsync()).Select(static name => $"{name.Key}").Order()
+        );
+        await AssertContinuesAsync(cluster, fixture);
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.LaterReleases), MemberType = typeof(Fixture))]
+    public async Task StateExport_IsImportedWhole_AndExportedAsItWas(string release)
+    {
+        Fixture fixture = new(release);
+        string export = File.ReadAllText(fixture["states.jsonl"]);
+        await using Cluster cluster = await Cluster.StartAsync([null]);
+
+        await cluster.StateAsync("import", folder, export);
+
+        Assert.Equal(export, await cluster.StateAsync("export", folder));
+        await AssertStatesAsync(await cluster.JoinAsync("reader", static o => o.Processes.Add<Cart>()), fixture);
+        Assert.Equal(Report.Saved, await Application.RunReportAsync(o => cluster.Configure(o, "next"), 1, Wait.Limit));
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.LaterReleases), MemberType = typeof(Fixture))]
+    public async Task RoleCredentials_AreAccepted_WithTheirLimits(string release)
+    {
+        Fixture fixture = new(release);
+        await using Cluster cluster = await Cluster.StartAsync([null], fixture.Secret);
+        PaxtorNode member = await JoinAsync("member");
+        PaxtorNode viewer = await JoinAsync("viewer");
+
+        await using LockHandle held = await member.Locks.AcquireAsync("orders/1");
+        await Assert.ThrowsAsync<AccessDeniedException>(() => member.Locks.AcquireAsync("stock/1"));
+        Assert.Equal(held.Token, Assert.Single(await viewer.Locks.GetQueueAsync("orders/1")).Token);
+        await Assert.ThrowsAsync<AccessDeniedException>(() => viewer.Locks.AcquireAsync("orders/2"));
+
+        Task<PaxtorNode> JoinAsync(string role) =>
+            cluster.JoinAsync(role, o => (o.Secret, o.Listen) = (File.ReadAllText(fixture.Common(role)), null));
+    }
+
+    private static async Task AssertContinuesAsync(Cluster cluster, Fixture fixture)
+    {
+        Assert.InRange(await Application.NextTokenAsync(cluster.Voter), fixture.LastToken + 1, long.MaxValue);
+
+        PaxtorNode reader = await cluster.JoinAsync("reader", static o => o.Processes.Add<Greeter>().Add<Cart>());
+        for (int i = 0; i < Samples.NameKeys.Count; i++)
+        {
+            // Nobody asks for them: they start from what is stored.
+            LockKey key = Samples.NameKeys[i];
+            await Wait.UntilAsync(() => reader.Names.IsAliveAsync(key));
+            IGreeter greeter = reader.Processes.Get<IGreeter>(reader.Names.Permanent.Via(key));
+            Assert.Equal($"hello {i}", await greeter.GreetAsync());
+        }
+
+        if (fixture.HasStates)
+            await AssertStatesAsync(reader, fixture);
+    }
+
+    private static async Task AssertStatesAsync(PaxtorNode reader, Fixture fixture)
+    {
+        for (int i = 0; i < fixture.Keys.Count; i++)
+            Assert.Equal(new Basket("apples", i), await reader.Names.Get<ICart>(fixture.Keys[i]).ReadAsync());
+        Assert.Null(await reader.Names.Get<ICart>("deleted").ReadAsync());
+        ICart changed = reader.Names.Get<ICart>("changed");
+        Assert.Equal(new Basket("plums", 1), await changed.ReadAsync());
+        await changed.SaveAsync(new Basket("plums", 2));
+    }
+}

@@ -1,0 +1,54 @@
+using System.Globalization;
+
+namespace Paxtor.Formats.Tests;
+
+/// <summary>What a release has left of a cluster. <c>write-fixtures.sh</c> writes it.</summary>
+public sealed record Fixture(string Release, int Voters = 1)
+{
+    private static readonly string Tests = Path.Combine(FindRoot(), "tests");
+
+    private static readonly string[] All =
+    [
+        .. File.ReadLines(Path.Combine(Tests, "releases.txt"))
+            .Select(static line => line.Split('#')[0].Trim())
+            .Where(static line => line.Length > 0),
+    ];
+
+    public static TheoryData<string> Releases => [.. All];
+
+    /// <summary>The releases for which <see cref="HasStates"/> holds.</summary>
+    public static TheoryData<string> LaterReleases => [.. All.Skip(1)];
+
+    public static MatrixTheoryData<string, int> Clusters => new(All, [1, 3]);
+
+    /// <summary>The first release has no states, roles, fences, job logs or keys of members.</summary>
+    public bool HasStates => Release != All[0];
+
+    public IReadOnlyList<LockKey> Keys => Samples.KeysOf(Voters);
+
+    /// <summary>The last fencing token that the release has given out.</summary>
+    public long LastToken => long.Parse(File.ReadAllText(this["last-token"]), CultureInfo.InvariantCulture);
+
+    public string Secret => File.ReadAllText(Common("secret"));
+
+    /// <summary>The path of a file of this cluster.</summary>
+    public string this[string name] => Common($"voters-{Voters}/{name}");
+
+    /// <summary>The path of a file that belongs to no cluster.</summary>
+    public string Common(string name) => Path.Combine(Tests, "Paxtor.Formats", "Fixtures", Release, name);
+
+    /// <summary>Unpacks the data directories into a folder, and returns their paths.</summary>
+    public string[] Unpack(TempFolder folder)
+    {
+        DataArchive.Unpack(this[DataArchive.FileName], folder.Path);
+        return [.. Enumerable.Range(1, Voters).Select(i => folder[$"n{i}"])];
+    }
+
+    private static string FindRoot()
+    {
+        string? folder = AppContext.BaseDirectory;
+        while (folder is not null && !File.Exists(Path.Combine(folder, "Paxtor.slnx")))
+            folder = Path.GetDirectoryName(folder);
+        return folder ?? throw new InvalidOperationException("The tests must run inside the repository.");
+    }
+}

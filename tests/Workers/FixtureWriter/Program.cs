@@ -1,0 +1,32 @@
+using Paxtor.Fixtures;
+
+// Writes the fixtures of the release that it is built with: PAXTOR-PROGRAM WORK-FOLDER FIXTURE-FOLDER. It is started by
+// tests/Paxtor.Formats/write-fixtures.sh, with the variables of an empty PostgreSQL.
+string work = args[1],
+    fixtures = args[2];
+Cli cli = new(args[0], work);
+
+string secret = (await cli.RunAsync(["secret", "new"])).Trim();
+await File.WriteAllTextAsync(Path.Combine(fixtures, "secret"), secret + "\n");
+await new ClusterWriter(cli, work, fixtures, voters: 1, firstPort: 34400, secret: null).WriteAsync();
+await new ClusterWriter(cli, work, fixtures, voters: 3, firstPort: 34410, secret).WriteAsync();
+
+#if !FIRST_RELEASE
+string secretFile = Path.Combine(work, "secret");
+File.Copy(Path.Combine(fixtures, "secret"), secretFile);
+if (!OperatingSystem.IsWindows())
+    File.SetUnixFileMode(secretFile, UnixFileMode.UserRead);
+string[] derive = ["secret", "new", "--from", secretFile, "--role"];
+await cli.RunAsync([.. derive, "viewer", Path.Combine(fixtures, "viewer")]);
+await cli.RunAsync([.. derive, "member", "--key-prefix", "orders/", Path.Combine(fixtures, "member")]);
+
+// One command succeeds, one fails, and one is killed.
+string[] commands = ["echo one", "exit 3", "exit 143"];
+await cli.RunAsync(
+    ["pool", "map", "-j", "1", "--joblog", Path.Combine(fixtures, "joblog"), ":::", .. commands],
+    code: 1
+);
+#endif
+
+// The nodes still run, and hold their locks.
+Environment.Exit(0);
