@@ -1,82 +1,67 @@
 namespace Paxtor.Cli.Tests.Processes;
 
 /// <summary>
-/// A cluster of the version before gets this one, one node after the other, while its clients take locks. They keep the
-/// old version. Until the first list of members is written, each node can go back.
+/// A cluster of the last release is upgraded one node at a time, while clients of that release take locks. Old and new
+/// voters work side by side, and each voter can go back, also after the list of members has changed.
 /// </summary>
-public sealed class UpgradeTests
+[Trait("Run", "Long")]
+public sealed class UpgradeTests(UpgradeTests.LastRelease release) : IClassFixture<UpgradeTests.LastRelease>
 {
-    private const double TimeToLive = 30;
+    /// <summary>The sessions of the workers, in seconds. They must outlast each election.</summary>
+    private const double TimeToLive = 60;
     private const int SomeIncrements = 20;
-    private const string TooOld = "runs an older version";
-
-    /// <summary>The folder with the old programs <c>Paxtor.Cli</c> and <c>LockWorker</c>.</summary>
-    private static readonly string? Old = Environment.GetEnvironmentVariable("PAXTOR_OLD_BUILD");
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task NodesAreReplacedOneByOne_AndBack_NoClientNotices(bool hasSecret)
     {
-        Assert.SkipWhen(Old is null, "PAXTOR_OLD_BUILD names no folder with the version before.");
-        DirectoryInfo folder = Directory.CreateTempSubdirectory("paxtor-test-");
-        try
+        using TempFolder folder = new();
+        string old = release["Paxtor.Cli"];
+        string? secret = hasSecret ? folder["secret"] : null;
+        if (secret is not null)
+            Assert.Equal(0, (await ChildProcess.RunAsync(old, "secret", "new", secret)).Code);
+        await using Cluster cluster = new(old, secret);
+        await using Load load = new(cluster.Quorum, workers: 4, TimeToLive, arguments =>
+            ChildProcess.Start(release["LockWorker"], secret is null ? arguments : [.. arguments, secret])
+        );
+        await UpgradeAsync(cluster, load, old);
+        foreach (string worker in load.Names)
         {
-            string? secret = hasSecret ? Path.Combine(folder.FullName, "secret") : null;
-            if (secret is not null)
-                Assert.Equal(0, (await ChildProcess.RunAsync(OldProgram("Paxtor.Cli"), "secret", "new", secret)).Code);
-            await using Cluster cluster = new(OldProgram("Paxtor.Cli"), secret);
-            await using Load load = new(cluster.Quorum, workers: 4, TimeToLive, arguments =>
-                ChildProcess.Start(OldProgram("LockWorker"), secret is null ? arguments : [.. arguments, secret])
-            );
-            await UpgradeAsync(cluster, load);
-            foreach (string worker in load.Names)
-            {
-                // A worker ends when a request fails.
-                await load.Tenures.NextGrantAsync(w => w == worker).WaitAsync(Wait.Limit);
-                Assert.False(load.Tenures.WasToldOfLoss(worker));
-            }
+            // A worker ends when a request fails.
+            await load.Tenures.NextGrantAsync(w => w == worker).WaitAsync(Wait.Limit);
+            Assert.False(load.Tenures.WasToldOfLoss(worker));
+        }
 
-            Assert.Equal(0, load.Register.Refused);
-            Assert.Empty(load.Register.Faults);
-            Assert.Empty(load.Tenures.Faults);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        Assert.Equal(0, load.Register.Refused);
+        Assert.Empty(load.Register.Faults);
+        Assert.Empty(load.Tenures.Faults);
     }
 
-    private static async Task UpgradeAsync(Cluster cluster, Load load)
+    private static async Task UpgradeAsync(Cluster cluster, Load load, string old)
     {
-        string old = OldProgram("Paxtor.Cli");
         await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
         await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
         await RestartAllAsync(Cluster.Program, leaderFirst: false);
         await RestartAllAsync(old, leaderFirst: true);
-        await RestartAllAsync(Cluster.Program, leaderFirst: true, async () =>
-            Assert.Contains(TooOld, await SetAsync(65))
+
+        // The command of each version changes the list of members under a leader of the other one.
+        await RestartAllAsync(Cluster.Program, leaderFirst: false, beforeLast: () =>
+            QuorumAsync(Cluster.Program, "set", "n1", "n2", "n3")
         );
-        await SetAsync(0);
+        await QuorumAsync(old, "policy", "--readmit-after", "2h");
 
-        int last = Cluster.Voters - 1;
-        await cluster.StopAsync(last);
-        cluster.Start(last, old);
-        Assert.Equal(78, await cluster[last].ExitAsync());
-        Assert.Contains("written by a newer version", await cluster[last].ErrorsAsync(), StringComparison.Ordinal);
-        await cluster.KillAsync(last);
-        cluster.Start(last);
-        await WaitForAllAsync(observer);
-        await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
+        await RestartAllAsync(old, leaderFirst: true);
+        Assert.Equal(TimeSpan.FromHours(2), (await observer.Quorum.GetAsync()).Policy.ReadmitAfter);
 
-        async Task RestartAllAsync(string program, bool leaderFirst, Func<Task>? whileOneIsOld = null)
+        async Task RestartAllAsync(string program, bool leaderFirst, Func<Task>? beforeLast = null)
         {
             List<int> left = [.. Enumerable.Range(0, Cluster.Voters)];
             while (left.Count > 0)
             {
-                if (whileOneIsOld is not null)
-                    await whileOneIsOld();
                 int leader = await WaitForAllAsync(observer);
+                if (left.Count == 1 && beforeLast is not null)
+                    await beforeLast();
                 int next = leaderFirst && left.Contains(leader) ? leader : left.OrderBy(i => i == leader).First();
                 left.Remove(next);
                 await cluster.StopAsync(next);
@@ -87,25 +72,14 @@ public sealed class UpgradeTests
             await WaitForAllAsync(observer);
         }
 
-        async Task<string> SetAsync(int code)
+        async Task QuorumAsync(string program, params string[] words)
         {
-            (int ended, string output, string errors) = await ChildProcess.RunAsync(
-                Cluster.Program,
-                [
-                    "quorum",
-                    "set",
-                    "n1",
-                    "n2",
-                    "n3",
-                    "--data",
-                    cluster.DataOf(0),
-                    "--quorum",
-                    cluster.Quorum,
-                    .. cluster.SecretArguments,
-                ]
+            string[] place = ["--data", cluster.DataOf(0), "--quorum", cluster.Quorum, .. cluster.SecretArguments];
+            (int code, string output, string errors) = await ChildProcess.RunAsync(
+                program,
+                ["quorum", .. words, .. place]
             );
-            Assert.True(ended == code, $"{ended}: {output}{errors}");
-            return errors;
+            Assert.True(code == 0, $"{code}: {output}{errors}");
         }
     }
 
@@ -113,30 +87,43 @@ public sealed class UpgradeTests
     /// <returns>The leader.</returns>
     private static async Task<int> WaitForAllAsync(PaxtorNode observer)
     {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
         long committed = 0;
-        IReadOnlyList<PaxtorVoterStatus> voters = [];
-        try
-        {
-            while (true)
+        IReadOnlyList<PaxtorVoterStatus> voters = await Wait.ForAsync(
+            () => observer.GetVotersAsync(),
+            all =>
             {
-                voters = await observer.GetVotersAsync(limit.Token);
                 if (committed == 0)
-                    committed = voters.Max(static v => v.CommitIndex);
-                if (
-                    voters.Count(v => v.HasQuorum && v.Problem is null && v.AppliedIndex >= committed) == Cluster.Voters
-                    && voters.FirstOrDefault(static v => v.Role == "leader") is { } leader
-                )
-                    return Cluster.IndexOf(leader.Name);
-                await timer.WaitForNextTickAsync(limit.Token);
+                    committed = all.Max(static v => v.CommitIndex);
+                return all.Count(v => v.HasQuorum && v.Problem is null && v.AppliedIndex >= committed) == Cluster.Voters
+                    && all.Any(static v => v.Role == "leader");
             }
-        }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
-        {
-            throw new TimeoutException($"The voters do not work together: {string.Join("; ", voters)}");
-        }
+        );
+        return Cluster.IndexOf(voters.First(static v => v.Role == "leader").Name);
     }
 
-    private static string OldProgram(string name) => Path.Combine(Path.GetFullPath(Old!), name);
+    /// <summary>
+    /// The programs of the last release, which <c>tests/build-release.sh</c> builds from git. The variable
+    /// <c>PAXTOR_OLD_BUILD</c> may name another folder with <c>Paxtor.Cli</c> and <c>LockWorker</c>.
+    /// </summary>
+    public sealed class LastRelease : IAsyncLifetime
+    {
+        /// <summary>The build takes a minute alone, and much longer beside the other tests.</summary>
+        private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
+
+        private string? folder = Environment.GetEnvironmentVariable("PAXTOR_OLD_BUILD");
+
+        public string this[string program] => Path.Combine(Path.GetFullPath(folder!), program);
+
+        public async ValueTask InitializeAsync()
+        {
+            if (!string.IsNullOrEmpty(folder))
+                return;
+            string script = Path.Combine(AppContext.BaseDirectory, "../../../../build-release.sh");
+            await using ChildProcess build = ChildProcess.Start(script);
+            folder = (await build.Output.ReadToEndAsync().WaitAsync(BuildLimit)).Trim();
+            Assert.True(await build.ExitAsync() == 0, $"The last release is not built: {await build.ErrorsAsync()}");
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
 }
