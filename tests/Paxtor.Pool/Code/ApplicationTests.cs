@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Paxtor.Pool.Tests.Kit;
 
@@ -15,8 +14,12 @@ public sealed class ApplicationTests(ITestOutputHelper output)
     [InlineData(true)]
     public async Task Program_RunsItsCodeOnWorkersThatHaveNothingOfIt(bool bringsItsRuntime)
     {
-        string directory = Path.Combine(Home.Path, "app " + Guid.NewGuid().ToString("N"));
+        using TempFolder folder = new();
+        string directory = folder["my app"];
         Copy(Built("PoolApp"), directory);
+        // Precompiled, as they are in the packages.
+        foreach (string assembly in Directory.GetFiles(directory, "Paxtor*.dll"))
+            File.Copy(Path.Combine(AppContext.BaseDirectory, Path.GetFileName(assembly)), assembly, overwrite: true);
         // A native library that no worker finds by itself: one of the runtime's, under another name.
         File.Copy(
             Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "libSystem.IO.Compression.Native.so"),
@@ -84,27 +87,9 @@ public sealed class ApplicationTests(ITestOutputHelper output)
 
     private static async Task<string[]> RunAsync(string directory, string program, params string[] arguments)
     {
-        ProcessStartInfo start = new(program, arguments)
-        {
-            WorkingDirectory = directory,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using Process process = Process.Start(start)!;
-        using CancellationTokenSource timeout = new(Wait.Limit);
-        Task<string> errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        Task<string> text = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
-        try
-        {
-            await process.WaitForExitAsync(timeout.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            Assert.Fail($"{program} did not end. {await text} {await errors}");
-        }
-
-        Assert.True(process.ExitCode == 0, $"{program} ended with {process.ExitCode}: {await text} {await errors}");
-        return (await text).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        await using ChildProcess process = ChildProcess.Start(program, arguments, s => s.WorkingDirectory = directory);
+        (int code, string text, string errors) = await process.EndAsync();
+        Assert.True(code == 0, $"{program} ended with {code}: {text} {errors}");
+        return text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 }

@@ -68,172 +68,144 @@ public sealed class ShippedCodeTests
     [Fact]
     public async Task Cache_FetchesOnce_AndAgainWhatWasChanged()
     {
-        string directory = Directory.CreateTempSubdirectory("paxtor-code-").FullName;
-        try
+        using TempFolder folder = new();
+        byte[] content = [1, 2, 3];
+        CodeFile file = new(
+            CodeFileKind.Assembly,
+            "sub/A.dll",
+            Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(content)),
+            3,
+            ""
+        );
+        int fetched = 0;
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> Fetch(
+            string hash,
+            [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken token
+        )
         {
-            byte[] content = [1, 2, 3];
-            CodeFile file = new(
-                CodeFileKind.Assembly,
-                "sub/A.dll",
-                Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(content)),
-                3,
-                ""
-            );
-            int fetched = 0;
-            async IAsyncEnumerable<ReadOnlyMemory<byte>> Fetch(
-                string hash,
-                [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken token
-            )
-            {
-                fetched++;
-                await Task.Yield();
-                yield return content.AsMemory(0, 1);
-                yield return content.AsMemory(1);
-            }
+            fetched++;
+            await Task.Yield();
+            yield return content.AsMemory(0, 1);
+            yield return content.AsMemory(1);
+        }
 
-            CodeCache cache = new(directory, TimeProvider.System);
-            IReadOnlyList<(CodeFile File, string Path)> found = await cache.BringAsync("app", [file], Fetch, default);
-            Assert.Equal(content, await File.ReadAllBytesAsync(found[0].Path));
-            Assert.EndsWith(Path.Combine("app", "sub", "A.dll"), found[0].Path, StringComparison.Ordinal);
-            await new CodeCache(directory, TimeProvider.System).BringAsync("app", [file], Fetch, default);
-            Assert.Equal(1, fetched);
-            await File.WriteAllBytesAsync(Path.Combine(directory, "files", file.Hash), [1, 2, 4]);
-            await cache.BringAsync("app", [file], Fetch, default);
-            Assert.Equal((2, "1,2,3"), (fetched, string.Join(',', await File.ReadAllBytesAsync(found[0].Path))));
-            content = [7, 7, 7];
-            File.Delete(Path.Combine(directory, "files", file.Hash));
-            JobCodeException error = await Assert.ThrowsAsync<JobCodeException>(() =>
-                cache.BringAsync("app", [file], Fetch, default)
-            );
-            Assert.Contains("sub/A.dll has changed", error.Message, StringComparison.Ordinal);
-            Assert.Empty(Directory.GetFiles(Path.Combine(directory, "files")));
-        }
-        finally
-        {
-            Directory.Delete(directory, recursive: true);
-        }
+        CodeCache cache = new(folder.Path, TimeProvider.System);
+        IReadOnlyList<(CodeFile File, string Path)> found = await cache.BringAsync("app", [file], Fetch, default);
+        Assert.Equal(content, await File.ReadAllBytesAsync(found[0].Path));
+        Assert.EndsWith(Path.Combine("app", "sub", "A.dll"), found[0].Path, StringComparison.Ordinal);
+        await new CodeCache(folder.Path, TimeProvider.System).BringAsync("app", [file], Fetch, default);
+        Assert.Equal(1, fetched);
+        await File.WriteAllBytesAsync(Path.Combine(folder.Path, "files", file.Hash), [1, 2, 4]);
+        await cache.BringAsync("app", [file], Fetch, default);
+        Assert.Equal((2, "1,2,3"), (fetched, string.Join(',', await File.ReadAllBytesAsync(found[0].Path))));
+        content = [7, 7, 7];
+        File.Delete(Path.Combine(folder.Path, "files", file.Hash));
+        JobCodeException error = await Assert.ThrowsAsync<JobCodeException>(() =>
+            cache.BringAsync("app", [file], Fetch, default)
+        );
+        Assert.Contains("sub/A.dll has changed", error.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(Path.Combine(folder.Path, "files")));
     }
 
     [Fact]
     public async Task Cache_DeletesWhatWasNotUsedForLong()
     {
-        string directory = Directory.CreateTempSubdirectory("paxtor-code-").FullName;
-        try
-        {
-            CodeCache cache = new(directory, TimeProvider.System);
-            string old = Path.Combine(directory, "files", new string('a', 64));
-            await File.WriteAllTextAsync(old, "old");
-            File.SetLastWriteTimeUtc(old, DateTime.UtcNow.AddDays(-31));
-            byte[] content = [1];
-            CodeFile file = new(
-                CodeFileKind.Assembly,
-                "A.dll",
-                Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(content)),
-                1,
-                ""
-            );
-            await cache.BringAsync("app", [file], (_, _) => One(content), default);
-            Assert.Equal([file.Hash], Directory.GetFiles(Path.Combine(directory, "files")).Select(Path.GetFileName));
-        }
-        finally
-        {
-            Directory.Delete(directory, recursive: true);
-        }
+        using TempFolder folder = new();
+        CodeCache cache = new(folder.Path, TimeProvider.System);
+        string old = Path.Combine(folder.Path, "files", new string('a', 64));
+        await File.WriteAllTextAsync(old, "old");
+        File.SetLastWriteTimeUtc(old, DateTime.UtcNow.AddDays(-31));
+        byte[] content = [1];
+        CodeFile file = new(
+            CodeFileKind.Assembly,
+            "A.dll",
+            Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(content)),
+            1,
+            ""
+        );
+        await cache.BringAsync("app", [file], (_, _) => One(content), default);
+        Assert.Equal([file.Hash], Directory.GetFiles(Path.Combine(folder.Path, "files")).Select(Path.GetFileName));
     }
 
     /// <summary>Two workers of a host: while the one fetches what it lacks, the other deletes what is old.</summary>
     [Fact]
     public async Task Cache_DeletesNothingThatAnotherIsAboutToUse()
     {
-        string directory = Directory.CreateTempSubdirectory("paxtor-code-").FullName;
-        try
+        using TempFolder folder = new();
+        Dictionary<string, byte[]> contents = [];
+        CodeFile Make(byte content)
         {
-            Dictionary<string, byte[]> contents = [];
-            CodeFile Make(byte content)
-            {
-                string hash = Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData([content]));
-                contents[hash] = [content];
-                return new CodeFile(CodeFileKind.Assembly, $"{content}.dll", hash, 1, "");
-            }
-
-            CodeFile[] old = [Make(1), Make(2)];
-            CodeFile missing = Make(3),
-                others = Make(4);
-            int fetched = 0;
-            IAsyncEnumerable<ReadOnlyMemory<byte>> Fetch(string hash, CancellationToken token)
-            {
-                fetched++;
-                return One(contents[hash]);
-            }
-
-            await new CodeCache(directory, TimeProvider.System).BringAsync("app", old, Fetch, default);
-            DateTime longAgo = DateTime.UtcNow.AddDays(-31);
-            Array.ForEach(old, f => File.SetLastWriteTimeUtc(Path.Combine(directory, "files", f.Hash), longAgo));
-            Directory.SetLastWriteTimeUtc(Path.Combine(directory, "apps", "app"), longAgo);
-            fetched = 0;
-            async IAsyncEnumerable<ReadOnlyMemory<byte>> FetchWhileAnotherDeletes(
-                string hash,
-                [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken token
-            )
-            {
-                await new CodeCache(directory, TimeProvider.System).BringAsync("other", [others], Fetch, token);
-                fetched++;
-                yield return contents[hash];
-            }
-
-            // One that is old is looked at before that, and one after it.
-            IReadOnlyList<(CodeFile File, string Path)> found = await new CodeCache(
-                directory,
-                TimeProvider.System
-            ).BringAsync("app", [old[0], missing, old[1]], FetchWhileAnotherDeletes, default);
-            Assert.All(found, f => Assert.Equal(contents[f.File.Hash], File.ReadAllBytes(f.Path)));
-            Assert.Equal(2, fetched);
+            string hash = Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData([content]));
+            contents[hash] = [content];
+            return new CodeFile(CodeFileKind.Assembly, $"{content}.dll", hash, 1, "");
         }
-        finally
+
+        CodeFile[] old = [Make(1), Make(2)];
+        CodeFile missing = Make(3),
+            others = Make(4);
+        int fetched = 0;
+        IAsyncEnumerable<ReadOnlyMemory<byte>> Fetch(string hash, CancellationToken token)
         {
-            Directory.Delete(directory, recursive: true);
+            fetched++;
+            return One(contents[hash]);
         }
+
+        await new CodeCache(folder.Path, TimeProvider.System).BringAsync("app", old, Fetch, default);
+        DateTime longAgo = DateTime.UtcNow.AddDays(-31);
+        Array.ForEach(old, f => File.SetLastWriteTimeUtc(Path.Combine(folder.Path, "files", f.Hash), longAgo));
+        Directory.SetLastWriteTimeUtc(Path.Combine(folder.Path, "apps", "app"), longAgo);
+        fetched = 0;
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> FetchWhileAnotherDeletes(
+            string hash,
+            [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken token
+        )
+        {
+            await new CodeCache(folder.Path, TimeProvider.System).BringAsync("other", [others], Fetch, token);
+            fetched++;
+            yield return contents[hash];
+        }
+
+        // One that is old is looked at before that, and one after it.
+        IReadOnlyList<(CodeFile File, string Path)> found = await new CodeCache(
+            folder.Path,
+            TimeProvider.System
+        ).BringAsync("app", [old[0], missing, old[1]], FetchWhileAnotherDeletes, default);
+        Assert.All(found, f => Assert.Equal(contents[f.File.Hash], File.ReadAllBytes(f.Path)));
+        Assert.Equal(2, fetched);
     }
 
     [Fact]
     public async Task Cache_WhoDeletesAndWhoSaysWhatItUses_AreNotThereAtOnce()
     {
-        string directory = Directory.CreateTempSubdirectory("paxtor-code-").FullName;
-        try
+        using TempFolder folder = new();
+        CodeCache cache = new(folder.Path, TimeProvider.System);
+        CodeCacheLock cacheLock = new(Path.Combine(folder.Path, "lock"));
+        string old = Path.Combine(folder.Path, "files", new string('a', 64));
+        await File.WriteAllTextAsync(old, "old");
+        File.SetLastWriteTimeUtc(old, DateTime.UtcNow.AddDays(-31));
+        CodeFile file = new(
+            CodeFileKind.Assembly,
+            "A.dll",
+            Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData([1])),
+            1,
+            ""
+        );
+        using (await cacheLock.ShareAsync(default))
         {
-            CodeCache cache = new(directory, TimeProvider.System);
-            CodeCacheLock cacheLock = new(Path.Combine(directory, "lock"));
-            string old = Path.Combine(directory, "files", new string('a', 64));
-            await File.WriteAllTextAsync(old, "old");
-            File.SetLastWriteTimeUtc(old, DateTime.UtcNow.AddDays(-31));
-            CodeFile file = new(
-                CodeFileKind.Assembly,
-                "A.dll",
-                Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData([1])),
-                1,
-                ""
-            );
-            using (await cacheLock.ShareAsync(default))
-            {
-                Assert.Null(cacheLock.TryTake());
-                await cache.BringAsync("app", [file], (_, _) => One([1]), default);
-                Assert.True(File.Exists(old));
-            }
-
-            Task<IReadOnlyList<(CodeFile File, string Path)>> bringing;
-            using (Assert.IsType<FileStream>(cacheLock.TryTake()))
-            {
-                bringing = cache.BringAsync("app", [file], (_, _) => One([1]), default);
-                Assert.False(bringing.IsCompleted);
-            }
-
-            await bringing.WaitAsync(Wait.Limit);
-            Assert.False(File.Exists(old));
+            Assert.Null(cacheLock.TryTake());
+            await cache.BringAsync("app", [file], (_, _) => One([1]), default);
+            Assert.True(File.Exists(old));
         }
-        finally
+
+        Task<IReadOnlyList<(CodeFile File, string Path)>> bringing;
+        using (Assert.IsType<FileStream>(cacheLock.TryTake()))
         {
-            Directory.Delete(directory, recursive: true);
+            bringing = cache.BringAsync("app", [file], (_, _) => One([1]), default);
+            Assert.False(bringing.IsCompleted);
         }
+
+        await bringing.WaitAsync(Wait.Limit);
+        Assert.False(File.Exists(old));
     }
 
     [Fact]

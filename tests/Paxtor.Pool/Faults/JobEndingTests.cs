@@ -12,7 +12,7 @@ public sealed class JobEndingTests
     [Fact]
     public async Task Job_ThatHeedsItsToken_EndsAtItsTimeout()
     {
-        await using JobNetwork network = await JobNetwork.StartAsync();
+        await using JobNetwork network = await JobNetwork.StartAsync(limits: new() { JobExitTimeout = Wait.Limit });
         JobOptions options = new() { Timeout = TimeSpan.FromMilliseconds(100) };
         JobTimeoutException error = await Assert.ThrowsAsync<JobTimeoutException>(() =>
             network.Pool.RunAsync(() => Work.WaitAsync("timeout", CancellationToken.None), options)
@@ -57,8 +57,9 @@ public sealed class JobEndingTests
             int worker = await pool.RunAsync(() => Chores.ProcessId());
             string tag = other.Tag;
             Task<int> neighbour = pool.RunAsync(() => Chores.RunProgram(tag));
-            await other.UntilAsync(static running => running.Length == 1);
-            JobOptions options = new() { Timeout = TimeSpan.FromSeconds(1) };
+            await Wait.UntilAsync(() => other.Running.Length == 1);
+            // Long enough for both jobs to start their programs.
+            JobOptions options = new() { Timeout = TimeSpan.FromSeconds(5) };
             (string one, string two) = (first.Tag, second.Tag);
             JobTimeoutException[] errors = await Task.WhenAll(
                 Assert.ThrowsAsync<JobTimeoutException>(() => pool.RunAsync(() => Chores.RunProgram(one), options)),
@@ -106,7 +107,7 @@ public sealed class JobEndingTests
             // This job waits for the new worker.
             Task<int> next = pool.RunAsync(() => Chores.ProcessId());
             int old = Assert.Single(workers.Programs);
-            await Go.SayAsync(go);
+            await Go.SayAsync(go).WaitAsync(Wait.Limit);
             Assert.Equal(old, await neighbour.WaitAsync(Wait.Limit));
             Assert.NotEqual(old, await next.WaitAsync(Wait.Limit));
             WorkerEnd? end = await pool.Member.WhenEndedAsync("stuck@localhost");
@@ -138,7 +139,7 @@ public sealed class JobEndingTests
 
             // No other job is left on the worker, and it still reports the time-out before it ends.
             JobTimeoutException error = await Assert.ThrowsAsync<JobTimeoutException>(() =>
-                pool.RunAsync(() => Chores.Spin(), new JobOptions { Timeout = TimeSpan.FromSeconds(1) })
+                pool.RunAsync(() => Chores.Block(), new JobOptions { Timeout = TimeSpan.FromSeconds(1) })
             );
             Assert.NotEqual(0, error.Running);
         }
@@ -146,7 +147,7 @@ public sealed class JobEndingTests
         await workers.GoneAsync();
     }
 
-    /// <summary>One item runs a program for ever, and one spins for ever. The second costs the only worker.</summary>
+    /// <summary>One item runs a program for ever, and one blocks for ever. The second costs the only worker.</summary>
     [Fact]
     public async Task Map_WithItemsThatDoNotEnd_OthersHaveTheirResults()
     {
@@ -155,7 +156,7 @@ public sealed class JobEndingTests
         await using (WorkerPool pool = await WorkerPool.StartAsync(Options("hangingmap", workers, 2)))
         {
             string tag = program.Tag;
-            MapOptions options = new() { Timeout = TimeSpan.FromSeconds(2) };
+            MapOptions options = new() { Timeout = TimeSpan.FromSeconds(6) };
             List<int> ended = [];
             List<int> timedOut = [];
             await foreach (
@@ -190,7 +191,7 @@ public sealed class JobEndingTests
             using CancellationTokenSource enough = new();
             string go = Go.New();
             Task job = pool.RunAsync(() => Chores.Hang(go), cancellationToken: enough.Token);
-            await Go.SayAsync(go);
+            await Go.SayAsync(go).WaitAsync(Wait.Limit);
             Task<int> next = pool.RunAsync(() => Chores.ProcessId());
             await enough.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => job);

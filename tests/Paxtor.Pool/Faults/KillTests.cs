@@ -12,7 +12,9 @@ public sealed class KillTests
     [Fact]
     public async Task Map_WhoseWorkersAreKilled_GivesEachResultOnce()
     {
-        int kills = int.Parse(Environment.GetEnvironmentVariable("PAXTOR_KILLS") ?? "4", CultureInfo.InvariantCulture);
+        int kills = Environment.GetEnvironmentVariable("PAXTOR_KILLS") is { } wanted
+            ? int.Parse(wanted, CultureInfo.InvariantCulture)
+            : TestOptions.Scale(2, 4);
         Random random = new(1);
         WorkerProcesses workers = new();
         PoolOptions options = new()

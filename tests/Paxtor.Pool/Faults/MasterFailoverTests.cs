@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Workers;
 
@@ -16,7 +17,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         out int masters
     )
         ? masters
-        : 2;
+        : TestOptions.Scale(1, 2);
 
     /// <summary>A worker dies with each master. So the next master does not see its end.</summary>
     [Fact]
@@ -24,7 +25,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
     {
         WorkerProcesses workers = new();
         await using PaxtorNode own = await StartNodeAsync();
-        using Process first = await StartMasterAsync(workers, own);
+        await using ChildProcess first = await StartMasterAsync(workers, own);
         IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         Task killing = KillAsync();
         await MapAsync(pool, () => killing.IsCompleted);
@@ -59,7 +60,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
                 began = Stopwatch.GetTimestamp();
                 Signals.Send(worker, Signals.SIGKILL);
                 Signals.Send(process, Signals.SIGKILL);
-                await UntilAsync(() => Task.FromResult(pool.Master != master));
+                await Wait.UntilAsync(() => pool.Master != master);
                 output.WriteLine($"{pool.Master} after {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s");
             }
         }
@@ -75,7 +76,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         string folder = Directory.CreateDirectory(Path.Combine(Home.Path, "runwithoutmaster")).FullName;
         WorkerProcesses workers = new();
         await using PaxtorNode own = await StartNodeAsync();
-        using Process master = await StartMasterAsync(workers, own, graceSeconds: 2_000);
+        await using ChildProcess master = await StartMasterAsync(workers, own, graceSeconds: 2_000);
         IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         Task<string> job = pool.RunAsync(
             () => Chores.RunOnce(folder),
@@ -84,7 +85,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         string first = Path.Combine(folder, "first");
         await Wait.UntilAsync(() => File.Exists(first));
         int worker = int.Parse((await File.ReadAllTextAsync(first)).Split(' ')[0], CultureInfo.InvariantCulture);
-        Signals.Send(master.Id, Signals.SIGKILL);
+        master.Signal(Signals.SIGKILL);
         Signals.Send(worker, Signals.SIGKILL);
         Assert.Equal("the first has ended", await job.WaitAsync(Wait.Limit));
         await pool.StopAsync().WaitAsync(Wait.Limit);
@@ -100,7 +101,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         WorkerProcesses workers = new();
         string go = Path.Combine(Home.Path, $"drainwithoutmaster{isPaused}");
         await using PaxtorNode own = await StartNodeAsync();
-        using Process master = await StartMasterAsync(workers, own);
+        await using ChildProcess master = await StartMasterAsync(workers, own);
         IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         await WhenGuardedAsync(pool);
         string node = "outliving-2@localhost";
@@ -108,11 +109,11 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         await Wait.UntilAsync(() => File.Exists(Chores.WaitsFor(go)));
         string first = pool.Master;
         if (isPaused)
-            Signals.Send(master.Id, Signals.SIGSTOP);
+            master.Signal(Signals.SIGSTOP);
         Task drained = pool.DrainAsync(node);
         if (!isPaused)
             await WhenDrainingAsync();
-        Signals.Send(master.Id, Signals.SIGKILL);
+        master.Signal(Signals.SIGKILL);
         await Wait.UntilAsync(() => pool.Master != first);
         await WhenDrainingAsync();
         Assert.False(drained.IsCompleted);
@@ -132,29 +133,22 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
     {
         WorkerProcesses workers = new();
         await using PaxtorNode own = await StartNodeAsync();
-        using Process master = await StartMasterAsync(workers, own);
-        try
-        {
-            IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
-            string first = pool.Master;
-            Signals.Send(master.Id, Signals.SIGSTOP);
-            await MapAsync(pool, () => pool.Master != first);
-            Signals.Send(master.Id, Signals.SIGCONT);
-            Assert.Equal("STOPPED", await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
-            // A member finds the next master before it gets that master's list of the members.
-            await Wait.UntilAsync(() => pool.Members.All(m => m.Node != first));
-            Assert.Equal(
-                (PoolMemberKind.Master, false),
-                (pool.Members.Single(m => m.Node == pool.Master).Kind, pool.Members.Any(m => m.Node == first))
-            );
-            await MapAsync(pool, static () => true);
-            await pool.StopAsync().WaitAsync(Wait.Limit);
-            await workers.GoneAsync();
-        }
-        finally
-        {
-            Signals.TrySend(master.Id, Signals.SIGKILL);
-        }
+        await using ChildProcess master = await StartMasterAsync(workers, own);
+        IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
+        string first = pool.Master;
+        master.Signal(Signals.SIGSTOP);
+        await MapAsync(pool, () => pool.Master != first);
+        master.Signal(Signals.SIGCONT);
+        Assert.Equal("STOPPED", await master.LineAsync());
+        // A member finds the next master before it gets that master's list of the members.
+        await Wait.UntilAsync(() => pool.Members.All(m => m.Node != first));
+        Assert.Equal(
+            (PoolMemberKind.Master, false),
+            (pool.Members.Single(m => m.Node == pool.Master).Kind, pool.Members.Any(m => m.Node == first))
+        );
+        await MapAsync(pool, static () => true);
+        await pool.StopAsync().WaitAsync(Wait.Limit);
+        await workers.GoneAsync();
     }
 
     [Fact]
@@ -162,12 +156,10 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
     {
         WorkerProcesses workers = new();
         string file = Path.Combine(Home.Path, workers.Tag);
-        using Process master = await StartMasterAsync(workers, null, file);
-        Signals.Send(master.Id, Signals.SIGKILL);
+        await using ChildProcess master = await StartMasterAsync(workers, null, file);
+        master.Signal(Signals.SIGKILL);
         // The next master says so in its output.
-        await UntilAsync(() =>
-            Task.FromResult(Home.OutputOf("localhost").Contains("takes its place", StringComparison.Ordinal))
-        );
+        await Wait.UntilAsync(() => Home.OutputOf("localhost").Contains("takes its place", StringComparison.Ordinal));
         await File.WriteAllBytesAsync(file + ".enough", []);
         await workers.GoneAsync();
         Assert.True(File.Exists(file), Home.OutputOf("localhost"));
@@ -175,6 +167,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Master_LostWhileWorkersRunOnOtherHosts_TheNextOneStartsThemFromItsHost()
     {
         WorkerProcesses workers = new();
@@ -203,7 +196,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         await pool.Member.Node.KillAsync();
         Signals.Send(other, Signals.SIGKILL);
         // Both workers, the next master, and two standbys.
-        await workers.UntilAsync(_ => workers.Programs.Length == 5);
+        await Wait.UntilAsync(() => workers.Programs.Length == 5);
         await File.WriteAllBytesAsync(file + ".enough", []);
         await workers.GoneAsync();
         await AssertCompleteAsync(file);
@@ -215,11 +208,11 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
     {
         WorkerProcesses workers = new();
         await using PaxtorNode own = await StartNodeAsync();
-        using Process master = await StartMasterAsync(workers, own);
+        await using ChildProcess master = await StartMasterAsync(workers, own);
         IPool pool = await FailoverMaster.PoolOf(workers.Tag).WaitAsync(Wait.Limit);
         PaxtorVoterStatus[] voters = await WhenGuardedAsync(pool);
         int standby = Listeners.Find(PortOf(voters.First(v => v.Name != pool.Master)), workers.Programs);
-        Signals.Send(master.Id, Signals.SIGKILL);
+        master.Signal(Signals.SIGKILL);
         Signals.Send(standby, Signals.SIGKILL);
         await workers.GoneAsync();
         await ((JobPool)pool).Member.MasterLost.WaitAsync(Wait.Limit);
@@ -313,55 +306,30 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
     private static int PortOf(PaxtorVoterStatus voter) =>
         int.Parse(voter.Endpoint.AsSpan(voter.Endpoint.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
 
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using CancellationTokenSource stop = new(Wait.Limit);
-        using PeriodicTimer again = new(TimeSpan.FromMilliseconds(50));
-        while (true)
-        {
-            try
-            {
-                if (await condition())
-                    return;
-            }
-            catch (Exception e)
-                when (e is PoolException or ProcessException or InvalidOperationException
-                    && !stop.IsCancellationRequested
-                )
-            {
-                // The worker is not back yet.
-            }
+    /// <summary>Waits for a condition that cannot be read while the master or a worker is away.</summary>
+    private static Task UntilAsync(
+        Func<Task<bool>> holds,
+        [CallerArgumentExpression(nameof(holds))] string what = ""
+    ) => Wait.UntilAsync(() => Wait.RetryAsync(holds, IsAway, what), what);
 
-            await again.WaitForNextTickAsync(stop.Token);
-        }
-    }
+    private static bool IsAway(Exception e) => e is PoolException or ProcessException or InvalidOperationException;
 
-    private static async Task<PaxtorNode> StartNodeAsync()
-    {
-        PaxtorOptions options = new()
-        {
-            Name = "caller@localhost",
-            Listen = "localhost:0",
-            Durability = DurabilityMode.Memory,
-        };
-        options.Quorum.Add(PaxtorOptions.SingleQuorum);
-        options.AddPoolMember();
-        return await PaxtorNode.StartAsync(options);
-    }
+    private static Task<PaxtorNode> StartNodeAsync() =>
+        PaxtorNode.StartAsync(TestNodes.Options("caller").AddPoolMember());
 
     /// <param name="workers">Has the tag of the workers.</param>
     /// <param name="own">A node of this process, which is attached. Null for none.</param>
     /// <param name="file">The file for the results of a job that maps. Null for none.</param>
     /// <param name="graceSeconds">See <see cref="PoolOptions.MasterGrace"/>. Null for the default.</param>
-    private static async Task<Process> StartMasterAsync(
+    private static async Task<ChildProcess> StartMasterAsync(
         WorkerProcesses workers,
         PaxtorNode? own,
         string? file = null,
         int? graceSeconds = null
     )
     {
-        ProcessStartInfo info = new(
-            Path.Combine(AppContext.BaseDirectory, "PoolMaster"),
+        ChildProcess master = ChildProcess.Start(
+            "PoolMaster",
             [
                 "failover",
                 "2",
@@ -371,13 +339,8 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
                 file ?? "",
                 graceSeconds?.ToString(CultureInfo.InvariantCulture) ?? "",
             ]
-        )
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        Process master = Process.Start(info)!;
-        Assert.Equal("READY", await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
+        );
+        Assert.Equal("READY", await master.LineAsync());
         return master;
     }
 }

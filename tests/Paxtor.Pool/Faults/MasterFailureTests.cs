@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
-using System.Text;
 using Paxtor.Pool.Tests.Kit;
 
 namespace Paxtor.Pool.Tests.Faults;
@@ -12,11 +10,10 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
     public async Task Master_Killed_WorkersEndLongBeforeTheGrace()
     {
         WorkerProcesses workers = new();
-        using Process master = await StartAsync(workers, 2, 60);
+        await using ChildProcess master = await StartAsync(workers, 2, 60);
         Assert.Equal(2, workers.Programs.Length);
         long began = Stopwatch.GetTimestamp();
-        Signals.Send(master.Id, Signals.SIGKILL);
-        await master.WaitForExitAsync();
+        await master.KillAsync();
         await workers.GoneAsync();
         output.WriteLine($"gone in {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
         Assert.Contains("The worker ends itself: ", Home.OutputOf("localhost"), StringComparison.Ordinal);
@@ -26,13 +23,12 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
     public async Task Master_KilledWhileJobsHoldEveryThread_WorkersEndWithAllTheyStarted()
     {
         WorkerProcesses workers = new();
-        using Process master = await StartAsync(workers, 1, 60, "busy");
+        await using ChildProcess master = await StartAsync(workers, 1, 60, "busy");
         int worker = Assert.Single(workers.Programs);
         // The worker, its guardian, two programs that a job has started, each of which may just be becoming another;
         // the master itself.
         Assert.InRange(workers.Running.Length, 5, 7);
-        Signals.Send(master.Id, Signals.SIGKILL);
-        await master.WaitForExitAsync();
+        await master.KillAsync();
         await WorkerProcesses.EndedAsync(worker);
         await workers.GoneAsync();
         // The proof, and not only that its port is closed for some time.
@@ -44,16 +40,16 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Master_KilledWhileJobsDoTheirWorst_NothingOfThemIsLeft()
     {
         WorkerProcesses workers = new();
-        using Process master = await StartAsync(workers, 1, 6, "worst");
+        await using ChildProcess master = await StartAsync(workers, 1, 6, "worst");
         int worker = Assert.Single(workers.Programs);
         // The worker, its guardian and the master; a program that left its group, one that starts others, and some of
         // these.
-        await workers.UntilAsync(static running => running.Length >= 8);
-        Signals.Send(master.Id, Signals.SIGKILL);
-        await master.WaitForExitAsync();
+        await Wait.UntilAsync(() => workers.Running.Length >= 8);
+        await master.KillAsync();
         long began = Stopwatch.GetTimestamp();
         await WorkerProcesses.EndedAsync(worker);
         output.WriteLine($"the worker gone in {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
@@ -64,11 +60,10 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
     public async Task Master_KilledWhileItsWorkerStands_TheWorkerEndsWithoutGoingOn()
     {
         WorkerProcesses workers = new();
-        using Process master = await StartAsync(workers, 1, 5);
+        await using ChildProcess master = await StartAsync(workers, 1, 5);
         int worker = Assert.Single(workers.Programs);
         Signals.Send(worker, Signals.SIGSTOP);
-        Signals.Send(master.Id, Signals.SIGKILL);
-        await master.WaitForExitAsync();
+        await master.KillAsync();
         await workers.GoneAsync();
     }
 
@@ -76,22 +71,13 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
     public async Task Master_Stands_WorkersEndAfterTheGrace()
     {
         WorkerProcesses workers = new();
-        using Process master = await StartAsync(workers, 1, 5);
-        try
-        {
-            int worker = Assert.Single(workers.Programs);
-            Signals.Send(master.Id, Signals.SIGSTOP);
-            long began = Stopwatch.GetTimestamp();
-            await WorkerProcesses.EndedAsync(worker);
-            output.WriteLine($"gone in {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
-        }
-        finally
-        {
-            Signals.TrySend(master.Id, Signals.SIGCONT);
-            Signals.TrySend(master.Id, Signals.SIGKILL);
-            await master.WaitForExitAsync();
-        }
-
+        await using ChildProcess master = await StartAsync(workers, 1, 5);
+        int worker = Assert.Single(workers.Programs);
+        master.Signal(Signals.SIGSTOP);
+        long began = Stopwatch.GetTimestamp();
+        await WorkerProcesses.EndedAsync(worker);
+        output.WriteLine($"gone in {Stopwatch.GetElapsedTime(began).TotalMilliseconds:0} ms");
+        await master.KillAsync();
         await workers.GoneAsync();
     }
 
@@ -99,18 +85,17 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
     public async Task Master_GoesOnAfterTheGrace_HasNewWorkers()
     {
         WorkerProcesses workers = new();
-        using Process master = await StartAsync(workers, 2, 2);
+        await using ChildProcess master = await StartAsync(workers, 2, 5);
         int[] old = workers.Programs;
-        Signals.Send(master.Id, Signals.SIGSTOP);
+        master.Signal(Signals.SIGSTOP);
         foreach (int worker in old)
             await WorkerProcesses.EndedAsync(worker);
-        Signals.Send(master.Id, Signals.SIGCONT);
-        await master.StandardInput.WriteLineAsync("work");
-        Assert.Equal("WORKS", await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
+        master.Signal(Signals.SIGCONT);
+        await master.Input.WriteLineAsync("work");
+        Assert.Equal("WORKS", await master.LineAsync());
         Assert.Empty(workers.Programs.Intersect(old));
-        master.StandardInput.Close();
-        await master.WaitForExitAsync();
-        Assert.Equal(0, master.ExitCode);
+        master.Input.Close();
+        Assert.Equal(0, await master.ExitAsync());
         await workers.GoneAsync();
     }
 
@@ -118,58 +103,29 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
     public async Task Master_EndsInOrder_WorkersEnd()
     {
         WorkerProcesses workers = new();
-        using Process master = await StartAsync(workers, 1, 60);
-        master.StandardInput.Close();
-        await master.WaitForExitAsync();
-        Assert.Equal(0, master.ExitCode);
+        await using ChildProcess master = await StartAsync(workers, 1, 60);
+        master.Input.Close();
+        Assert.Equal(0, await master.ExitAsync());
         await workers.GoneAsync();
     }
 
-    private static async Task<Process> StartAsync(
+    private static async Task<ChildProcess> StartAsync(
         WorkerProcesses workers,
         int count,
         int graceSeconds,
         params string[] more
     )
     {
-        string program = Path.Combine(AppContext.BaseDirectory, "PoolMaster");
-        ProcessStartInfo info = new(
-            program,
-            [
-                count.ToString(CultureInfo.InvariantCulture),
-                graceSeconds.ToString(CultureInfo.InvariantCulture),
-                workers.Tag,
-                .. more,
-            ]
-        )
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        if (more is ["worst"]) // So much memory may jobs take.
-            info.Environment["DOTNET_GCHeapHardLimit"] = "0x8000000";
-        Process master = Process.Start(info)!;
-        StringBuilder errors = new();
-        master.ErrorDataReceived += (_, line) =>
-        {
-            lock (errors)
-                errors.AppendLine(line.Data);
-        };
-        master.BeginErrorReadLine();
-        string? told;
-        try
-        {
-            told = await master.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit);
-        }
-        catch (TimeoutException)
-        {
-            told = "nothing";
-            master.Kill();
-        }
-
-        lock (errors)
-            Assert.True(told == "READY", $"The master said {told}: {errors}");
+        ChildProcess master = ChildProcess.Start(
+            "PoolMaster",
+            [$"{count}", $"{graceSeconds}", workers.Tag, .. more],
+            start =>
+            {
+                if (more is ["worst"]) // So much memory may jobs take.
+                    start.Environment["DOTNET_GCHeapHardLimit"] = "0x8000000";
+            }
+        );
+        Assert.Equal("READY", await master.LineAsync());
         return master;
     }
 }

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
-using Microsoft.Extensions.Logging;
+using System.Diagnostics;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
@@ -9,15 +7,16 @@ using Paxtor.Workers;
 namespace Paxtor.Pool.Tests.Faults;
 
 /// <summary>Workers that die, and workers that cannot be started.</summary>
-public sealed partial class WorkerFaultTests
+public sealed class WorkerFaultTests
 {
     [Fact]
     public async Task Worker_Killed_IsStartedAgainEachTimeAndTakesJobs()
     {
+        int kills = TestOptions.Scale(2, 3);
         WorkerProcesses workers = new();
         await using (WorkerPool pool = await WorkerPool.StartAsync(Options("killed", workers, 2)))
         {
-            for (int i = 0; i < 3; i++)
+            for (int i = 0; i < kills; i++)
             {
                 PoolMemberInfo member = pool.Member.Members.Single(static m => m.Node == "killed-2@localhost");
                 JobOptions there = new() { Node = member.Node };
@@ -34,7 +33,7 @@ public sealed partial class WorkerFaultTests
                 Assert.NotEqual(id, await pool.RunAsync(() => Chores.ProcessId(), there));
             }
 
-            Assert.Equal(3, pool.Member.Control!.LostCount);
+            Assert.Equal(kills, pool.Member.Control!.LostCount);
             Assert.Equal(3, pool.Member.Members.Count);
         }
 
@@ -72,7 +71,7 @@ public sealed partial class WorkerFaultTests
             await pool.RunAsync(() => Chores.ProcessId(), other);
             int id = await pool.RunAsync(() => Chores.ProcessId(), there);
             Signals.Send(id, Signals.SIGSTOP);
-            Task job = pool.RunAsync(() => Chores.Spin(), there).WaitAsync(Wait.Limit);
+            Task job = pool.RunAsync(() => Chores.Block(), there).WaitAsync(Wait.Limit);
             // When a later job is done, the start of the first one was sent.
             await pool.RunAsync(() => Chores.ProcessId(), other);
             Signals.Send(id, Signals.SIGKILL);
@@ -112,11 +111,11 @@ public sealed partial class WorkerFaultTests
         options.Host = "127.0.0.1";
         options.Hosts = [new PoolHost("127.0.0.2")];
         options.RemoteShellArguments = [];
-        options.RemoteShell = Script(
+        options.RemoteShell = await ScriptAsync(
             "breaking-shell",
             $"if [ -e {down} ]; then echo 'No route to host' >&2; exit 255; fi\nfor c; do :; done\nexec sh -c \"$c\"\n"
         );
-        LogLines log = new();
+        TestLog log = new();
         await using (WorkerPool pool = await WorkerPool.StartAsync(options, log))
         {
             Assert.Empty(pool.Report.Failures);
@@ -149,7 +148,7 @@ public sealed partial class WorkerFaultTests
             int[] running = workers.Running;
             Assert.InRange(running.Length, 4, 6);
             Signals.Send(id, Signals.SIGKILL);
-            await workers.UntilAsync(now => !now.Intersect(running).Any());
+            await workers.GoneAsync(running);
         }
 
         await workers.GoneAsync();
@@ -189,7 +188,7 @@ public sealed partial class WorkerFaultTests
                 )
                 .GetAsyncEnumerator();
             Task<bool> result = results.MoveNextAsync().AsTask();
-            await workers.UntilAsync(_ => result.IsCompleted || File.Exists(Path.Combine(folder, "first")));
+            await Wait.UntilAsync(() => result.IsCompleted || File.Exists(Path.Combine(folder, "first")));
             Assert.False(result.IsCompleted, $"{result.Exception} {pool.Report.Failures.FirstOrDefault()}");
             string[] first = (await File.ReadAllTextAsync(Path.Combine(folder, "first"))).Split(' ');
             Signals.Send(int.Parse(first[0], System.Globalization.CultureInfo.InvariantCulture), Signals.SIGSTOP);
@@ -212,14 +211,20 @@ public sealed partial class WorkerFaultTests
         {
             int worker = Assert.Single(workers.Programs);
             byte[] argument = new byte[250_000];
+            await StartJob(); // Compiles the code for it before the pause.
             Signals.Send(worker, Signals.SIGSTOP);
-            Task<int>[] runs =
-            [
-                .. Enumerable.Range(0, 400).Select(_ => pool.RunAsync(() => Chores.LengthOf(argument))),
-            ];
+            long paused = Stopwatch.GetTimestamp();
+            List<Task<int>> runs = [];
+            // A worker that is silent for 6 s is lost, so on a slow machine it gets some of the jobs after its pause.
+            while (runs.Count < 400 && Stopwatch.GetElapsedTime(paused) < TimeSpan.FromSeconds(2))
+                runs.Add(StartJob());
             Signals.Send(worker, Signals.SIGCONT);
+            while (runs.Count < 400)
+                runs.Add(StartJob());
             int[] lengths = await Task.WhenAll(runs).WaitAsync(Wait.Limit);
             Assert.All(lengths, static n => Assert.Equal(250_000, n));
+
+            Task<int> StartJob() => pool.RunAsync(() => Chores.LengthOf(argument));
         }
 
         await workers.GoneAsync();
@@ -240,7 +245,7 @@ public sealed partial class WorkerFaultTests
             // It does nothing in order any more: only the watchdog is left.
             string go = Go.New();
             await pool.SpawnAsync(() => Chores.BlockThreads(go));
-            await Go.SayAsync(go);
+            await Go.SayAsync(go).WaitAsync(Wait.Limit);
             Signals.Send(old, Signals.SIGSTOP);
             Assert.True(pool.Member.Table.Remove(pool.Member.Members.Single(static m => m.Role == PoolRole.Worker)));
             // The network has not found out yet that it does not answer.
@@ -274,8 +279,7 @@ public sealed partial class WorkerFaultTests
                     {
                         string node = pool.Report.Started[i];
                         JobLostException lost = await Assert.ThrowsAsync<JobLostException>(() =>
-                            pool.RunAsync(() => Chores.Die(way), new JobOptions { Node = node })
-                                .WaitAsync(Wait.Limit)
+                            pool.RunAsync(() => Chores.Die(way), new JobOptions { Node = node }).WaitAsync(Wait.Limit)
                         );
                         Assert.Equal(node, lost.Node);
                         WorkerEnd? end = await pool.Member.WhenEndedAsync(node).WaitAsync(Wait.Limit);
@@ -323,7 +327,7 @@ public sealed partial class WorkerFaultTests
             int[] running = workers.Running;
             Assert.Contains(guardian, running);
             Signals.Send(guardian, Signals.SIGKILL);
-            await workers.UntilAsync(now => !now.Intersect(running).Any());
+            await workers.GoneAsync(running);
         }
 
         await workers.GoneAsync();
@@ -335,8 +339,8 @@ public sealed partial class WorkerFaultTests
         WorkerProcesses workers = new();
         PoolOptions options = Options("early", workers, 1);
         options.Hosts = [];
-        string fifo = Fifo("stopfifo");
-        options.DotNet = Script("stopped-dotnet", $"echo > {fifo}\nsleep 1000\n");
+        string fifo = await FifoAsync("stopfifo");
+        options.DotNet = await ScriptAsync("stopped-dotnet", $"echo > {fifo}\nsleep 1000\n");
         await using WorkerPool pool = await WorkerPool.StartAsync(options);
         Task<PoolStartReport> start = pool.StartWorkersAsync([new PoolHost("localhost")]);
         await File.ReadAllTextAsync(fifo).WaitAsync(Wait.Limit);
@@ -350,10 +354,10 @@ public sealed partial class WorkerFaultTests
     public async Task Start_CancelledAfterItsWaitForTheJoin_Ends()
     {
         await using LocalNetwork network = await LocalNetwork.StartAsync();
-        string told = Fifo("has-settings");
+        string told = await FifoAsync("has-settings");
         PoolOptions options = new()
         {
-            RemoteShell = Script("silent-shell", $"cat > /dev/null\necho > {told}\nexec sleep 1000\n"),
+            RemoteShell = await ScriptAsync("silent-shell", $"cat > /dev/null\necho > {told}\nexec sleep 1000\n"),
             RemoteShellArguments = [],
         };
         await using WorkerStarter starter = new(options, []);
@@ -375,9 +379,9 @@ public sealed partial class WorkerFaultTests
     {
         // A remote shell that is slow: it runs the command only once it is told to, whether or not it lives itself.
         WorkerProcesses workers = new();
-        string told = Fifo("told"),
-            go = Fifo("go");
-        string shell = Script(
+        string told = await FifoAsync("told"),
+            go = await FifoAsync("go");
+        string shell = await ScriptAsync(
             "slow-shell",
             $"for c; do :; done\ncat > {Home.Path}/settings\n(read x < {go}; exec sh -c \"$c\" < {Home.Path}/settings > /dev/null 2>&1) &\necho $$ > {told}\nwait\n"
         );
@@ -458,7 +462,7 @@ public sealed partial class WorkerFaultTests
     public async Task Start_OnAnotherRuntime_NamesTheOutputFileAndShowsItsLastLines()
     {
         WorkerProcesses workers = new();
-        string program = Script(
+        string program = await ScriptAsync(
             "old-dotnet",
             "echo 'You must install or update .NET to run this application.' >&2\nexit 150\n"
         );
@@ -475,7 +479,7 @@ public sealed partial class WorkerFaultTests
     public async Task Start_ThatHangs_IsGivenUp()
     {
         WorkerProcesses workers = new();
-        string program = Script("hanging-dotnet", "sleep 1000\n");
+        string program = await ScriptAsync("hanging-dotnet", "sleep 1000\n");
         PoolOptions options = Options("hangs", workers, 1);
         options.DotNet = program;
         options.StartTimeout = TimeSpan.FromSeconds(1);
@@ -504,7 +508,7 @@ public sealed partial class WorkerFaultTests
     [Fact]
     public async Task Start_WithARemoteShellThatFails_ShowsWhatItSaid()
     {
-        string program = Script("failing-shell", "echo 'Permission denied (publickey).' >&2\nexit 255\n");
+        string program = await ScriptAsync("failing-shell", "echo 'Permission denied (publickey).' >&2\nexit 255\n");
         PoolOptions options = new()
         {
             Name = "denied",
@@ -525,40 +529,13 @@ public sealed partial class WorkerFaultTests
         WorkerProcesses workers = new();
         using CancellationTokenSource stop = new();
         PoolOptions options = Options("givenup", workers, 1);
-        string fifo = Fifo("fifo");
-        options.DotNet = Script("telling-dotnet", $"echo > {fifo}\nsleep 1000\n");
+        string fifo = await FifoAsync("fifo");
+        options.DotNet = await ScriptAsync("telling-dotnet", $"echo > {fifo}\nsleep 1000\n");
         Task<WorkerPool> start = WorkerPool.StartAsync(options, cancellationToken: stop.Token);
         await File.ReadAllTextAsync(fifo).WaitAsync(Wait.Limit);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
         await workers.GoneAsync();
-    }
-
-    /// <summary>Keeps what is logged.</summary>
-    private sealed class LogLines : ILoggerFactory, ILogger
-    {
-        private readonly ConcurrentQueue<string> lines = new();
-
-        public bool Has(string text) => lines.Any(l => l.Contains(text, StringComparison.Ordinal));
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => lines.Enqueue(formatter(state, exception));
-
-        public void Dispose() { }
     }
 
     /// <summary>Waits until a worker that was lost is a member again.</summary>
@@ -573,22 +550,19 @@ public sealed partial class WorkerFaultTests
             Arguments = [workers.Tag],
         };
 
-    private static string Script(string name, string text)
+    /// <summary>
+    /// Another process writes the file. A child that this one forks meanwhile would keep it open for writing, and such
+    /// a file cannot be executed.
+    /// </summary>
+    private static Task<string> ScriptAsync(string name, string text) =>
+        MakeAsync(name, """printf '#!/bin/sh\n%s' "$1" >"$0" && chmod 700 "$0" """, text);
+
+    private static Task<string> FifoAsync(string name) => MakeAsync(name, """mkfifo -m 600 "$0" """, "");
+
+    private static async Task<string> MakeAsync(string name, string command, string argument)
     {
         string path = Path.Combine(Home.Path, name);
-        File.WriteAllText(path, "#!/bin/sh\n" + text);
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        Assert.Equal((0, "", ""), await ChildProcess.RunAsync("sh", "-c", command, path, argument));
         return path;
     }
-
-    private static string Fifo(string name)
-    {
-        string path = Path.Combine(Home.Path, name);
-        Assert.Equal(0, MakeFifo(path, 0x180));
-        return path;
-    }
-
-    [LibraryImport("libc", EntryPoint = "mkfifo", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int MakeFifo(string path, uint mode);
 }

@@ -85,8 +85,7 @@ public sealed class FileTests
     // Abandoned writers end by a signal, which may still be on its way.
     private static async Task Settled(JobNetwork network)
     {
-        while (Directory.GetFileSystemEntries(network.Directory, ".*.part").Length > 0)
-            await Task.Yield();
+        await Wait.UntilAsync(() => Directory.GetFileSystemEntries(network.Directory, ".*.part") is []);
     }
 
     private static async Task Fails<T>(JobNetwork network, string path, string text)

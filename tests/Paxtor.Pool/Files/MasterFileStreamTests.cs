@@ -46,13 +46,10 @@ public sealed class MasterFileStreamTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
         stream.Position = 50;
         Task<int> read = stream.ReadAsync(buffer).AsTask();
-        await Kit.Wait.UntilAsync(() => opened.Count == 2);
+        await Wait.UntilAsync(() => opened.Count == 2);
         opened[0].Chunks.Writer.TryWrite([1]);
         opened[1].Chunks.Writer.TryWrite([2]);
-        Assert.Equal(
-            (1, 2, 51L),
-            (await read.WaitAsync(Wait.Limit), (int)buffer[0], stream.Position)
-        );
+        Assert.Equal((1, 2, 51L), (await read.WaitAsync(Wait.Limit), (int)buffer[0], stream.Position));
         Assert.Equal([0, 50], opened.Select(static o => o.Position));
     }
 

@@ -10,6 +10,7 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>A master <c>m</c> and a member <c>w</c> that runs its jobs, both in the test's process.</summary>
 internal sealed class JobNetwork : IAsyncDisposable
 {
+    private readonly TempFolder folder = new();
     private readonly LocalNetwork network;
     private readonly List<JobDispatcher> dispatchers = [];
     private Func<string, CodeSource> code = null!;
@@ -29,7 +30,7 @@ internal sealed class JobNetwork : IAsyncDisposable
 
     public List<JobDispatcher> Dispatchers => dispatchers;
 
-    public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("paxtor-pool-").FullName;
+    public string Directory => folder.Path;
 
     public StringWriter Output { get; } = new();
 
@@ -75,7 +76,7 @@ internal sealed class JobNetwork : IAsyncDisposable
         await network.DisposeAsync();
         foreach (JobPool pool in Pools)
             await pool.EndAsync();
-        System.IO.Directory.Delete(Directory, recursive: true);
+        folder.Dispose();
     }
 
     private async Task AddAsync(PoolNode node)

@@ -7,14 +7,18 @@ namespace Paxtor.Pool.Tests.Kit;
 /// </summary>
 internal static class Home
 {
-    public static string Path { get; } = Directory.CreateTempSubdirectory("paxtor-pool-tests-").FullName;
+    private static readonly TempFolder Folder = new();
+
+    public static string Path => Folder.Path;
 
     [ModuleInitializer]
     internal static void Use()
     {
         Environment.SetEnvironmentVariable("HOME", Path);
         Environment.SetEnvironmentVariable("XDG_CACHE_HOME", null);
-        AppDomain.CurrentDomain.ProcessExit += static (_, _) => Directory.Delete(Path, recursive: true);
+        // For the processes that the tests start: they exit before optimized code would pay for its compilation.
+        Environment.SetEnvironmentVariable("DOTNET_TC_CallCounting", "0");
+        AppDomain.CurrentDomain.ProcessExit += static (_, _) => Folder.Dispose();
     }
 
     /// <summary>What the workers of a host have printed.</summary>

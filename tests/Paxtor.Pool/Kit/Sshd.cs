@@ -18,38 +18,39 @@ internal sealed class Sshd : IAsyncDisposable
     public const string Unreachable = "127.0.0.4";
 
     private readonly Process process;
-    private readonly DirectoryInfo folder;
+    private readonly TempFolder folder;
 
-    private Sshd(Process process, DirectoryInfo folder)
+    private Sshd(Process process, TempFolder folder)
     {
         this.process = process;
         this.folder = folder;
     }
 
     /// <summary>The home directory of those who log in.</summary>
-    public string RemoteHome => Path.Combine(folder.FullName, "home");
+    public string RemoteHome => folder["home"];
 
     /// <summary>What ssh is to be called with.</summary>
-    public string[] Arguments => ["-T", "-F", Path.Combine(folder.FullName, "ssh_config")];
+    public string[] Arguments => ["-T", "-F", folder["ssh_config"]];
 
     public static async Task<Sshd> StartAsync()
     {
-        DirectoryInfo folder = Directory.CreateTempSubdirectory("paxtor-sshd-");
-        string Named(string name) => Path.Combine(folder.FullName, name);
-        Directory.CreateDirectory(Named("home"));
-        Directory.CreateDirectory("/run/sshd");
-        await RunAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", Named("host_key"));
-        await RunAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", Named("user_key"));
-        File.Copy(Named("user_key.pub"), Named("authorized_keys"));
+        TempFolder folder = new();
+        Directory.CreateDirectory(folder["home"]);
+        // Only the sshd of root separates privileges, for which it needs this folder.
+        if (Environment.IsPrivilegedProcess)
+            Directory.CreateDirectory("/run/sshd");
+        await RunAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder["host_key"]);
+        await RunAsync("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder["user_key"]);
+        File.Copy(folder["user_key.pub"], folder["authorized_keys"]);
         int port = OwnPorts.Take();
         await File.WriteAllTextAsync(
-            Named("sshd_config"),
+            folder["sshd_config"],
             $"""
             Port {port}
             ListenAddress {HostA}
             ListenAddress {HostB}
-            HostKey {Named("host_key")}
-            AuthorizedKeysFile {Named("authorized_keys")}
+            HostKey {folder["host_key"]}
+            AuthorizedKeysFile {folder["authorized_keys"]}
             PidFile none
             UsePAM no
             StrictModes no
@@ -57,19 +58,19 @@ internal sealed class Sshd : IAsyncDisposable
             PermitRootLogin yes
             MaxStartups 100
             LoginGraceTime 600
-            SetEnv HOME={Named("home")}
+            SetEnv HOME={folder["home"]} DOTNET_TC_CallCounting=0 DOTNET_EnableWriteXorExecute=0
 
             """
         );
         await File.WriteAllTextAsync(
-            Named("ssh_config"),
+            folder["ssh_config"],
             $"""
             Host *
             Port {port}
             User {Environment.UserName}
-            IdentityFile {Named("user_key")}
+            IdentityFile {folder["user_key"]}
             IdentitiesOnly yes
-            UserKnownHostsFile {Named("known_hosts")}
+            UserKnownHostsFile {folder["known_hosts"]}
             StrictHostKeyChecking no
             BatchMode yes
             ConnectTimeout 60
@@ -78,7 +79,7 @@ internal sealed class Sshd : IAsyncDisposable
             """
         );
         Process process = Process.Start(
-            new ProcessStartInfo("/usr/sbin/sshd", ["-D", "-e", "-f", Named("sshd_config")])
+            new ProcessStartInfo("/usr/sbin/sshd", ["-D", "-e", "-f", folder["sshd_config"]])
             {
                 RedirectStandardError = true,
             }
@@ -137,13 +138,12 @@ internal sealed class Sshd : IAsyncDisposable
         process.Kill(entireProcessTree: true);
         await process.WaitForExitAsync();
         process.Dispose();
-        folder.Delete(recursive: true);
+        folder.Dispose();
     }
 
     private static async Task RunAsync(string program, params string[] arguments)
     {
-        using Process run = Process.Start(program, arguments);
-        await run.WaitForExitAsync();
-        Assert.Equal(0, run.ExitCode);
+        (int code, _, string errors) = await ChildProcess.RunAsync(program, arguments);
+        Assert.True(code == 0, errors);
     }
 }

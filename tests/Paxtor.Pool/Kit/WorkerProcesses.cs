@@ -28,7 +28,7 @@ internal sealed class WorkerProcesses
                 .Select(static d => Path.GetFileName(d))
                 .Where(static n => char.IsAsciiDigit(n[0]))
                 .Select(static n => int.Parse(n, CultureInfo.InvariantCulture))
-                .Where(id => CommandLineOf(id).Contains(Tag, StringComparison.Ordinal)),
+                .Where(HasTag),
         ];
 
     /// <summary>
@@ -49,47 +49,28 @@ internal sealed class WorkerProcesses
     public static bool IsOfThisProcess(int id) =>
         Read(id, "environ").Contains(WitnessProcess.Mark + "\0", StringComparison.Ordinal);
 
-    /// <summary>Waits until the processes that run are as they are to be.</summary>
-    public async Task UntilAsync(Func<int[], bool> condition)
+    /// <summary>Waits until none is left, guardians included.</summary>
+    public Task GoneAsync()
     {
-        using CancellationTokenSource stop = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (Running is var running && !condition(running))
-        {
-            if (stop.IsCancellationRequested)
-                Assert.Fail($"Not as it is to be: {Describe(running)}");
-            await timer.WaitForNextTickAsync();
-        }
+        // A search of /proc is expensive, so the next one waits until the processes of the last one are gone.
+        int[] left = [];
+        return Wait.UntilAsync(() => !left.Any(HasTag) && (left = Running) is [], () => $"the end of {Describe(left)}");
     }
 
-    /// <summary>Waits until none is left, guardians included.</summary>
-    public async Task GoneAsync(TimeSpan? limit = null)
-    {
-        using CancellationTokenSource stop = new(limit ?? Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (Running is { Length: > 0 } left)
-        {
-            if (stop.IsCancellationRequested)
-                Assert.Fail($"left behind: {Describe(left)}");
-            await timer.WaitForNextTickAsync();
-        }
-    }
+    /// <summary>Waits until some of the processes are gone.</summary>
+    public Task GoneAsync(int[] some) => Wait.UntilAsync(() => !some.Any(HasTag), () => $"the end of {Describe(some)}");
 
     /// <summary>
     /// Waits until a process has ended, though its parent may not have seen it yet. Its children have another parent
     /// then.
     /// </summary>
-    public static async Task EndedAsync(int id)
-    {
-        using CancellationTokenSource stop = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (Read(id, "stat") is { Length: > 0 } stat && stat[stat.LastIndexOf(')') + 2] is not ('Z' or 'X'))
-        {
-            if (stop.IsCancellationRequested)
-                Assert.Fail($"It has not ended: {Describe([id])}");
-            await timer.WaitForNextTickAsync();
-        }
-    }
+    public static Task EndedAsync(int id) =>
+        Wait.UntilAsync(
+            () => Read(id, "stat") is not { Length: > 0 } stat || stat[stat.LastIndexOf(')') + 2] is 'Z' or 'X',
+            () => $"the end of {Describe([id])}"
+        );
+
+    private bool HasTag(int id) => CommandLineOf(id).Contains(Tag, StringComparison.Ordinal);
 
     private static string Describe(int[] processes) =>
         string.Join(", ", processes.Select(static id => $"{id} {Read(id, "cmdline").Replace('\0', ' ')}"));

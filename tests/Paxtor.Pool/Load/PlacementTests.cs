@@ -7,7 +7,7 @@ public sealed class PlacementTests
 {
     private const int Seeds = 3;
     private const double Tenth = 1.1;
-    private static readonly double[] Ages = [0, 0.5, 2, 10];
+    private static readonly double[] Ages = [.. new[] { 2, 0, 0.5, 10 }.Take(TestOptions.Scale(1, 4))];
 
     /// <summary>A small pool with one that places, and a larger one with several.</summary>
     private static readonly RunShape[] Pools =
@@ -86,7 +86,7 @@ public sealed class PlacementTests
     {
         foreach (RunShape pool in Pools)
         {
-            foreach (double mean in (double[])[0.001, 0.005, 0.02, 0.2])
+            foreach (double mean in new[] { 0.001, 0.2, 0.005, 0.02 }.Take(TestOptions.Scale(2, 4)))
             {
                 double ours = 0,
                     erlangs = 0;

@@ -107,13 +107,9 @@ public sealed class AttachTests
 
     private static Task<PaxtorNode> StartAsync(string name, string? quorum, bool member)
     {
-        PaxtorOptions options = new()
-        {
-            Name = $"{name}@localhost",
-            Listen = "localhost:0",
-            Durability = DurabilityMode.Memory,
-        };
-        options.Quorum.Add(quorum ?? PaxtorOptions.SingleQuorum);
+        PaxtorOptions options = TestNodes.Options(name);
+        if (quorum is not null)
+            options.Quorum[0] = quorum;
         if (member)
             options.AddPoolMember();
         return PaxtorNode.StartAsync(options);

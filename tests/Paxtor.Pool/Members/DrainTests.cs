@@ -26,7 +26,7 @@ public sealed class DrainTests
                 () => Chores.MapOnlyOnceAsync(folder, 2_000_000, enough),
                 new JobOptions { Node = "drained@localhost" }
             );
-            for (int i = 0; i < 4; i++)
+            for (int i = 0; i < TestOptions.Scale(1, 4); i++)
             {
                 string node = i % 2 == 0 ? "drained-2@localhost" : "drained-3@localhost";
                 await pool.RunAsync(() => Chores.Sum(1), new JobOptions { Node = node });
@@ -126,16 +126,8 @@ public sealed class DrainTests
     [Fact]
     public async Task Drain_AnAttachedNode_LeavesThePoolAndCanJoinAgain()
     {
-        PaxtorOptions own = new()
-        {
-            Name = "web@localhost",
-            Listen = "localhost:0",
-            Durability = DurabilityMode.Memory,
-        };
-        own.Quorum.Add(PaxtorOptions.SingleQuorum);
-        await using PaxtorNode voter = await PaxtorNode.StartAsync(own);
-        PaxtorOptions other = new() { Name = "web2@localhost", Listen = "localhost:0" };
-        other.Quorum.Add($"web@localhost:{voter.LocalEndPoint!.Port}");
+        await using PaxtorNode voter = await PaxtorNode.StartAsync(TestNodes.Options("web"));
+        PaxtorOptions other = TestNodes.Options("web2", voter);
         await using PaxtorNode attached = await PaxtorNode.StartAsync(other.AddPoolMember());
         await voter.WhenMemberAsync(attached.Name, default);
         PoolOptions options = new()

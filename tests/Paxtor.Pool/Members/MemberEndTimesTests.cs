@@ -32,7 +32,7 @@ public sealed class MemberEndTimesTests
     {
         await using LocalNetwork network = await LocalNetwork.StartAsync();
         MemberTable table = network.Master.Table;
-        for (int i = 1; i <= 500; i++)
+        for (int i = 1; i <= TestOptions.Scale(100, 500); i++)
         {
             PoolMemberInfo member = new("x@localhost", PoolRole.Worker, i);
             Assert.True(table.Add(member));

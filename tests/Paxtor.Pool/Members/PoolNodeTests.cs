@@ -22,11 +22,7 @@ public sealed class PoolNodeTests
         Assert.Contains("left", await a.MasterLost.WaitAsync(Wait.Limit), StringComparison.Ordinal);
 
         await network.Master.DisposeAsync();
-        Assert.Contains(
-            "test-master@localhost",
-            await b.MasterLost.WaitAsync(Wait.Limit),
-            StringComparison.Ordinal
-        );
+        Assert.Contains("test-master@localhost", await b.MasterLost.WaitAsync(Wait.Limit), StringComparison.Ordinal);
     }
 
     /// <summary>Longer than a call or an item of a stream takes at most, unless told otherwise.</summary>

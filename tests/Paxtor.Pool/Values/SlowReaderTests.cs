@@ -13,15 +13,16 @@ public sealed class SlowReaderTests
     [Fact]
     public async Task ResultsThatWait_AreBoundedInBytes()
     {
+        int usual = (int)(MapResults<int, byte[]>.BytesMax / ResultBytes);
+        int jobs = TestOptions.Scale(usual + 20, 200);
         await using JobNetwork network = await JobNetwork.StartAsync(workers: 2);
         IAsyncEnumerator<JobResult<int, byte[]>> results = network
-            .Pool.MapAsync(Enumerable.Range(0, 200), x => Make(x))
+            .Pool.MapAsync(Enumerable.Range(0, jobs), x => Make(x))
             .GetAsyncEnumerator();
         await using (results)
         {
             Assert.True(await results.MoveNextAsync());
             // The reader does nothing now. Jobs begin until the limit is reached, and then no more.
-            int usual = (int)(MapResults<int, byte[]>.BytesMax / ResultBytes);
             await Wait.UntilAsync(() =>
                 Volatile.Read(ref ran) >= usual - 8 && network.Dispatchers.All(static d => d.Runner.Queue.Unended == 0)
             );
@@ -29,7 +30,7 @@ public sealed class SlowReaderTests
             int count = 1;
             while (await results.MoveNextAsync())
                 count++;
-            Assert.Equal(200, count);
+            Assert.Equal(jobs, count);
         }
     }
 

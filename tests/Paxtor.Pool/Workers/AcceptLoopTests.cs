@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
-using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
@@ -28,7 +27,7 @@ public sealed class AcceptLoopTests
             throw new ObjectDisposedException("listener");
         }
 
-        Lines log = new();
+        TestLog log = new(LogLevel.Trace);
         int taken = 0;
         TaskCompletionSource second = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using AcceptLoop loop = new(Accept, Take, log);
@@ -54,26 +53,8 @@ public sealed class AcceptLoopTests
         loop.Dispose();
         closed.Release();
         await ended.Task.WaitAsync(Wait.Limit);
-        Assert.Equal([LogLevel.Debug, LogLevel.Error], log.Levels);
+        Assert.Equal([LogLevel.Debug, LogLevel.Error], log.Entries.Select(static e => e.Level));
     }
 
     private static Socket NewSocket() => new(SocketType.Stream, ProtocolType.Tcp);
-
-    private sealed class Lines : ILogger
-    {
-        public List<LogLevel> Levels { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => Levels.Add(logLevel);
-    }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Paxtor.Pool.Tests.Kit;
 
 namespace Paxtor.Pool.Tests.Workers;
@@ -13,21 +12,23 @@ public sealed class HomeTests
     {
         WorkerProcesses workers = new();
         string cache = Path.Combine(Home.Path, Path.GetRandomFileName());
-        ProcessStartInfo start = new(
-            "dotnet",
-            [typeof(Paxtor.Workers.Chores).Assembly.Location, "1", "10", workers.Tag]
+        string home = await HomeOfThisUserAsync();
+        Assert.SkipUnless(Directory.Exists(home), "This user has no home directory.");
+        await using (
+            ChildProcess master = ChildProcess.Start(
+                "dotnet",
+                [typeof(Paxtor.Workers.Chores).Assembly.Location, "1", "60", workers.Tag],
+                start =>
+                {
+                    start.WorkingDirectory = Home.Path;
+                    start.Environment.Remove("HOME");
+                    if (cacheIsSet)
+                        start.Environment["XDG_CACHE_HOME"] = cache;
+                }
+            )
         )
         {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            WorkingDirectory = Home.Path,
-        };
-        start.Environment.Remove("HOME");
-        if (cacheIsSet)
-            start.Environment["XDG_CACHE_HOME"] = cache;
-        using (Process master = Process.Start(start)!)
-        {
-            Assert.Equal("READY", await master.StandardOutput.ReadLineAsync());
+            Assert.Equal("READY", await master.LineAsync());
             string program = Assert.Single(
                 workers.Programs.Select(static id =>
                     File.ReadAllText($"/proc/{id}/cmdline")
@@ -36,20 +37,18 @@ public sealed class HomeTests
                 )
             );
             Assert.StartsWith(
-                cacheIsSet ? cache + "/paxtor/worker/" : HomeOfThisUser() + "/.cache/paxtor/worker/",
+                cacheIsSet ? cache + "/paxtor/worker/" : home + "/.cache/paxtor/worker/",
                 program,
                 StringComparison.Ordinal
             );
-            master.StandardInput.Close();
-            await master.WaitForExitAsync();
+            master.Input.Close();
+            await master.ExitAsync();
         }
 
         await workers.GoneAsync();
     }
 
     // By the system's database of users.
-    private static string HomeOfThisUser() =>
-        File.ReadLines("/etc/passwd").Select(static l => l.Split(':')).First(static f => f[0] == Environment.UserName)[
-            5
-        ];
+    private static async Task<string> HomeOfThisUserAsync() =>
+        (await ChildProcess.RunAsync("getent", "passwd", Environment.UserName)).Output.Split(':')[5];
 }

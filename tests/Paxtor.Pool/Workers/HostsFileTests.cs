@@ -80,37 +80,28 @@ public sealed class HostsFileTests
     [Fact]
     public void Find_TakesTheFirstThereIs()
     {
-        string root = Directory.CreateTempSubdirectory("paxtor-hosts-").FullName;
-        try
+        using TempFolder root = new();
+        string[] directories =
+        [
+            .. new[] { "work", "home", "beside" }.Select(n => Directory.CreateDirectory(root[n]).FullName),
+        ];
+        PoolException missing = Assert.Throws<PoolException>(() => HostsFile.Find(null, directories));
+        Assert.Contains(
+            ".hosts.paxtor or .hosts.erlang is looked for in " + string.Join(", then in ", directories),
+            missing.Message,
+            StringComparison.Ordinal
+        );
+        for (int i = directories.Length - 1; i >= 0; i--)
         {
-            string[] directories =
-            [
-                .. new[] { "work", "home", "beside" }.Select(n =>
-                    Directory.CreateDirectory(Path.Combine(root, n)).FullName
-                ),
-            ];
-            PoolException missing = Assert.Throws<PoolException>(() => HostsFile.Find(null, directories));
-            Assert.Contains(
-                ".hosts.paxtor or .hosts.erlang is looked for in " + string.Join(", then in ", directories),
-                missing.Message,
-                StringComparison.Ordinal
-            );
-            for (int i = directories.Length - 1; i >= 0; i--)
+            foreach (string name in Enumerable.Reverse(HostsFile.Names))
             {
-                foreach (string name in Enumerable.Reverse(HostsFile.Names))
-                {
-                    string path = Path.Combine(directories[i], name);
-                    File.WriteAllText(path, "");
-                    Assert.Equal(path, HostsFile.Find(null, directories));
-                }
+                string path = Path.Combine(directories[i], name);
+                File.WriteAllText(path, "");
+                Assert.Equal(path, HostsFile.Find(null, directories));
             }
+        }
 
-            Assert.Equal("/set", HostsFile.Find("/set", directories));
-        }
-        finally
-        {
-            Directory.Delete(root, recursive: true);
-        }
+        Assert.Equal("/set", HostsFile.Find("/set", directories));
     }
 
     [Fact]

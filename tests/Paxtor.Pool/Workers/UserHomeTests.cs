@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
@@ -35,18 +34,18 @@ public sealed class UserHomeTests
 
     private static async Task<(int Code, string Text)> RunAsync(string? known, string set)
     {
-        ProcessStartInfo start = new("/bin/sh", ["-c", $"{UserHome.Script(known)}echo \"{UserHome.CacheInScript}\""])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.Environment.Remove("HOME");
-        start.Environment.Remove("XDG_CACHE_HOME");
-        if (set.Split('=', 2) is [var name, var value])
-            start.Environment[name] = value;
-        using Process shell = Process.Start(start)!;
-        string text = await shell.StandardOutput.ReadToEndAsync();
-        await shell.WaitForExitAsync();
-        return (shell.ExitCode, text.TrimEnd('\n'));
+        await using ChildProcess shell = ChildProcess.Start(
+            "/bin/sh",
+            ["-c", $"{UserHome.Script(known)}echo \"{UserHome.CacheInScript}\""],
+            start =>
+            {
+                start.Environment.Remove("HOME");
+                start.Environment.Remove("XDG_CACHE_HOME");
+                if (set.Split('=', 2) is [var name, var value])
+                    start.Environment[name] = value;
+            }
+        );
+        (int code, string text, _) = await shell.EndAsync();
+        return (code, text.TrimEnd('\n'));
     }
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
@@ -12,14 +10,14 @@ public sealed class WorkerProcessTreeTests
     public async Task Programs_WithoutAMark_AreKilledOnlyForAJobThatIsAlone()
     {
         string id = Guid.NewGuid().ToString();
-        ProcessStartInfo start = new("sleep", "600");
-        start.Environment[WorkerProcessTree.Variable] = id;
-        using Process program = Process.Start(start)!;
+        await using ChildProcess program = ChildProcess.Start("sleep", ["600"], start =>
+            start.Environment[WorkerProcessTree.Variable] = id
+        );
         // The start returns while the program is in exec. Its environment is empty then.
         string environment = $"/proc/{program.Id}/environ";
         await Wait.UntilAsync(() => File.ReadAllText(environment).Contains(id, StringComparison.Ordinal));
         Assert.Equal(0, WorkerProcessTree.Kill(id, mark: 0, since: 0, isAlone: false));
         Assert.Equal(1, WorkerProcessTree.Kill(id, mark: 0, since: 0, isAlone: true));
-        await program.WaitForExitAsync().WaitAsync(Wait.Limit);
+        await program.ExitAsync();
     }
 }

@@ -14,6 +14,9 @@ public static class Chores
             GC.KeepAlive(i);
     }
 
+    /// <summary>Blocks its thread for ever, heeding nothing.</summary>
+    public static void Block() => Never.Wait();
+
     /// <summary>Blocks every thread of the thread pool that there is, at the word.</summary>
     public static void BlockThreads(string go)
     {
@@ -141,8 +144,8 @@ public static class Chores
     public static int LengthOf(byte[] bytes) => bytes.Length;
 
     /// <summary>
-    /// The first time, the job of this name takes its worker's processor for ever; the next time it tells whether the
-    /// process that ran it the first time has ended.
+    /// The first time, the job of this name blocks for ever; the next time it tells whether the process that
+    /// ran it the first time has ended.
     /// </summary>
     public static string RunOnce(string folder)
     {
@@ -151,7 +154,7 @@ public static class Chores
         {
             File.WriteAllText(first + ".tmp", $"{Environment.ProcessId} {JobContext.Current!.Pid.Node}");
             File.Move(first + ".tmp", first);
-            Spin();
+            Block();
         }
 
         // Of one that has ended and was not waited for yet, it is empty.
@@ -267,13 +270,13 @@ public static class Chores
         return RunProgram(tag);
     }
 
-    /// <summary>Never ends for 3, which runs a program, and for 7, which spins.</summary>
+    /// <summary>Never ends for 3, which runs a program, and for 7, which blocks.</summary>
     public static int HangSometimes(int item, string tag)
     {
         if (item == 3)
             RunProgram(tag);
         if (item == 7)
-            Spin();
+            Block();
         return item;
     }
 
@@ -282,7 +285,7 @@ public static class Chores
     {
         Go.Await(go);
         Go.Begun(go);
-        Spin();
+        Block();
     }
 
     /// <summary>

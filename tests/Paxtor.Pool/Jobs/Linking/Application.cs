@@ -23,13 +23,7 @@ internal sealed class Application : IAsyncDisposable
         bool acceptCode = false
     )
     {
-        PaxtorOptions options = new()
-        {
-            Name = $"{name}@localhost",
-            Listen = "localhost:0",
-            Durability = DurabilityMode.Memory,
-        };
-        options.Quorum.Add(quorum is null ? PaxtorOptions.SingleQuorum : $"{quorum.Name}:{quorum.LocalEndPoint!.Port}");
+        PaxtorOptions options = TestNodes.Options(name, quorum);
         options.AddPoolMember(acceptCode).Processes.Add<Caller>();
         return new Application(await PaxtorNode.StartAsync(options));
     }
