@@ -16,20 +16,14 @@ public sealed class BackupFileTests
         byte[] body = Convert.FromHexString("08FFFFFFFFFFFFFF7F");
         byte[] file = new byte[SnapshotFormat.HeaderBytes + body.Length];
         SnapshotFormat.WritePrefix(file, "PXBK"u8, 1, body);
-        string path = Path.GetTempFileName();
-        try
-        {
-            File.WriteAllBytes(path, file);
-            Assert.Contains(
-                "the time at which it was taken",
-                Assert.Throws<StorageException>(() => BackupFile.Read(path)).Message,
-                StringComparison.Ordinal
-            );
-        }
-        finally
-        {
-            File.Delete(path);
-        }
+        using TempFolder folder = new();
+        string path = folder["backup"];
+        File.WriteAllBytes(path, file);
+        Assert.Contains(
+            "the time at which it was taken",
+            Assert.Throws<StorageException>(() => BackupFile.Read(path)).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class CallStoryTests
         Assert.Contains(puts.Values, static p => p.Error is OutcomeUnknownException);
     }
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 20)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, TestOptions.Scale(8, 20))];
 
     private static void Misbehave(ClientKit kit, FakeVoter voter, GotRequest request, Random random)
     {

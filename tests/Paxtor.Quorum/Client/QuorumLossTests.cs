@@ -9,7 +9,7 @@ public sealed class QuorumLossTests
 {
     private static readonly TimeSpan Promise = TimeSpan.FromSeconds(2);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, TestOptions.Scale(4, 12))];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -48,7 +48,7 @@ public sealed class FormationTests
         ClusterRun run = new();
         run.Cluster["v1@sim"].Start();
         run.Cluster["v3@sim"].Start();
-        run.For(TimeSpan.FromMinutes(10));
+        run.For(TimeSpan.FromMinutes(TestOptions.Scale(3, 10)));
         Assert.All(run.Voters.Where(static v => v.IsRunning), static v =>
             Assert.Equal(VoterRole.Forming, v.Voter!.Status.Role)
         );
@@ -63,7 +63,7 @@ public sealed class FormationTests
     [Fact]
     public void CrashesAtAnyPoint_FormOneClusterAllTheSame()
     {
-        for (int seed = 1; seed <= 150; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(40, 150); seed++)
         {
             ClusterRun run = new(seed);
             Random chance = new(seed);
@@ -157,7 +157,7 @@ public sealed class FormationTests
     [Fact]
     public void TwoWipedVotersOfThree_NeverForm()
     {
-        for (int seed = 1; seed <= 60; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(15, 60); seed++)
         {
             ClusterRun run = new(seed);
             Random chance = new(seed);

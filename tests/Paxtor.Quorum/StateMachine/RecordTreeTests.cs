@@ -40,7 +40,7 @@ public sealed class RecordTreeTests
         Random random = new(seed);
         RecordTree tree = new();
         SortedDictionary<byte[], StoreRecord> model = new(ByBytes);
-        for (int step = 1; step <= steps; step++)
+        for (int step = 1; step <= TestOptions.Scale(Math.Min(steps, 6_000), steps); step++)
         {
             // Waves of growth and of shrinking, down to nothing at times.
             bool shrinking = step / 1500 % 2 == 1;

@@ -31,7 +31,7 @@ public sealed class StoreStateMachineModelTests
         machine.Watches.OnWaiting = static () => { };
         StoreStateMachine twin = new(new StoreStateMachineOptions());
         List<Watched> watches = [];
-        for (int step = 0; step < 1500; step++)
+        for (int step = 0; step < TestOptions.Scale(750, 1500); step++)
         {
             byte[] command = Next(random, requests, oracle, out Func<object?> expected);
             byte[] answer = machine.ApplyBytes(command);

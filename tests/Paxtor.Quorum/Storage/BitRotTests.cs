@@ -10,15 +10,19 @@ public sealed class BitRotTests
     {
         int refused = 0,
             harmless = 0;
-        for (int seed = 1; seed <= 70; seed++)
+        int seeds = TestOptions.Scale(28, 70);
+        for (int seed = 1; seed <= seeds; seed++)
         {
             StorageRun run = Grown(seed);
             run.Disk.Crash();
             Rot(run, new Random(seed), 30, ref refused, ref harmless);
         }
 
-        Assert.True(refused > 500, $"Only {refused} flips were refused: they did not hit what was written.");
-        Assert.True(harmless > 50, $"Only {harmless} flips hit the rest of a file.");
+        Assert.True(
+            refused > 500 * seeds / 70,
+            $"Only {refused} flips were refused: they did not hit what was written."
+        );
+        Assert.True(harmless > 50 * seeds / 70, $"Only {harmless} flips hit the rest of a file.");
     }
 
     [Fact]
@@ -32,7 +36,8 @@ public sealed class BitRotTests
         run.Disk.Crash();
         (string name, int from, int to) = LastGroup(run.Disk);
         Assert.True(to - from >= WalFrame.SectorBytes);
-        for (int bit = from * 8; bit < to * 8; bit += bit % 40 == 0 ? 1 : 7)
+        int step = TestOptions.Scale(61, 7);
+        for (int bit = from * 8; bit < to * 8; bit += bit % 40 == 0 ? 1 : step)
         {
             SimulatedDisk copy = run.Disk.CopyDurable(new Random(1));
             copy.FlipBit(name, bit / 8, bit % 8);

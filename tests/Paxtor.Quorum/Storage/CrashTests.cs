@@ -5,8 +5,9 @@ public sealed class CrashTests
     [Fact]
     public void Crash_AtRandomPlaces_KeepsEverythingAcknowledgedAndInventsNothing()
     {
+        int seeds = TestOptions.Scale(90, 300);
         int torn = 0;
-        for (int seed = 1; seed <= 300; seed++)
+        for (int seed = 1; seed <= seeds; seed++)
         {
             var run = new StorageRun(seed);
             var random = new Random(seed * 31);
@@ -37,7 +38,7 @@ public sealed class CrashTests
             torn += run.Notes.Count;
         }
 
-        Assert.True(torn > 100, $"Only {torn} torn tails were seen: the test does not test what it should.");
+        Assert.True(torn > seeds / 3, $"Only {torn} torn tails were seen: the test does not test what it should.");
     }
 
     private static void End(StorageRun run, Random random)

@@ -4,7 +4,7 @@ using Paxtor.Testing.Disks;
 
 namespace Paxtor.Quorum.Tests.Storage;
 
-/// <summary>The real thread, on a real directory where the disk itself matters.</summary>
+/// <summary>The real thread, on a real directory where the file system matters.</summary>
 public sealed class LogThreadTests : IDisposable
 {
     private static readonly StorageOptions Options = new()
@@ -13,16 +13,16 @@ public sealed class LogThreadTests : IDisposable
         EntryBytesMax = 64 << 10,
         BackgroundStepBytes = 64 << 10,
     };
-    private readonly string directory = Directory.CreateTempSubdirectory("paxtor-storage-").FullName;
+    private readonly TempFolder folder = new();
 
-    public void Dispose() => Directory.Delete(directory, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Fact]
     public void Thread_OnARealDirectory_CommitsInGroupsAndEverythingComesBack()
     {
         const int batches = 3000;
         var events = new Events();
-        var path = Path.Combine(directory, "deep", "er");
+        var path = Path.Combine(folder.Path, "deep", "er");
         using (
             VoterStorage storage = VoterStorage.Open(PhysicalDisk.OpenDirectory(path), Options, StorageRun.Configured)
         )
@@ -160,7 +160,10 @@ public sealed class LogThreadTests : IDisposable
             lock (gate)
             {
                 while (!condition(this))
-                    Assert.True(Monitor.Wait(gate, Wait.Limit), $"Nothing happened; last {Last}, error {Error}");
+                    Assert.True(
+                        Monitor.Wait(gate, Paxtor.Tests.Wait.Limit),
+                        $"Nothing happened; last {Last}, error {Error}"
+                    );
             }
         }
 

@@ -1,32 +1,30 @@
-using System.Diagnostics;
 using Paxtor.Quorum.Storage;
 
 namespace Paxtor.Quorum.Tests.Storage;
 
 public sealed class PhysicalDiskTests : IDisposable
 {
-    private readonly string directory = Directory.CreateTempSubdirectory("paxtor-disk-").FullName;
+    private readonly TempFolder folder = TempFolder.OnDisk();
 
-    public void Dispose() => Directory.Delete(directory, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     // A voter is stopped, and root backs it up or recovers it. The voter's own user must be able to start it again.
     [Fact]
-    public void FilesThatRootMakes_BelongToTheOwnerOfTheDirectory()
+    public async Task FilesThatRootMakes_BelongToTheOwnerOfTheDirectory()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can make files of others.");
-        Run("chown", "12345:23456", directory);
-        using PhysicalDisk disk = PhysicalDisk.OpenDirectory(directory);
+        await RunAsync("chown", "12345:23456", folder.Path);
+        using PhysicalDisk disk = PhysicalDisk.OpenDirectory(folder.Path);
         disk.Lock();
         disk.Create("a").Dispose();
-        Assert.All(Directory.GetFiles(directory), static f =>
-            Assert.Equal("12345:23456", Run("stat", "-c", "%u:%g", f).Trim())
-        );
+        foreach (string file in Directory.GetFiles(folder.Path))
+            Assert.Equal("12345:23456\n", await RunAsync("stat", "-c", "%u:%g", file));
     }
 
     [Fact]
     public void Files_AreMadeWrittenReadRenamedListedAndDeleted()
     {
-        using var disk = PhysicalDisk.OpenDirectory(directory);
+        using var disk = PhysicalDisk.OpenDirectory(folder.Path);
         disk.Lock();
         using (IDiskFile file = disk.Create("b"))
         {
@@ -58,7 +56,7 @@ public sealed class PhysicalDiskTests : IDisposable
     [Fact]
     public void Errors_KeepTheTextOfTheSystem()
     {
-        using var disk = PhysicalDisk.OpenDirectory(directory);
+        using var disk = PhysicalDisk.OpenDirectory(folder.Path);
         disk.Create("a").Dispose();
         Assert.ThrowsAny<IOException>(() => disk.Create("a"));
         Assert.Contains(
@@ -69,9 +67,7 @@ public sealed class PhysicalDiskTests : IDisposable
         Assert.Throws<FileNotFoundException>(() => disk.Delete("nothing-here"));
         if (!OperatingSystem.IsWindows())
         {
-            IOException e = Assert.Throws<IOException>(() =>
-                new PosixDirectory(Path.Combine(directory, "no-such-directory"))
-            );
+            IOException e = Assert.Throws<IOException>(() => new PosixDirectory(folder["no-such-directory"]));
             Assert.Contains("no-such-directory", e.Message, StringComparison.Ordinal);
             Assert.Contains("errno 2", e.Message, StringComparison.Ordinal);
         }
@@ -80,53 +76,42 @@ public sealed class PhysicalDiskTests : IDisposable
     [Fact]
     public void Lock_OfASecondOwner_IsRefusedNamingTheDirectory_AndFreeAfterTheFirst()
     {
-        using (var first = PhysicalDisk.OpenDirectory(directory))
+        using (var first = PhysicalDisk.OpenDirectory(folder.Path))
         {
             first.Lock();
-            using var second = PhysicalDisk.OpenDirectory(directory);
+            using var second = PhysicalDisk.OpenDirectory(folder.Path);
             StorageInUseException e = Assert.Throws<StorageInUseException>(second.Lock);
-            Assert.Contains(directory, e.Message, StringComparison.Ordinal);
+            Assert.Contains(folder.Path, e.Message, StringComparison.Ordinal);
         }
 
-        using var third = PhysicalDisk.OpenDirectory(directory);
+        using var third = PhysicalDisk.OpenDirectory(folder.Path);
         third.Lock();
     }
 
     [Fact]
-    public void Lock_HeldByAnotherProcess_IsRefused()
+    public async Task Lock_HeldByAnotherProcess_IsRefused()
     {
         const string flock = "/usr/bin/flock";
         Assert.SkipUnless(File.Exists(flock), "There is no flock program here.");
-        string path = Path.Combine(directory, "LOCK");
-        File.WriteAllText(path, "");
-        var start = new ProcessStartInfo(flock, ["--exclusive", path, "sh", "-c", "echo locked; read line"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        using Process other = Process.Start(start)!;
-        Assert.Equal("locked", other.StandardOutput.ReadLine());
-        using (var disk = PhysicalDisk.OpenDirectory(directory))
+        string path = folder["LOCK"];
+        await using ChildProcess other = ChildProcess.Start(flock, "--exclusive", path, "sh", "-c", "echo locked; cat");
+        Assert.Equal("locked", await other.LineAsync());
+        using (var disk = PhysicalDisk.OpenDirectory(folder.Path))
         {
             Assert.Contains(
                 "another process",
                 Assert.Throws<StorageInUseException>(disk.Lock).Message,
                 StringComparison.Ordinal
             );
-            other.StandardInput.WriteLine();
-            other.WaitForExit();
+            await other.EndAsync();
             disk.Lock();
         }
     }
 
-    private static string Run(string program, params string[] arguments)
+    private static async Task<string> RunAsync(string program, params string[] arguments)
     {
-        using Process process = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true }
-        )!;
-        string output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
+        (int code, string output, string errors) = await ChildProcess.RunAsync(program, arguments);
+        Assert.True(code == 0, errors);
         return output;
     }
 }

@@ -9,7 +9,7 @@ public sealed class TornWriteTests
     [Fact]
     public void LastGroup_TornAtEverySector_IsCutAndCopied()
     {
-        for (int seed = 1; seed <= 6; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(2, 6); seed++)
         {
             (StorageRun run, SimulatedDisk before, string name, int from, byte[] group) = Written(seed);
             int sectors = group.Length / WalFrame.SectorBytes;

@@ -15,7 +15,7 @@ public sealed class FailoverTests
         int ok = 0,
             unknown = 0,
             noQuorum = 0;
-        for (int seed = 1; seed <= 8; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(2, 8); seed++)
         {
             ClusterRun run = ClusterRun.Started(
                 seed,

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Tests.Voter.Kit;
@@ -13,7 +12,7 @@ namespace Paxtor.Quorum.Tests.Voter;
 public sealed class RoleCheckTests
 {
     private const string Peer = "raw@sim";
-    private readonly Log log = new();
+    private readonly TestLog log = new(LogLevel.Trace);
 
     /// <summary>A follower that lags allows what the leader knows better.</summary>
     [Fact]
@@ -35,7 +34,7 @@ public sealed class RoleCheckTests
             (peer.Responses.Single().Status, peer.Responses.Single().Message)
         );
         Assert.Null(run.Get(run.Client, "mine"));
-        Assert.Single(log.Lines, static l => l.StartsWith("Denied: ", StringComparison.Ordinal));
+        Assert.Single(log.Lines, static l => l.Contains(": Denied: ", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -64,7 +63,11 @@ public sealed class RoleCheckTests
             RawPeer.Request(7, RequestOperation.Status, static _ => { })
         );
         run.Until(() => peer.Responses.Count() == 2, "the answers");
-        Assert.Equal("raw@sim (member, from an unknown address) wrote it.", Assert.Single(log.Lines));
+        Assert.EndsWith(
+            ": raw@sim (member, from an unknown address) wrote it. ",
+            Assert.Single(log.Lines),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -98,7 +101,7 @@ public sealed class RoleCheckTests
             };
         run.Cluster.Start();
         run.WaitForLeader();
-        log.Lines.Clear();
+        log.Clear();
         return run;
     }
 
@@ -109,23 +112,5 @@ public sealed class RoleCheckTests
 
         public RecordedChange? Describe(ReadOnlySpan<byte> request) =>
             request.IndexOf("recorded"u8) >= 0 ? new RecordedChange("wrote it", null) : null;
-    }
-
-    private sealed class Log : ILogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = new();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        void ILogger.Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) => Lines.Enqueue(formatter(state, exception));
     }
 }

@@ -68,7 +68,7 @@ public sealed class SnapshotShippingTests
     [Fact]
     public void FollowerRestartedInTheMiddleOfASnapshot_CatchesUp()
     {
-        for (int seed = 1; seed <= 10; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(3, 10); seed++)
         {
             ClusterRun run = ClusterRun.Started(seed, Small);
             Random chance = new(seed);

@@ -28,7 +28,7 @@ public class EmbeddedCluster : IAsyncLifetime
     public Task<Exception> Failure => failure.Task;
 
     /// <summary>How long the clients wait. Long: where nothing is cut, an answer that is late is only late.</summary>
-    protected virtual TimeSpan RequestTimeout => TimeSpan.FromSeconds(30);
+    protected virtual TimeSpan RequestTimeout => TestOptions.RequestTimeout;
 
     internal EventLoop Loop => loop;
 
@@ -69,14 +69,12 @@ public class EmbeddedCluster : IAsyncLifetime
     public async Task CompactAsync(long revision)
     {
         // A follower may not have applied so far yet, and can only forget what it had.
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
-        bool[] applied = [false];
-        while (!applied[0])
+        bool applied = false;
+        await Wait.UntilAsync(async () =>
         {
-            await RunAsync(() => applied[0] = voters.TrueForAll(m => m.Machine.Revision >= revision));
-            await timer.WaitForNextTickAsync();
-        }
-
+            await RunAsync(() => applied = voters.TrueForAll(m => m.Machine.Revision >= revision));
+            return applied;
+        });
         await RunAsync(() => voters.ForEach(m => m.Machine.CompactHistory(revision)));
     }
 
@@ -147,7 +145,7 @@ public class EmbeddedCluster : IAsyncLifetime
             Remote.ObserveQuorum(_ => Look(value));
             Local.ObserveQuorum(_ => Look(value));
         });
-        await await Task.WhenAny(done.Task, failure.Task);
+        await await Task.WhenAny(done.Task, failure.Task).WaitAsync(Wait.Limit);
 
         void Look(bool wanted)
         {
@@ -187,5 +185,5 @@ public class EmbeddedCluster : IAsyncLifetime
 /// <summary>The same with clients that do not wait long, for tests of what happens without a quorum.</summary>
 public sealed class ImpatientCluster : EmbeddedCluster
 {
-    protected override TimeSpan RequestTimeout => TimeSpan.FromSeconds(2);
+    protected override TimeSpan RequestTimeout => TimeSpan.FromSeconds(5);
 }

@@ -16,8 +16,8 @@ public sealed class EtcdOracleTests
     [InlineData(2, 100)]
     public async Task RandomRequests_AreAnsweredAsByEtcd(int seed, int keySpace)
     {
-        Assert.SkipUnless(EtcdServer.Program is not null, "There is no etcd on this machine.");
-        await using EtcdServer etcd = await EtcdServer.StartAsync();
+        using EtcdServer etcd = new();
+        await etcd.ReadyAsync();
         StoreStateMachine machine = new(new StoreStateMachineOptions());
         Random random = new(seed);
         RandomRequests requests = new(random, keySpace);

@@ -33,7 +33,7 @@ public sealed class FailoverTimeTests
             return;
         }
 
-        seeds = Setting("PAXTOR_FAILOVER_SEEDS") ?? seeds;
+        seeds = Setting("PAXTOR_FAILOVER_SEEDS") ?? TestOptions.Scale(seeds / 4, seeds);
         (int Seed, double Milliseconds)[] all = new (int, double)[seeds];
         Parallel.For(0, seeds, new ParallelOptions { MaxDegreeOfParallelism = 2 }, i =>
             all[i] = (i + 1, new FailoverRun(i + 1, voters, Weather.Of(weather)).EndLeader(end).TotalMilliseconds)
@@ -56,7 +56,7 @@ public sealed class FailoverTimeTests
         double[] all =
         [
             .. Enumerable
-                .Range(1, 20)
+                .Range(1, TestOptions.Scale(7, 20))
                 .Select(seed =>
                     new FailoverRun(seed, 3, Weather.Calm, calm: TimeSpan.FromSeconds(35))
                         .EndLeader(LeaderEnd.Pause)
@@ -64,8 +64,9 @@ public sealed class FailoverTimeTests
                 )
                 .Order(),
         ];
-        Console.WriteLine($"figure: calm for 35 s, then {LeaderEnd.Pause}: p50 {all[10]:0} max {all[^1]:0} ms");
-        Assert.InRange(all[10], 200, 450);
+        double median = all[all.Length / 2];
+        Console.WriteLine($"figure: calm for 35 s, then {LeaderEnd.Pause}: p50 {median:0} max {all[^1]:0} ms");
+        Assert.InRange(median, 200, 450);
         Assert.InRange(all[^1], 200, 600);
     }
 
@@ -76,7 +77,7 @@ public sealed class FailoverTimeTests
     [Fact]
     public void Nobody_dies_and_the_leader_stays()
     {
-        for (int seed = 1; seed <= 4; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(1, 4); seed++)
         {
             FailoverRun run = new(
                 seed,
