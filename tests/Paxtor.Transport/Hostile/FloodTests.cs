@@ -46,7 +46,7 @@ public sealed class FloodTests
         await using var voter = new TestNode("v@x", WithFewPlaces, securityOf("v@x"));
         await using var flood = new Flood(voter.Port, enough: 200);
         await flood.Filled.WaitAsync(Wait.Limit);
-        for (int i = 0; i < 10; i++)
+        for (int i = 0; i < TestOptions.Scale(3, 10); i++)
         {
             await using var member = new TestNode($"m{i}@x", security: securityOf($"m{i}@x"));
             await member.OpenAsync(voter);

@@ -100,7 +100,7 @@ public sealed class MisfitTests
     [InlineData("z@x", 0xFFFF_FFFBu)]
     public async Task A_peer_that_announces_too_large_a_frame_is_dropped(string name, uint length)
     {
-        await using var b = new TestNode("b@x", o => TestNode.WithoutPings(o) with { MaxFrameBytes = 0x0010_0000 });
+        await using var b = new TestNode("b@x", o => o with { MaxFrameBytes = 0x0010_0000 });
         using RawClient client = await RawClient.ConnectAsync(b);
         await client.JoinAsync(RawClient.HelloOf(name, b));
         await client.SendAsync(RawClient.Frame("fine"u8));
@@ -189,7 +189,7 @@ public sealed class MisfitTests
     [InlineData("z@x")]
     public async Task Clients_that_come_and_go_do_not_use_up_the_limit(string name)
     {
-        await using var b = new TestNode(name, o => TestNode.WithoutPings(o) with { MaxPeers = 2 });
+        await using var b = new TestNode(name, o => o with { MaxPeers = 2 });
         using RawClient stays = await RawClient.ConnectAsync(b);
         await stays.JoinAsync(RawClient.HelloOf("stays@x", b));
         for (int i = 1; i <= 6; i++)

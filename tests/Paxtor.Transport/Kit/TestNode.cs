@@ -28,6 +28,10 @@ public sealed class TestNode : INetworkHandler, IAsyncDisposable
             Incarnation = (ulong)Interlocked.Increment(ref incarnations),
             ListenEndpoint = listen ? "127.0.0.1:0" : null,
             Security = security ?? TransportSecurity.None,
+            // No stall of the machine may end a connection. A test of a time-out names its own.
+            HandshakeTimeout = TestOptions.RequestTimeout,
+            PingInterval = TimeSpan.FromMinutes(1),
+            DeadAfter = TimeSpan.FromMinutes(5),
         };
         if (change is not null)
             Options = change(Options);
@@ -68,14 +72,6 @@ public sealed class TestNode : INetworkHandler, IAsyncDisposable
     public Action<PeerId, int>? OnFrameLength { get; set; }
 
     public Action<PeerId>? OnConnect { get; set; }
-
-    /// <summary>Turns off the pings, and the time-outs for a silent peer and for a probe.</summary>
-    public static TcpNetworkOptions WithoutPings(TcpNetworkOptions options) =>
-        options with
-        {
-            PingInterval = TimeSpan.FromMinutes(1),
-            DeadAfter = TimeSpan.FromMinutes(5),
-        };
 
     public bool IsConnectedTo(string name) => connected.Any(c => c.Value && Network.NameOf(new PeerId(c.Key)) == name);
 

@@ -17,6 +17,7 @@ public sealed class AllocationTests
     public async Task A_frame_there_and_back_allocates_next_to_nothing(bool tls, int atOnce)
     {
         const int Rounds = 6000;
+        const int BytesMax = 30;
         using TransportSecurity? secret = tls ? TransportSecurity.FromSecret(ClusterSecret.New()) : null;
         await using var a = new TestNode("a@x", security: secret);
         await using var b = new TestNode("b@x", security: secret);
@@ -31,7 +32,7 @@ public sealed class AllocationTests
         PeerId peer = await a.OpenAsync(b);
         await a.UntilConnectedAsync("b@x");
         double least = double.MaxValue;
-        for (int attempt = 0; attempt < 3; attempt++)
+        for (int attempt = 0; attempt < 3 && least >= BytesMax; attempt++)
         {
             long before = GC.GetTotalAllocatedBytes(precise: true);
             await a.RunAsync(n =>
@@ -52,6 +53,6 @@ public sealed class AllocationTests
             atOnce,
             least
         );
-        Assert.True(least < 30, $"{least:F1} bytes a round trip");
+        Assert.True(least < BytesMax, $"{least:F1} bytes a round trip");
     }
 }

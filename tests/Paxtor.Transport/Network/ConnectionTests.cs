@@ -208,7 +208,7 @@ public abstract class ConnectionTests : IDisposable
         await using TestNode b = Node("b@x");
         int received = 0;
         b.OnFrameLength = (_, length) => received += length;
-        TestNode a = Node("a@x", o => o with { DrainTimeout = TimeSpan.FromSeconds(10) });
+        TestNode a = Node("a@x", o => o with { DrainTimeout = Wait.Limit });
         PeerId peer = await a.OpenAsync(b);
         await a.UntilConnectedAsync("b@x");
         await a.RunAsync(n =>

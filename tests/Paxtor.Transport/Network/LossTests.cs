@@ -1,6 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.Net;
-using System.Net.Sockets;
 using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Transport.Tests;
@@ -13,6 +11,8 @@ public sealed class LossTests
         {
             PingInterval = TimeSpan.FromMilliseconds(100),
             DeadAfter = TimeSpan.FromSeconds(4),
+            // A dial that the silent proxy swallows must be repeated.
+            HandshakeTimeout = TimeSpan.FromSeconds(5),
         };
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class LossTests
     public async Task A_peer_that_is_not_there_yet_is_dialed_until_it_is()
     {
         await using var a = new TestNode("a@x", o => o with { DialBackoffMax = TimeSpan.FromMilliseconds(100) });
-        int port = FreePort();
+        int port = OwnPorts.Take();
         await a.OpenAsync("b@x", $"localhost:{port}");
         await a.Log.UntilAsync("cannot reach b@x at localhost");
         await using var b = new TestNode("b@x", o => o with { ListenEndpoint = $"127.0.0.1:{port}" });
@@ -92,7 +92,7 @@ public sealed class LossTests
     {
         TimeSpan pause = TimeSpan.FromHours(1);
         await using var a = new TestNode("a@x", o => o with { DialBackoffMin = pause, DialBackoffMax = pause });
-        int port = FreePort();
+        int port = OwnPorts.Take();
         await a.OpenAsync("b@x", $"127.0.0.1:{port}");
         await a.UntilAsync(n => n.FailedDials == 1);
         await using var b = new TestNode("b@x", o => o with { ListenEndpoint = $"127.0.0.1:{port}" });
@@ -102,13 +102,6 @@ public sealed class LossTests
             return true;
         });
         await a.UntilConnectedAsync("b@x");
-    }
-
-    private static int FreePort()
-    {
-        using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        probe.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        return ((IPEndPoint)probe.LocalEndPoint!).Port;
     }
 
     [Fact]

@@ -19,14 +19,14 @@ public sealed class ResetConnectionTests
         Socket accepted = await listener.AcceptAsync();
         accepted.Close(0);
         // It is known here; nothing has asked the socket yet.
-        Assert.True(dialed.Poll(TimeSpan.FromMinutes(1), SelectMode.SelectRead));
+        Assert.True(dialed.Poll(Wait.Limit, SelectMode.SelectRead));
 
         PlainSocketTransport transport = new(dialed);
         Assert.NotEmpty(transport.Remote);
         TaskCompletionSource received = new(TaskCreationOptions.RunContinuationsAsynchronously);
         transport.SetCallbacks(received.SetResult, static () => { });
         if (transport.Receive(new byte[1], 0, 1))
-            await received.Task.WaitAsync(TimeSpan.FromMinutes(1));
+            await received.Task.WaitAsync(Wait.Limit);
         Assert.InRange(transport.Received, -1, 0);
         transport.Release();
     }

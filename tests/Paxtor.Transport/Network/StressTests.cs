@@ -76,9 +76,8 @@ public abstract class StressTests : IDisposable
         int duplicates = 0;
         for (int round = 0; round < Races; round++)
         {
-            // The refused dial starts a probe. With pings, a peer that stalls for 2 s would lose the connection.
-            await using var a = new TestNode("a@x", TestNode.WithoutPings, Security);
-            await using var b = new TestNode("b@x", TestNode.WithoutPings, Security);
+            await using var a = new TestNode("a@x", security: Security);
+            await using var b = new TestNode("b@x", security: Security);
             a.OnConnect = peer => Assert.True(a.Network.TrySend(peer, "a's first"u8));
             b.OnConnect = peer => Assert.True(b.Network.TrySend(peer, "b's first"u8));
             a.Loop.Post(static s => s.a.Network.Open(s.b.Name, s.b.Endpoint), (a, b));
@@ -103,16 +102,10 @@ public abstract class StressTests : IDisposable
         // No pings: nothing but the end of a send itself may make the next one begin.
         await using var a = new TestNode(
             "a@x",
-            o =>
-                TestNode.WithoutPings(o) with
-                {
-                    MaxFrameBytes = 1024 * 1024,
-                    MaxQueueBytes = 4 * 1024 * 1024,
-                    DrainTimeout = TimeSpan.Zero,
-                },
+            o => o with { MaxFrameBytes = 1024 * 1024, MaxQueueBytes = 4 * 1024 * 1024, DrainTimeout = TimeSpan.Zero },
             Security
         );
-        await using var b = new TestNode("b@x", TestNode.WithoutPings, Security);
+        await using var b = new TestNode("b@x", security: Security);
         using var release = new ManualResetEventSlim();
         int got = 0;
         b.OnFrameLength = (_, _) =>
@@ -177,12 +170,12 @@ public sealed class PlainStressTests : StressTests
 {
     protected override TransportSecurity Security => TransportSecurity.None;
 
-    protected override int Races => 200;
+    protected override int Races => TestOptions.Scale(100, 200);
 }
 
 public sealed class TlsStressTests : StressTests
 {
     protected override TransportSecurity Security { get; } = TransportSecurity.FromSecret(ClusterSecret.New());
 
-    protected override int Races => 40;
+    protected override int Races => TestOptions.Scale(25, 40);
 }

@@ -167,9 +167,7 @@ public sealed class CertificateTests : IDisposable
         using var tls = new System.Net.Security.SslStream(client.Stream);
         await tls.AuthenticateAsClientAsync(identity.ClientOptions("a@x"));
         await tls.WriteAsync(HandshakeMessage.Encode(new HandshakeMessage(Hello: RawClient.HelloOf("c@x", b))));
-        HandshakeMessage answer = await HandshakeStream
-            .ReadAsync(tls, CancellationToken.None)
-            .WaitAsync(Wait.Limit);
+        HandshakeMessage answer = await HandshakeStream.ReadAsync(tls, CancellationToken.None).WaitAsync(Wait.Limit);
         Assert.Equal(RefusalCode.Name, answer.Refusal?.Code);
         await b.Log.UntilAsync("its certificate does not name 'c@x'");
     }
@@ -203,40 +201,35 @@ public sealed class CertificateTests : IDisposable
     public async Task A_revoked_certificate_loses_its_connection_and_gets_no_other()
     {
         X509Certificate2 authority = Authority("the authority");
-        string file = Path.GetTempFileName();
-        try
-        {
-            Assert.Throws<TransportException>(() => RevocationList.FromFile(file));
-            Revoke(file, authority, [RandomNumberGenerator.GetBytes(8)]);
-            X509Certificate2 own = Certificate(authority, n => n.AddEmailAddress("b@x"));
-            await using var b = new TestNode("b@x", security: Trust(own, authority, file));
-            await using var c = new TestNode("c@x", security: Issue(authority, n => n.AddEmailAddress("c@x")));
-            TransportSecurity stolen = Issue(authority, n => n.AddEmailAddress("a@x"));
-            byte[] serial = ((X509Certificate2)owned[^2]).SerialNumberBytes.ToArray();
-            await using var a = new TestNode("a@x", security: stolen);
-            await a.OpenAsync(b);
-            await c.OpenAsync(b);
-            await b.UntilConnectedAsync("a@x");
-            await b.UntilConnectedAsync("c@x");
+        using TempFolder folder = new();
+        string file = folder["revoked"];
+        await File.WriteAllBytesAsync(file, []);
+        Assert.Throws<TransportException>(() => RevocationList.FromFile(file));
+        Revoke(file, authority, [RandomNumberGenerator.GetBytes(8)]);
+        X509Certificate2 own = Certificate(authority, n => n.AddEmailAddress("b@x"));
+        await using var b = new TestNode("b@x", security: Trust(own, authority, file));
+        await using var c = new TestNode("c@x", security: Issue(authority, n => n.AddEmailAddress("c@x")));
+        TransportSecurity stolen = Issue(authority, n => n.AddEmailAddress("a@x"));
+        byte[] serial = ((X509Certificate2)owned[^2]).SerialNumberBytes.ToArray();
+        await using var a = new TestNode("a@x", security: stolen);
+        await a.OpenAsync(b);
+        await c.OpenAsync(b);
+        await b.UntilConnectedAsync("a@x");
+        await b.UntilConnectedAsync("c@x");
 
-            Revoke(
-                file,
-                authority,
-                [
-                    [1, 2, 3],
-                    serial,
-                ]
-            );
-            b.Network.Use(Trust(own, authority, file));
-            await b.UntilAsync(n => !n.IsConnectedTo("a@x"));
-            await b.Log.UntilAsync("was revoked");
-            await b.Log.UntilAsync("with the serial number");
-            Assert.Equal((2, 1), await b.RunAsync(n => (n.Connects, n.Disconnects)));
-        }
-        finally
-        {
-            File.Delete(file);
-        }
+        Revoke(
+            file,
+            authority,
+            [
+                [1, 2, 3],
+                serial,
+            ]
+        );
+        b.Network.Use(Trust(own, authority, file));
+        await b.UntilAsync(n => !n.IsConnectedTo("a@x"));
+        await b.Log.UntilAsync("was revoked");
+        await b.Log.UntilAsync("with the serial number");
+        Assert.Equal((2, 1), await b.RunAsync(n => (n.Connects, n.Disconnects)));
     }
 
     /// <summary>.NET on Linux confuses authorities of the same name if they are in one policy.</summary>
@@ -272,9 +265,7 @@ public sealed class CertificateTests : IDisposable
         a.Network.Use(Trust(second[0], next));
         b.Network.Use(Trust(second[1], next));
         string id = TrustedAuthority.IdOf(next);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
-        while (await b.RunAsync(n => n.Network.InfoOf(new PeerId(0)).Proof!.Authority) != id)
-            await timer.WaitForNextTickAsync();
+        await Wait.UntilAsync(() => b.RunAsync(n => n.Network.InfoOf(new PeerId(0)).Proof!.Authority == id));
         Assert.Equal((1, 0), await a.RunAsync(n => (n.Connects, n.Disconnects)));
         await using var d = new TestNode("d@x", security: Issue(old, n => n.AddEmailAddress("d@x"), trusted: next));
         await d.OpenAsync(b);

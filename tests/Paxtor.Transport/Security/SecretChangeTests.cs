@@ -167,7 +167,7 @@ public sealed class SecretChangeTests
         await using var b = new TestNode("b@x", security: Of("1"));
         await using var proxy = new Proxy(b.Port);
         PeerId peer = await a.OpenAsync("b@x", proxy.Endpoint);
-        for (int round = 0; round < 30; round++)
+        for (int round = 0; round < 30; round += TestOptions.Scale(5, 1))
         {
             await ArriveAsync(a, peer, b, $"before {round}");
             Use(a, "12");
@@ -180,16 +180,12 @@ public sealed class SecretChangeTests
         }
     }
 
-    private static async Task ArriveAsync(TestNode from, PeerId peer, TestNode to, string text)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        using CancellationTokenSource limit = new(Wait.Limit);
-        while (!await to.RunAsync(n => n.Frames.Contains((from.Name, text))))
+    private static Task ArriveAsync(TestNode from, PeerId peer, TestNode to, string text) =>
+        Wait.UntilAsync(async () =>
         {
             await from.SendAsync(peer, text);
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
+            return await to.RunAsync(n => n.Frames.Contains((from.Name, text)));
+        });
 
     /// <summary>Numbers the frames to a node, and checks their order and length when they arrive.</summary>
     private sealed class Counter
@@ -233,7 +229,7 @@ public sealed class SecretChangeTests
     [Fact]
     public async Task A_node_with_only_the_deleted_secret_loses_its_connection_and_gets_no_other()
     {
-        await using var b = new TestNode("b@x", o => o with { HandshakeTimeout = TimeSpan.FromSeconds(1) }, Of("12"));
+        await using var b = new TestNode("b@x", o => o with { HandshakeTimeout = TimeSpan.FromSeconds(3) }, Of("12"));
         await using var left = new TestNode("left@x", security: Of("1"));
         await using var member = new TestNode("member@x", security: Of("12"));
         await left.OpenAsync(b);
@@ -261,9 +257,7 @@ public sealed class SecretChangeTests
         await tls.AuthenticateAsClientAsync(identity.ClientOptions("b@x"));
         Use(b, "2");
         await tls.WriteAsync(HandshakeMessage.Encode(new HandshakeMessage(Hello: RawClient.HelloOf("a@x", b))));
-        HandshakeMessage answer = await HandshakeStream
-            .ReadAsync(tls, CancellationToken.None)
-            .WaitAsync(Wait.Limit);
+        HandshakeMessage answer = await HandshakeStream.ReadAsync(tls, CancellationToken.None).WaitAsync(Wait.Limit);
         Assert.Equal(RefusalCode.Name, answer.Refusal?.Code);
         Assert.Equal(0, await b.RunAsync(n => n.Connects));
     }
@@ -292,9 +286,6 @@ public sealed class SecretChangeTests
     private static async Task UntilProvenAsync(TestNode node, string secret)
     {
         string id = Of(secret).Accepted[0];
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(5));
-        using CancellationTokenSource limit = new(Wait.Limit);
-        while (await node.RunAsync(n => n.Network.InfoOf(new PeerId(0)).Proof!.Authority) != id)
-            await timer.WaitForNextTickAsync(limit.Token);
+        await Wait.UntilAsync(() => node.RunAsync(n => n.Network.InfoOf(new PeerId(0)).Proof!.Authority == id));
     }
 }
