@@ -43,7 +43,9 @@ public sealed class AccessibilityTests(Site site)
             async page =>
             {
                 List<string> violations = [];
-                foreach (string view in Views)
+                // Each check costs about a second. By default, the desktop and the phone check every other view.
+                int step = TestOptions.Scale(2, 1);
+                foreach (string view in Views.Where((_, i) => (i + (onPhone ? 1 : 0)) % step == 0))
                 {
                     await ShowAsync(page, view);
                     violations.AddRange((await FindViolationsAsync(page)).Select(v => $"{view}: {v}"));

@@ -107,6 +107,6 @@ public sealed class ActionTests(Site site)
     {
         TaskCompletionSource done = new();
         await using (signal.Register(done.SetResult))
-            await done.Task.WaitAsync(Shop.Limit);
+            await done.Task.WaitAsync(Wait.Limit);
     }
 }

@@ -25,7 +25,10 @@ public sealed class Browser : IAsyncDisposable
             .Value!;
         Environment.SetEnvironmentVariable("PLAYWRIGHT_DRIVER_SEARCH_PATH", package);
         IPlaywright driver = await Playwright.CreateAsync();
-        IBrowser browser = await driver.Chromium.LaunchAsync(new() { ExecutablePath = FindProgram() });
+        // Without a graphics card, Chromium emulates one, which costs more than all else that it does.
+        IBrowser browser = await driver.Chromium.LaunchAsync(
+            new() { ExecutablePath = FindProgram(), Args = ["--disable-gpu", "--disable-software-rasterizer"] }
+        );
         return new Browser(driver, browser);
     }
 

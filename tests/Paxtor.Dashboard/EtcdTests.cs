@@ -9,7 +9,11 @@ public sealed class EtcdTests(Site site)
     public async Task KilledMember_AndKilledNode_TurnRed()
     {
         using EtcdCluster etcd = new(3);
-        await using Shop shop = await Shop.StartAsync(Site.Map, etcd: new() { Prefix = "test/", Endpoints = { etcd.Members[0].ClientUrl } });
+        await using Shop shop = await Shop.StartAsync(
+            Site.Map,
+            etcd: new() { Prefix = "test/", Endpoints = { etcd.Members[0].ClientUrl } },
+            victim: "web3"
+        );
         await site.VisitAsync(
             "overview",
             async page =>

@@ -48,7 +48,7 @@ internal sealed class Goods : IAsyncDisposable
     }
 
     private async Task HoldAsync(ILocks locks, string key) =>
-        held.Add(await locks.AcquireAsync(key).WaitAsync(Shop.Limit));
+        held.Add(await locks.AcquireAsync(key).WaitAsync(Wait.Limit));
 
     /// <summary>Runs code that is a caller by itself. Otherwise a lock held here would be a lock of that caller.</summary>
     private void Start(Func<Task> code)

@@ -30,12 +30,13 @@ public sealed class LiveTests(Site site)
                 await using LockHandle handle = await site.Shop["web2"].Locks.AcquireAsync(key);
                 DateTimeOffset granted = DateTimeOffset.UtcNow;
                 double shown = await page.EvaluateAsync<double>("() => window.shown");
-                times.Add(shown - granted.ToUnixTimeMilliseconds());
+                // The page may show the lock before this thread learns of the grant.
+                times.Add(Math.Max(0, shown - granted.ToUnixTimeMilliseconds()));
             }
 
             times.Sort();
             // The issue promises a second. A busy machine may need longer.
-            Assert.InRange(times[2], -1, 10_000);
+            Assert.InRange(times[2], 0, 10_000);
             Console.WriteLine($"figure: dashboard, a lock is shown after: {times[2]:0} ms (at most {times[4]:0} ms)");
         });
 
@@ -56,7 +57,7 @@ public sealed class LiveTests(Site site)
     [Fact]
     public async Task KilledVoter_TurnsRed_AndIsReplacedByASpareNode()
     {
-        await using Shop shop = await Shop.StartAsync(Site.Map);
+        await using Shop shop = await Shop.StartAsync(Site.Map, victim: "web3");
         await site.VisitAsync(
             "overview",
             async page =>

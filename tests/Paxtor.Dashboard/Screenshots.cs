@@ -12,10 +12,13 @@ public sealed class Screenshots(Site site)
     [Fact(Explicit = true)]
     public async Task Write()
     {
-        await using Shop shop = await Shop.StartAsync(Site.Map, static services =>
-            services
-                .AddClusterSingleton<NightlyReport>("nightly-report", Schedule.Cron("0 2 * * *", "Europe/Berlin"))
-                .AddClusterSingleton<NightlyReport>("newsletter", Schedule.Cron("0 8 * * 1", "Europe/Berlin"))
+        await using Shop shop = await Shop.StartAsync(
+            Site.Map,
+            static services =>
+                services
+                    .AddClusterSingleton<NightlyReport>("nightly-report", Schedule.Cron("0 2 * * *", "Europe/Berlin"))
+                    .AddClusterSingleton<NightlyReport>("newsletter", Schedule.Cron("0 8 * * 1", "Europe/Berlin")),
+            victim: "jobs2"
         );
         PaxtorNode[] nodes =
         [

@@ -14,19 +14,18 @@ namespace Paxtor.Dashboard.Tests;
 /// </summary>
 public sealed class Shop : IAsyncDisposable
 {
-    /// <summary>The time limit of a wait. It is generous, because the machine may be busy.</summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-dashboard-").FullName;
+    private readonly TempFolder folder = new();
     private readonly int port = OwnPorts.Take();
     private readonly Dictionary<string, PaxtorNode> nodes = [];
     private readonly string[] quorum;
     private readonly EtcdOptions? etcd;
+    private readonly string? victim;
     private WebApplication? app;
 
-    private Shop(EtcdOptions? etcd)
+    private Shop(EtcdOptions? etcd, string? victim)
     {
         this.etcd = etcd;
+        this.victim = victim;
         quorum = [.. OwnPorts.Take(3).Select(static (p, i) => $"web{i + 1}@127.0.0.1:{p}")];
     }
 
@@ -42,17 +41,19 @@ public sealed class Shop : IAsyncDisposable
     /// <summary>A node by the first part of its name.</summary>
     public PaxtorNode this[string name] => nodes[name];
 
+    /// <summary>Only the session of <paramref name="victim"/> expires soon after a kill.</summary>
     public static async Task<Shop> StartAsync(
         Action<IEndpointRouteBuilder> map,
         Action<IServiceCollection>? addServices = null,
-        EtcdOptions? etcd = null
+        EtcdOptions? etcd = null,
+        string? victim = null
     )
     {
-        Shop shop = new(etcd);
+        Shop shop = new(etcd, victim);
         await shop.StartWebAsync(map, addServices);
         await shop.StartAsync("web2");
         await shop.StartAsync("web3");
-        await using LockHandle formed = await shop.Web.Locks.AcquireAsync("formed").WaitAsync(Limit);
+        await using LockHandle formed = await shop.Web.Locks.AcquireAsync("formed").WaitAsync(Wait.Limit);
         return shop;
     }
 
@@ -83,13 +84,13 @@ public sealed class Shop : IAsyncDisposable
             await node.DisposeAsync();
         if (app is not null)
             await app.DisposeAsync();
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
     private async Task StartWebAsync(Action<IEndpointRouteBuilder> map, Action<IServiceCollection>? addServices)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
-            new WebApplicationOptions { EnvironmentName = Environments.Production, ContentRootPath = folder }
+            new WebApplicationOptions { EnvironmentName = Environments.Production, ContentRootPath = folder.Path }
         );
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls(Address);
@@ -104,6 +105,9 @@ public sealed class Shop : IAsyncDisposable
     private void Configure(PaxtorOptions options, string name)
     {
         options.Name = $"{name}@127.0.0.1";
+        options.RequestTimeout = TestOptions.RequestTimeout;
+        if (name != victim)
+            options.SessionTimeToLive = TestOptions.SessionTimeToLive;
         options.Processes.Add<Cart>().Add<Order>(static o => o.Restart = NameRestart.Permanent);
         if (etcd is not null)
         {
@@ -112,10 +116,8 @@ public sealed class Shop : IAsyncDisposable
             return;
         }
 
-        options.DataDirectory = Path.Combine(folder, name);
+        options.DataDirectory = folder[name];
         options.ElectionTimeout = TimeSpan.FromSeconds(1);
-        // A stall and the election after it take longer than the default. The browser logs each 503 as an error.
-        options.RequestTimeout = TimeSpan.FromSeconds(30);
         foreach (string voter in quorum)
             options.Quorum.Add(voter);
         if (!quorum.Any(v => v.StartsWith(name + "@", StringComparison.Ordinal)))

@@ -52,14 +52,14 @@ public sealed class Site : IAsyncLifetime
     public async Task<IBrowserContext> NewContextAsync(Look? look = null)
     {
         IBrowserContext context = await browser!.NewContextAsync((look ?? Look.Desktop).Options);
-        context.SetDefaultTimeout((float)Shop.Limit.TotalMilliseconds);
+        context.SetDefaultTimeout((float)Wait.Limit.TotalMilliseconds);
         return context;
     }
 
     /// <inheritdoc/>
     public async ValueTask InitializeAsync()
     {
-        Assertions.SetDefaultExpectTimeout((float)Shop.Limit.TotalMilliseconds);
+        Assertions.SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
         Task<Shop> cluster = Shop.StartAsync(Map);
         browser = await Browser.StartAsync();
         shop = await cluster;
