@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.IO.Compression;
 using System.Xml.Linq;
 
 namespace Repository;
@@ -70,4 +71,31 @@ public sealed class PackageTests
 
     private static IEnumerable<XElement> Properties(string file) =>
         XDocument.Parse(Tree.Read(file)).Descendants("PropertyGroup").Elements();
+
+    [Collection(nameof(PackedPackages))]
+    public sealed class ToInstall(PackedPackages packages)
+    {
+        [Fact]
+        public void PackagesOfPaxtor_DependOnEachOthersExactVersion()
+        {
+            (string Package, string On, string? Version)[] dependencies =
+            [
+                .. from file in Directory.GetFiles(Path.Combine(packages.Folder, "packages"), "*.nupkg")
+                from dependency in Manifest(file).Descendants()
+                where dependency.Name.LocalName == "dependency"
+                let id = dependency.Attribute("id")!.Value
+                where id.StartsWith("Paxtor", StringComparison.Ordinal)
+                select (Path.GetFileName(file), id, dependency.Attribute("version")?.Value),
+            ];
+            Assert.NotEmpty(dependencies);
+            Assert.All(dependencies, d => Assert.Equal($"[{packages.Version}]", d.Version));
+        }
+
+        private static XDocument Manifest(string package)
+        {
+            using ZipArchive archive = ZipFile.OpenRead(package);
+            using Stream manifest = archive.Entries.Single(static e => Path.GetExtension(e.Name) == ".nuspec").Open();
+            return XDocument.Load(manifest);
+        }
+    }
 }
