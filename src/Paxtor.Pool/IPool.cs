@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using Paxtor.Foundation;
 
 namespace Paxtor;
 
@@ -37,7 +38,8 @@ public partial interface IPool
     /// <exception cref="PoolException">
     /// The node cannot be drained. It is no member, or the master, or the last member that could run its jobs.
     /// </exception>
-    Task DrainAsync(string node, CancellationToken cancellationToken = default);
+    Task DrainAsync(string node, CancellationToken cancellationToken = default) =>
+        throw DefaultMember.NotSupported(this, nameof(DrainAsync));
 
     /// <summary>
     /// Stops the pool. Running jobs end, and so do all workers that the master started. Attached nodes leave the pool
@@ -216,7 +218,7 @@ public partial interface IPool
         Expression<Func<TIn, ValueTask<TOut>>> job,
         MapOptions? options = null,
         CancellationToken cancellationToken = default
-    );
+    ) => throw DefaultMember.NotSupported(this, "MapAsync for jobs that return a ValueTask");
 
     /// <summary>
     /// All nodes of the pool with their loads, as this member knows them. The master is the first. The others follow in

@@ -12,7 +12,7 @@ using Paxtor.Pools;
 namespace Paxtor;
 
 /// <summary>The pool as one of its members sees it.</summary>
-public class JobPool : IPool
+public class JobPool : Pooling.Jobs.JobPool, IPool
 {
     private static readonly CallOptions LongTimeout = new() { Timeout = TimeSpan.FromMinutes(1) };
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(1);
@@ -203,28 +203,28 @@ public class JobPool : IPool
     }
 
     /// <inheritdoc/>
-    public ValueTask<Pid> SpawnAsync(
+    public new ValueTask<Pid> SpawnAsync(
         Expression<Action> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Spawn(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<Pid> SpawnAsync(
+    public new ValueTask<Pid> SpawnAsync(
         Expression<Func<Task>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Spawn(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<Pid> SpawnAsync(
+    public new ValueTask<Pid> SpawnAsync(
         Expression<Func<ValueTask>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Spawn(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<Pid> SpawnLinkAsync(
+    public new ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Action> job,
         JobOptions? options = null,
@@ -232,7 +232,7 @@ public class JobPool : IPool
     ) => SpawnLink(caller, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<Pid> SpawnLinkAsync(
+    public new ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Func<Task>> job,
         JobOptions? options = null,
@@ -240,7 +240,7 @@ public class JobPool : IPool
     ) => SpawnLink(caller, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<Pid> SpawnLinkAsync(
+    public new ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Func<ValueTask>> job,
         JobOptions? options = null,
@@ -248,49 +248,49 @@ public class JobPool : IPool
     ) => SpawnLink(caller, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public Task RunAsync(
+    public new Task RunAsync(
         Expression<Action> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public Task RunAsync(
+    public new Task RunAsync(
         Expression<Func<Task>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public Task RunAsync(
+    public new Task RunAsync(
         Expression<Func<ValueTask>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<T> RunAsync<T>(
+    public new Task<T> RunAsync<T>(
         Expression<Func<T>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run<T>(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<T> RunAsync<T>(
+    public new Task<T> RunAsync<T>(
         Expression<Func<Task<T>>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run<T>(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public Task<T> RunAsync<T>(
+    public new Task<T> RunAsync<T>(
         Expression<Func<ValueTask<T>>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run<T>(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
+    public new IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         IEnumerable<TIn> inputs,
         Expression<Func<TIn, TOut>> job,
         MapOptions? options = null,
@@ -298,7 +298,7 @@ public class JobPool : IPool
     ) => Jobs.MapAsync<TIn, TOut>(inputs, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
+    public new IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         IEnumerable<TIn> inputs,
         Expression<Func<TIn, Task<TOut>>> job,
         MapOptions? options = null,

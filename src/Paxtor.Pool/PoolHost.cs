@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+
 namespace Paxtor;
 
 /// <summary>A host for workers.</summary>
@@ -7,6 +10,23 @@ namespace Paxtor;
 /// </param>
 public sealed record PoolHost(string Name, int? Slots = null)
 {
+    /// <summary>Creates a host with several workers: <c>new PoolHost("render1", Workers: 2)</c>.</summary>
+    /// <remarks>
+    /// Without a parameter between, it would capture <c>new PoolHost("render1", 2)</c>. With an <c>int</c>, F# could
+    /// not choose between it and the property in <c>PoolHost("render1", Workers = 2)</c>.
+    /// </remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public PoolHost(string Name, [Optional] ValueTuple unused, long Workers)
+        : this(Name) => this.Workers = checked((int)Workers);
+
+    /// <summary>
+    /// Creates a host whose name is still to be set. Configuration binding and JSON cannot choose between the other
+    /// constructors.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public PoolHost()
+        : this(string.Empty) { }
+
     /// <summary>
     /// The number of worker processes. They divide the slots and the memory. The default is 1. A job that ends its
     /// process ends only those that run beside it there.

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>
@@ -11,6 +13,11 @@ public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
 
     private readonly ulong[] voters;
     private readonly ulong[] learners;
+
+    /// <summary>Makes a configuration without data.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public RaftConfiguration(IEnumerable<ulong> voters, IEnumerable<ulong>? learners)
+        : this(voters, learners, default) { }
 
     /// <summary>Makes a configuration of voters and, if given, learners and data.</summary>
     /// <exception cref="ArgumentException">

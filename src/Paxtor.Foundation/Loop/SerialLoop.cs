@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Paxtor.Foundation.Pool;
 
 namespace Paxtor.Foundation.Loop;
@@ -7,7 +8,7 @@ namespace Paxtor.Foundation.Loop;
 /// <see cref="PostInline"/> runs it, or the thread that waits for its sockets. While all threads of the pool are
 /// blocked, a separate thread runs it and its timers.
 /// </summary>
-public sealed class SerialLoop : EventLoop, IDisposable
+public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
 {
     /// <summary>
     /// The maximum number of turns before the loop returns its thread to the pool, so that other work can run.
@@ -146,7 +147,8 @@ public sealed class SerialLoop : EventLoop, IDisposable
     }
 
     /// <summary>Runs turns until the queue is empty, or the maximum number is reached.</summary>
-    private void Execute()
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public void Execute()
     {
         for (int turn = 0; turn < TurnsPerRun; turn++)
         {

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Paxtor;
 
 /// <summary>
@@ -11,6 +13,11 @@ namespace Paxtor;
 public sealed class JobFaultedException(FaultInfo fault, Pid pid, string job, Exception? inner = null)
     : PoolException($"The job {job} threw {fault.Type}: {fault.Message}", inner)
 {
+    /// <summary>Creates the exception without an inner one.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public JobFaultedException(FaultInfo fault, Pid pid, string job)
+        : this(fault, pid, job, inner: null) { }
+
     /// <summary>The exception: its type, its message, and its stack on the member.</summary>
     public FaultInfo Fault { get; } = fault;
 

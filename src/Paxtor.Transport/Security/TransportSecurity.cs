@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -94,6 +95,15 @@ public abstract class TransportSecurity : IDisposable
         ArgumentNullException.ThrowIfNull(authorities);
         return new CertificateSecurity(certificate, authorities, revoked);
     }
+
+    /// <summary>Uses TLS with certificates of the operator, none of which is revoked.</summary>
+    /// <param name="certificate">This node's certificate with its private key.</param>
+    /// <param name="authorities">The trusted authorities.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static TransportSecurity FromCertificates(
+        X509Certificate2 certificate,
+        X509Certificate2Collection authorities
+    ) => FromCertificates(certificate, authorities, revoked: null);
 
     /// <summary>
     /// Checks an endpoint, before anything is opened. Without authentication it must be a loopback address.

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -110,6 +112,40 @@ public static class ClusterSingletonServiceCollectionExtensions
     )
         where TService : BackgroundService =>
         Add(services, Options.Options.DefaultName, typeof(TService).FullName!, typeof(TService), configure);
+
+    /// <summary>Adds a singleton to the default cluster.</summary>
+    /// <typeparam name="TService">An ordinary background service.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="key">The key, different for each singleton of a cluster.</param>
+    /// <param name="configure">Sets the options. Null for the defaults.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static IServiceCollection AddClusterSingleton<TService>(
+        this IServiceCollection services,
+        LockKey key,
+        Action<ClusterSingletonOptions>? configure
+    )
+        where TService : BackgroundService =>
+        Add(services, Options.Options.DefaultName, key, typeof(TService), configure);
+
+    /// <summary>Adds a singleton to one of several clusters.</summary>
+    /// <typeparam name="TService">An ordinary background service.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="name">The name that <c>AddPaxtor</c> gave the node.</param>
+    /// <param name="key">The key, different for each singleton of a cluster.</param>
+    /// <param name="configure">Sets the options. Null for the defaults.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddClusterSingleton<TService>(
+        this IServiceCollection services,
+        string name,
+        LockKey key,
+        Action<ClusterSingletonOptions>? configure = null
+    )
+        where TService : BackgroundService
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return Add(services, name, key, typeof(TService), configure);
+    }
 
     private static IServiceCollection Add(
         IServiceCollection services,

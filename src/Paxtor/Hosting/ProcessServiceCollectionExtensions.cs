@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Paxtor;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -31,6 +33,22 @@ public static class ProcessServiceCollectionExtensions
             o.Processes.Add<TProcess>(configure)
         );
     }
+
+    /// <summary>Declares a process class with the default options.</summary>
+    /// <typeparam name="TProcess">The class.</typeparam>
+    /// <param name="services">The services.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static IServiceCollection AddProcess<TProcess>(this IServiceCollection services)
+        where TProcess : class => AddProcess<TProcess>(services, configure: null);
+
+    /// <summary>Declares a process class with the default options, for one of several clusters.</summary>
+    /// <typeparam name="TProcess">The class.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="name">The name that was given to <c>AddPaxtor</c>.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddProcess<TProcess>(this IServiceCollection services, string name)
+        where TProcess : class => AddProcess<TProcess>(services, configure: null, cluster: name);
 
     /// <summary>
     /// Sets which process class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not declare

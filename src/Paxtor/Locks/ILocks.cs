@@ -50,11 +50,12 @@ public interface ILocks
     /// <exception cref="InvalidOperationException">
     /// A <see cref="LockOwner"/> or process already has one of them.
     /// </exception>
+    /// <remarks>The default implementation supports one key only, through <see cref="LockAsync"/>.</remarks>
     Task<LockResult> LockAllAsync(
         IReadOnlyCollection<LockKey> keys,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    );
+    ) => LockAsync(LockOwner.OnlyKey(this, keys), options, cancellationToken);
 
     /// <summary>Acquires a lock. Waits for it in the queue.</summary>
     /// <param name="key">The key of the lock.</param>

@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>
@@ -21,11 +23,11 @@ public abstract class LockOwner : ILocks, IAsyncDisposable
     );
 
     /// <inheritdoc/>
-    public abstract Task<LockResult> LockAllAsync(
+    public virtual Task<LockResult> LockAllAsync(
         IReadOnlyCollection<LockKey> keys,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    );
+    ) => LockAsync(OnlyKey(this, keys), options, cancellationToken);
 
     /// <inheritdoc/>
     public abstract Task<LockHandle> AcquireAsync(
@@ -42,17 +44,30 @@ public abstract class LockOwner : ILocks, IAsyncDisposable
     );
 
     /// <inheritdoc/>
-    public abstract Task<Pid?> WhereIsAsync(LockKey key, CancellationToken cancellationToken = default);
+    public virtual Task<Pid?> WhereIsAsync(LockKey key, CancellationToken cancellationToken = default) =>
+        throw DefaultMember.NotSupported(this, nameof(WhereIsAsync));
 
     /// <inheritdoc/>
-    public abstract Task<IReadOnlyList<LockQueueEntry>> GetQueueAsync(
+    public virtual Task<IReadOnlyList<LockQueueEntry>> GetQueueAsync(
         LockKey key,
         CancellationToken cancellationToken = default
-    );
+    ) => throw DefaultMember.NotSupported(this, nameof(GetQueueAsync));
 
     /// <inheritdoc/>
-    public abstract LockOwner CreateOwner();
+    public virtual LockOwner CreateOwner() => throw DefaultMember.NotSupported(this, nameof(CreateOwner));
 
     /// <inheritdoc/>
     public abstract ValueTask DisposeAsync();
+
+    /// <summary>Several locks cannot be taken together or not at all by asking for one after the other.</summary>
+    internal static LockKey OnlyKey(ILocks locks, IReadOnlyCollection<LockKey> keys)
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        return keys.Distinct().ToArray() switch
+        {
+            [] => throw new ArgumentException("At least one key is required.", nameof(keys)),
+            [LockKey only] => only,
+            _ => throw DefaultMember.NotSupported(locks, nameof(LockAllAsync)),
+        };
+    }
 }

@@ -18,7 +18,7 @@ public sealed record LockServiceOptions
 
     /// <summary>Checks the values.</summary>
     /// <exception cref="ArgumentException">One is out of range; the message names it.</exception>
-    internal void Validate()
+    public void Validate()
     {
         if (MaxKeyBytes is < 16 or > 3072)
             throw new ArgumentException(

@@ -1,3 +1,8 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
+using Paxtor.Foundation;
+using Paxtor.Processes;
+
 namespace Paxtor;
 
 /// <summary>
@@ -14,6 +19,9 @@ namespace Paxtor;
 /// </remarks>
 public interface INames
 {
+    [ThreadStatic]
+    private static INames? forwarding;
+
     /// <summary>The registry behind temporary names.</summary>
     TemporaryRegistry Temporary { get; }
 
@@ -38,7 +46,7 @@ public interface INames
     /// The interface is not a contract, or it is not clear which class is meant.
     /// </exception>
     TContract Get<TContract>(LockKey key, CallOptions? options = null)
-        where TContract : class;
+        where TContract : class => throw DefaultMember.NotSupported(this, "Get<TContract>");
 
     /// <summary>
     /// Makes a reference to the process that <see cref="Get"/> calls. Use it to monitor or start the process, or to
@@ -50,7 +58,7 @@ public interface INames
     /// The interface is not a contract, or it is not clear which class is meant.
     /// </exception>
     ProcessRef Name<TContract>(LockKey key)
-        where TContract : class;
+        where TContract : class => throw DefaultMember.NotSupported(this, "Name<TContract>");
 
     /// <summary>
     /// Makes a reference to the process of a key that you choose, with start arguments and options for this name alone.
@@ -63,7 +71,33 @@ public interface INames
     /// <param name="options">
     /// The options of the name. Null for the defaults, not for the options that the class declares.
     /// </param>
-    ProcessRef Name(LockKey key, ProcessSpec spec, NameOptions? options = null);
+    ProcessRef Name(LockKey key, ProcessSpec spec, NameOptions? options = null)
+    {
+        // An implementation has this overload or the next, and each defaults to the other. One that has neither must
+        // not overflow the stack.
+        if (ReferenceEquals(forwarding, this))
+            throw DefaultMember.NotSupported(this, "Name(LockKey, ProcessSpec, NameOptions)");
+        INames? outer = forwarding;
+        forwarding = this;
+        try
+        {
+            return Name(key, spec, options?.Restart ?? NameRestart.Temporary, options);
+        }
+        finally
+        {
+            forwarding = outer;
+        }
+    }
+
+    /// <inheritdoc cref="Name(LockKey, ProcessSpec, NameOptions)"/>
+    /// <param name="key">The key.</param>
+    /// <param name="spec">The process to start if none runs.</param>
+    /// <param name="restart">Takes the place of <see cref="NameOptions.Restart"/>.</param>
+    /// <param name="options">The other options of the name. Null for the defaults.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [OverloadResolutionPriority(-1)]
+    ProcessRef Name(LockKey key, ProcessSpec spec, NameRestart restart, NameOptions? options = null) =>
+        Name(key, spec, (options ?? NameOptions.Default) with { Restart = restart });
 
     /// <summary>Finds the process that <see cref="Get"/> calls, if it runs. Never starts it.</summary>
     /// <typeparam name="TContract">The contract.</typeparam>
@@ -72,7 +106,7 @@ public interface INames
     /// <returns>As of <see cref="LookupAsync(LockKey, CancellationToken)"/>.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<Pid?> LookupAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class;
+        where TContract : class => LookupAsync(Name<TContract>(key), cancellationToken);
 
     /// <summary>Checks whether the process that <see cref="Get"/> calls runs. Never starts it.</summary>
     /// <typeparam name="TContract">The contract.</typeparam>
@@ -81,7 +115,7 @@ public interface INames
     /// <returns>False also when its node does not answer.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<bool> IsAliveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class;
+        where TContract : class => IsAliveAsync(Name<TContract>(key), cancellationToken);
 
     /// <summary>
     /// Removes the name of the process that <see cref="Get"/> calls, if its class is permanent. See
@@ -93,7 +127,8 @@ public interface INames
     /// <returns>False when there is no permanent name by this key.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<bool> RemoveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class;
+        where TContract : class =>
+        RemoveAsync(KeyOf(Name<TContract>(key), "RemoveAsync<TContract>"), cancellationToken);
 
     /// <summary>Finds the process of a key, if it runs. Never starts it.</summary>
     /// <param name="key">The key.</param>
@@ -112,7 +147,8 @@ public interface INames
     /// <param name="cancellationToken">Ends the call.</param>
     /// <returns>As of <see cref="LookupAsync(LockKey, CancellationToken)"/>.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    Task<Pid?> LookupAsync(ProcessRef process, CancellationToken cancellationToken = default);
+    Task<Pid?> LookupAsync(ProcessRef process, CancellationToken cancellationToken = default) =>
+        LookupAsync(KeyOf(process, "LookupAsync(ProcessRef)"), cancellationToken);
 
     /// <summary>Checks whether the process of a key runs. Never starts it.</summary>
     /// <param name="key">The key.</param>
@@ -128,7 +164,8 @@ public interface INames
     /// <param name="cancellationToken">Ends the call.</param>
     /// <returns>False also when its node does not answer.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    Task<bool> IsAliveAsync(ProcessRef process, CancellationToken cancellationToken = default);
+    Task<bool> IsAliveAsync(ProcessRef process, CancellationToken cancellationToken = default) =>
+        IsAliveAsync(KeyOf(process, "IsAliveAsync(ProcessRef)"), cancellationToken);
 
     /// <summary>
     /// Removes a permanent name. Its process is requested to exit, and is not restarted. Returns when the process has
@@ -146,4 +183,10 @@ public interface INames
     /// <param name="cancellationToken">Ends the listing.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     IAsyncEnumerable<NameInfo> ListAsync(CancellationToken cancellationToken = default);
+
+    private LockKey KeyOf(ProcessRef process, string member)
+    {
+        ArgumentNullException.ThrowIfNull(process);
+        return process.Key is NamedProcessSpec spec ? spec.Key : throw DefaultMember.NotSupported(this, member);
+    }
 }

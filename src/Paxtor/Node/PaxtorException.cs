@@ -3,12 +3,15 @@ namespace Paxtor;
 /// <summary>The base of the exceptions that report a problem of the cluster, not a wrong argument.</summary>
 public abstract class PaxtorException : Exception
 {
-    private protected PaxtorException(string message, Exception? innerException = null)
+    /// <summary>Creates the exception.</summary>
+    /// <param name="message">What happened.</param>
+    /// <param name="innerException">The cause, if it is known.</param>
+    protected PaxtorException(string message, Exception? innerException = null)
         : base(message, innerException) { }
 
     /// <summary>
     /// Makes an exception with the same content. Each caller that waits for a shared result gets its own exception.
     /// Every throw of one object makes its stack trace longer, so n callers would need time and memory for n² traces.
     /// </summary>
-    internal abstract PaxtorException Copy();
+    internal virtual PaxtorException Copy() => (PaxtorException)MemberwiseClone();
 }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Paxtor;
 
 /// <summary>The process classes that a node declares, and how messages are sent.</summary>
@@ -38,7 +40,7 @@ public sealed class ProcessOptions
     public ProcessOptions Add<TProcess>(Action<NameOptions>? configure = null)
         where TProcess : class => Add(typeof(TProcess), configure);
 
-    /// <inheritdoc cref="Add{TProcess}"/>
+    /// <inheritdoc cref="Add{TProcess}(Action{NameOptions})"/>
     /// <param name="type">The class.</param>
     /// <param name="configure">Sets how processes are started by a key. Null for the defaults.</param>
     public ProcessOptions Add(Type type, Action<NameOptions>? configure = null)
@@ -50,6 +52,17 @@ public sealed class ProcessOptions
         names.Validate();
         return this;
     }
+
+    /// <summary>Declares a process class with the default options.</summary>
+    /// <typeparam name="TProcess">The class.</typeparam>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ProcessOptions Add<TProcess>()
+        where TProcess : class => Add<TProcess>(configure: null);
+
+    /// <summary>Declares a process class with the default options.</summary>
+    /// <param name="type">The class.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ProcessOptions Add(Type type) => Add(type, configure: null);
 
     /// <summary>
     /// Sets which process class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not declare

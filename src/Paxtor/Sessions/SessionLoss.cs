@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Paxtor;
 
 /// <summary>The reason why a session ended.</summary>
-internal enum SessionLoss
+[EditorBrowsable(EditorBrowsableState.Never)]
+public enum SessionLoss
 {
     /// <summary>It could not be renewed in time.</summary>
     Expired,

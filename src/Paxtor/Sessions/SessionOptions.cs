@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Paxtor;
 
 /// <summary>The options of a node's session: the lease to which all locks and names of the node are attached.</summary>
-internal sealed record SessionOptions
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record SessionOptions
 {
     /// <summary>
     /// The time for which a failed node keeps its locks and names. Whole seconds, from 2 s to 1 hour. Default 10 s.

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Paxtor;
 
 /// <summary>The state of a node's session.</summary>
-internal enum SessionState
+[EditorBrowsable(EditorBrowsableState.Never)]
+public enum SessionState
 {
     /// <summary>There is no session. The node owns no locks or names, and tries to get a session.</summary>
     Establishing,
