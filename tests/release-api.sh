@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Freezes the public API for a release: moves the lines of each PublicAPI.Unshipped.txt to PublicAPI.Shipped.txt, and
+# writes the record that ReleasedApiTests holds later commits against. It refuses an API that breaks an earlier release.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+export LC_ALL=C
+project=tests/Paxtor.Compatibility.Api
+output=$project/bin/Release/net10.0
+dotnet build $project -c Release -v q -nologo -clp:NoSummary
+$output/Paxtor.Compatibility.Api.Tests -noColor -noLogo -class '*.ReleasedApiTests'
+for unshipped in src/*/PublicAPI.Unshipped.txt; do
+    grep -qv '^#' "$unshipped" || continue
+    shipped=${unshipped/Unshipped/Shipped}
+    lines=$(cat "$shipped" "$unshipped" | tr -d '\r' | sort -u)
+    echo "$lines" >"$shipped"
+    echo '#nullable enable' >"$unshipped"
+done
+sha256sum src/*/PublicAPI.Shipped.txt >$project/Released/shipped.sha256
+cp $output/api.txt $project/Released/api.txt
