@@ -44,7 +44,7 @@ internal static class ApiSurface
                 | SymbolDisplayMiscellaneousOptions.AllowDefaultLiteral
         );
 
-    /// <summary>The attributes that decide whether a use compiles without warnings, and how F# code spells it.</summary>
+    /// <summary>The attributes that decide whether a use compiles without warnings, and how F# spells it.</summary>
     private static readonly string[] Attributes =
     [
         "AutoOpenAttribute",
@@ -57,7 +57,7 @@ internal static class ApiSurface
         "RequireQualifiedAccessAttribute",
     ];
 
-    /// <summary>Refers to all assemblies of this program. It sees internal members, since they can be abstract.</summary>
+    /// <summary>Refers to all assemblies of this program. Sees internal members, which can be abstract.</summary>
     public static CSharpCompilation Compilation { get; } =
         CSharpCompilation.Create(
             "Paxtor.Example",
