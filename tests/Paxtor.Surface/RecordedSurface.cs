@@ -1,30 +1,29 @@
 namespace Paxtor.Surface.Tests;
 
-/// <summary>The file <c>surface.txt</c>: one item in each line, sorted. The first word is the item's kind.</summary>
-internal sealed class RecordedSurface(string path)
+/// <summary>
+/// The files <c>released.txt</c>, which only a release writes, and <c>added.txt</c>: one item in each line, sorted. The
+/// first word is the item's kind.
+/// </summary>
+internal sealed class RecordedSurface(string folder)
 {
     public const string AcceptVariable = "PAXTOR_ACCEPT_SURFACE";
 
-    public static RecordedSurface OfRepository()
-    {
-        DirectoryInfo root = new(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(root.FullName, "Paxtor.slnx")))
-            root = root.Parent ?? throw new InvalidOperationException("The tests run outside the repository.");
-        return new RecordedSurface(Path.Combine(root.FullName, "tests", "Paxtor.Surface", "surface.txt"));
-    }
+    private string Added => Path.Combine(folder, "added.txt");
+
+    private string[] Released => File.ReadAllLines(Path.Combine(folder, "released.txt"));
 
     /// <summary>Adds items, and keeps all that are recorded.</summary>
     public void Add(IEnumerable<string> items) =>
-        File.WriteAllText(path, string.Concat(Sorted(File.ReadAllLines(path).Union(items)).Select(l => l + "\n")));
+        File.WriteAllLines(Added, Sorted(File.ReadAllLines(Added).Union(items).Except(Released)));
 
     /// <summary>Describes how the items differ from the recorded ones. Empty if they are the same.</summary>
     public string Compare(IReadOnlyCollection<string> items)
     {
-        string[] recorded = File.ReadAllLines(path);
+        string[] recorded = [.. Released, .. File.ReadAllLines(Added)];
         return Section(
                 recorded.Except(items),
                 "Scripts and operators rely on these items, which the code no longer has. Restore them, if need be as "
-                    + $"a hidden alias or a second field. Do not remove a released line from {path}."
+                    + "a hidden alias or a second field. Only an item of added.txt is unreleased, and may be deleted."
             )
             + Section(
                 items.Except(recorded),

@@ -18,7 +18,7 @@ public sealed class SurfaceTests
             .. await HttpSurface.ReadAsync(cluster),
         ];
 
-        RecordedSurface recorded = RecordedSurface.OfRepository();
+        RecordedSurface recorded = new(Path.Combine(Tree.Root, "tests/Paxtor.Surface"));
         if (Environment.GetEnvironmentVariable(RecordedSurface.AcceptVariable) == "1")
             recorded.Add(items);
         string difference = recorded.Compare(items);
@@ -29,14 +29,15 @@ public sealed class SurfaceTests
     public void Accepting_RecordsNewItems_AndStillReportsRemovedOnes()
     {
         using TempFolder folder = new();
-        File.WriteAllText(folder["surface.txt"], "option kept\r\noption removed\r\n");
-        RecordedSurface recorded = new(folder["surface.txt"]);
+        File.WriteAllText(folder["released.txt"], "option kept\r\noption removed\r\n");
+        File.WriteAllText(folder["added.txt"], "option withdrawn\n");
+        RecordedSurface recorded = new(folder.Path);
         string[] items = ["option kept", "option added"];
         Assert.EndsWith("./test.sh Surface\n  option added\n", recorded.Compare(items));
 
         recorded.Add(items);
 
-        Assert.Equal("option added\noption kept\noption removed\n", File.ReadAllText(folder["surface.txt"]));
-        Assert.EndsWith("surface.txt.\n  option removed\n", recorded.Compare(items));
+        Assert.Equal("option added\noption withdrawn\n", File.ReadAllText(folder["added.txt"]));
+        Assert.EndsWith("deleted.\n  option removed\n  option withdrawn\n", recorded.Compare(items));
     }
 }

@@ -79,7 +79,7 @@ internal static class HostsFile
         return hosts.Count > 0
             ? hosts
             : throw new PoolException(
-                $"{path} names no host: write them there, one a line, such as 'localhost' or 'worker1.example 4' for four workers."
+                $"{path} names no host: write them there, one a line, such as 'localhost' or 'worker1.example 4' for four slots."
             );
     }
 

@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.CodeAnalysis.CSharp;
-using Repository;
 
 namespace Paxtor.Compatibility.Api;
 
-/// <summary>Holds the public API against what tests/release-api.sh recorded at the last release.</summary>
+/// <summary>Holds the public API against what tests/freeze-release.sh recorded at the last release.</summary>
 public sealed class ReleasedApiTests
 {
     private const string Record = "tests/Paxtor.Compatibility.Api/Released/";
@@ -37,8 +36,8 @@ public sealed class ReleasedApiTests
             byte[] text = Encoding.UTF8.GetBytes(Tree.Read(recorded[1]).ReplaceLineEndings("\n"));
             Assert.True(
                 Convert.ToHexStringLower(SHA256.HashData(text)) == recorded[0],
-                $"{recorded[1]} was edited. Restore it: only tests/release-api.sh writes it. "
-                    + "New members go into PublicAPI.Unshipped.txt, by tests/accept-api.sh."
+                $"{recorded[1]} was edited. Restore it: only tests/freeze-release.sh writes it. "
+                    + "New members go into PublicAPI.Unshipped.txt, by tests/accept-api.sh; new commands into added.txt."
             );
         });
 

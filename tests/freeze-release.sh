@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Freezes the public API for a release: moves the lines of each PublicAPI.Unshipped.txt to PublicAPI.Shipped.txt, and
-# writes the record that ReleasedApiTests holds later commits against. It refuses an API that breaks an earlier release.
+# Freezes what programs and scripts may build on, for a release: moves the lines of each PublicAPI.Unshipped.txt to
+# PublicAPI.Shipped.txt and those of added.txt to released.txt, and writes the record that ReleasedApiTests holds later
+# commits against. It refuses an API that breaks an earlier release.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export LC_ALL=C
@@ -15,5 +16,8 @@ for unshipped in src/*/PublicAPI.Unshipped.txt; do
     echo "$lines" >"$shipped"
     echo '#nullable enable' >"$unshipped"
 done
-sha256sum src/*/PublicAPI.Shipped.txt >$project/Released/shipped.sha256
+surface=tests/Paxtor.Surface
+sort -u -o $surface/released.txt $surface/released.txt $surface/added.txt
+: >$surface/added.txt
+sha256sum src/*/PublicAPI.Shipped.txt $surface/released.txt >$project/Released/shipped.sha256
 cp $output/api.txt $project/Released/api.txt

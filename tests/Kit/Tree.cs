@@ -1,7 +1,7 @@
-namespace Repository;
+namespace Paxtor.Tests;
 
 /// <summary>The checkout that the tests were built from.</summary>
-internal static class Tree
+public static class Tree
 {
     public static string Root { get; } = FindRoot();
 
@@ -10,7 +10,7 @@ internal static class Tree
         Directory
             .EnumerateFiles(Path.Combine(Root, folder), pattern, SearchOption.AllDirectories)
             .Where(static f =>
-                !f.Contains("/bin/", StringComparison.Ordinal) && !f.Contains("/obj/", StringComparison.Ordinal)
+                !Relative(f).Split('/').Any(static part => part is "bin" or "obj" or "node_modules" or "artifacts")
             )
             .Order(StringComparer.Ordinal);
 
