@@ -63,6 +63,7 @@ public sealed partial class LayeringTests
     /// <summary>The folders of src/Paxtor. Each may use those before it.</summary>
     private static readonly string[] Folders =
     [
+        "Errors",
         "Loop",
         "Pools",
         "Keys",
@@ -98,6 +99,61 @@ public sealed partial class LayeringTests
         }
 
         Assert.Empty(wrong);
+    }
+
+    /// <summary>
+    /// The uses of a type of a higher folder that remain, by file. This list may only shrink: move a new type down, or
+    /// give the lower folder an interface.
+    /// </summary>
+    private static readonly string[] UpwardUses =
+    [
+        "DurableState -> IPayloadSerializer",
+        "IClusterNames -> INames",
+        "IClusterNames -> NameTenure",
+        "LockRegistry -> IProcessRegistry",
+        "LockRegistry -> ProcessRef",
+        "NamedProcessSpec -> NameOptions",
+        "NamedProcessSpec -> NameRestart",
+        "ProcessDeclarations -> NameOptions",
+        "ProcessFactory -> INames",
+        "ProcessFactory -> NameTenure",
+        "ProcessOptions -> NameOptions",
+        "ProcessRuntime -> PaxtorNode",
+        "StateReader -> IPayloadSerializer",
+    ];
+
+    /// <summary>
+    /// Finds what needs no <c>using</c> line: a type of the namespace Paxtor, or one that is named with its folder.
+    /// </summary>
+    [Fact]
+    public void Types_AreUsedOnlyFromTheirFolderAndAbove()
+    {
+        var files = Tree.Files("src/Paxtor", "*.cs")
+            .Select(static f => new
+            {
+                Name = Path.GetFileNameWithoutExtension(f),
+                Folder = Tree.Relative(f).Split('/')[2],
+                Code = NoTypeUse().Replace(File.ReadAllText(f), string.Empty),
+            })
+            .ToList();
+        ILookup<string, int> folderOf = (
+            from file in files
+            let prefix = file.Code.Contains("namespace Paxtor;", StringComparison.Ordinal) ? "" : file.Folder + "."
+            from Match type in TopLevelType().Matches(file.Code)
+            select (Name: prefix + type.Groups[1].Value, Folder: Array.IndexOf(Folders, file.Folder))
+        ).ToLookup(static t => t.Name, static t => t.Folder, StringComparer.Ordinal);
+
+        string[] found =
+        [
+            .. from file in files
+            from Match used in Name().Matches(file.Code)
+            from name in new[] { used.Groups[1].Value, used.Groups[1].Value + used.Groups[2].Value }
+            where folderOf[name].Any(folder => folder > Array.IndexOf(Folders, file.Folder))
+            select $"{file.Name} -> {name}",
+        ];
+
+        Assert.Empty(found.Except(UpwardUses));
+        Assert.Empty(UpwardUses.Except(found));
     }
 
     /// <summary>
@@ -160,6 +216,19 @@ public sealed partial class LayeringTests
 
     [GeneratedRegex(@"^using Paxtor\.(\w+);", RegexOptions.Multiline)]
     private static partial Regex Using();
+
+    /// <summary>Comments and texts, and the names of members of enums, of properties and of nullable values.</summary>
+    [GeneratedRegex(@"//.*|""(?:[^""\\\n]|\\.)*""|^ +\w+,$|\b\w+(?= \{ get|\?\.)", RegexOptions.Multiline)]
+    private static partial Regex NoTypeUse();
+
+    [GeneratedRegex(
+        @"^(?:public|internal) (?:[a-z]+ )*(?:class|struct|interface|enum|record|delegate \S+) ([A-Z]\w*)",
+        RegexOptions.Multiline
+    )]
+    private static partial Regex TopLevelType();
+
+    [GeneratedRegex(@"(?<![.\w])(?:Paxtor\.)?([A-Z]\w*)(\.[A-Z]\w*)?")]
+    private static partial Regex Name();
 
     [GeneratedRegex(@"<PackageReference Include=""([^""]+)""")]
     private static partial Regex Package();
