@@ -155,7 +155,7 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
     /// <summary>Reads what has happened lately.</summary>
     private async Task<object> ReadEventsAsync(CancellationToken cancellationToken)
     {
-        ClusterReport read = await node.GetReportAsync(cancellationToken).ConfigureAwait(false);
+        ClusterReport read = await node.Admin.GetReportAsync(cancellationToken).ConfigureAwait(false);
         Volatile.Write(ref report, read);
         DateTimeOffset now = time.GetUtcNow();
         Dictionary<long, DateTimeOffset> ends = [];
@@ -177,7 +177,7 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
     private async Task<object> ReadServicesAsync(CancellationToken cancellationToken)
     {
         List<object> services = [];
-        await foreach (StateInfo info in node.States.ListSingletonsAsync(cancellationToken).ConfigureAwait(false))
+        await foreach (StateInfo info in node.Admin.States.ListSingletonsAsync(cancellationToken).ConfigureAwait(false))
         {
             if (info.Run is { } run)
                 services.Add(

@@ -53,14 +53,14 @@ internal sealed class DashboardActions(PaxtorNode node)
             Step step = await PrepareAsync(action, request, end.Token).ConfigureAwait(false);
             // From here on, it does not matter whether the user closes the page. What is recorded is also done.
             string user = context.User.Identity?.Name ?? "A user of the dashboard";
-            await node.RecordAsync($"{user} {step.Change}", end.Token).ConfigureAwait(false);
+            await node.Admin.RecordAsync($"{user} {step.Change}", end.Token).ConfigureAwait(false);
             try
             {
                 await step.RunAsync(end.Token).ConfigureAwait(false);
             }
             catch (Exception e) when (e is not OperationCanceledException)
             {
-                await node.RecordAsync($"{user} could not do that: {e.Message}", end.Token).ConfigureAwait(false);
+                await node.Admin.RecordAsync($"{user} could not do that: {e.Message}", end.Token).ConfigureAwait(false);
                 throw;
             }
 
@@ -126,7 +126,7 @@ internal sealed class DashboardActions(PaxtorNode node)
                     ?? throw new InvalidOperationException("That process no longer has the lock.");
                 return new($"releases the lock {released} of {owner.Pid}.", async c =>
                 {
-                    if (!await node.ReleaseLockAsync(released, owner.Token, c).ConfigureAwait(false))
+                    if (!await node.Admin.ReleaseLockAsync(released, owner.Token, c).ConfigureAwait(false))
                         throw new InvalidOperationException("That process no longer has the lock.");
                 });
             case "end-process":
@@ -153,10 +153,10 @@ internal sealed class DashboardActions(PaxtorNode node)
                 });
             case "move-names":
                 string left = Given(request.Node, "node");
-                return new($"moves all names off {left}.", c => node.MoveNamesAsync(left, c));
+                return new($"moves all names off {left}.", c => node.Admin.MoveNamesAsync(left, c));
             case "take-names":
                 string back = Given(request.Node, "node");
-                return new($"lets {back} take names again.", c => node.TakeNamesAsync(back, c));
+                return new($"lets {back} take names again.", c => node.Admin.TakeNamesAsync(back, c));
             case "drain-worker":
                 string worker = Given(request.Node, "node");
                 IPoolView pool = RunningPools.All.FirstOrDefault(p => p.Read().Name == request.Pool)

@@ -54,14 +54,14 @@ internal static class ClientAction
     {
         if (node.Role != AccessRole.Operator)
             return await action().ConfigureAwait(false);
-        await node.RecordAsync($"{Environment.UserName} {change}.", cancellationToken).ConfigureAwait(false);
+        await node.Admin.RecordAsync($"{Environment.UserName} {change}.", cancellationToken).ConfigureAwait(false);
         try
         {
             return await action().ConfigureAwait(false);
         }
         catch (Exception e) when (e is PaxtorException or TimeoutException)
         {
-            await node.RecordAsync($"{Environment.UserName} could not do that: {e.Message}", cancellationToken)
+            await node.Admin.RecordAsync($"{Environment.UserName} could not do that: {e.Message}", cancellationToken)
                 .ConfigureAwait(false);
             throw;
         }

@@ -161,7 +161,7 @@ internal static class LocksCommand
                     .RecordedAsync(
                         node,
                         $"releases the lock {name} of {entry.Pid}",
-                        () => node.ReleaseLockAsync(name, entry.Token, cancellationToken),
+                        () => node.Admin.ReleaseLockAsync(name, entry.Token, cancellationToken),
                         cancellationToken
                     )
                     .ConfigureAwait(false);

@@ -85,7 +85,7 @@ internal static class NamesCommand
                     .RecordedAsync(
                         node,
                         $"moves the names of {name} to other nodes",
-                        () => node.MoveNamesAsync(name, cancellationToken),
+                        () => node.Admin.MoveNamesAsync(name, cancellationToken),
                         cancellationToken
                     )
                     .ConfigureAwait(false);
@@ -99,7 +99,7 @@ internal static class NamesCommand
                         $"lets {name} take names again",
                         async () =>
                         {
-                            await node.TakeNamesAsync(name, cancellationToken).ConfigureAwait(false);
+                            await node.Admin.TakeNamesAsync(name, cancellationToken).ConfigureAwait(false);
                             return $"{name} takes names again.";
                         },
                         cancellationToken

@@ -98,11 +98,11 @@ internal static class StateCommand
         Command command = new("state", Description) { json };
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
-            Dictionary<string, string> stores = await node.States.GetStoresAsync().ConfigureAwait(false);
+            Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
             DateTimeOffset now = TimeProvider.System.GetUtcNow();
             List<(string Key, object View)> states = [];
             bool asJson = parsed.GetValue(json);
-            await foreach (StateInfo state in node.States.ListAsync(cancellationToken).ConfigureAwait(false))
+            await foreach (StateInfo state in node.Admin.States.ListAsync(cancellationToken).ConfigureAwait(false))
                 states.Add((state.Address.Key.ToString(), asJson ? View(state, stores) : Row(state, stores, now)));
             states.Sort(static (a, b) => string.CompareOrdinal(a.Key, b.Key));
             if (asJson)
@@ -130,7 +130,7 @@ internal static class StateCommand
         {
             if (await argument.ReadAsync(parsed).ConfigureAwait(false) is not { } address)
                 return ExitCodes.Usage;
-            StateRecord? record = await node.States.FindAsync(address).ConfigureAwait(false);
+            StateRecord? record = await node.Admin.States.FindAsync(address).ConfigureAwait(false);
             if (record?.Value is not { } value)
                 return await AbsentAsync(node, address, record).ConfigureAwait(false);
             if (StateJson.Read(value) is not { } state)
@@ -178,7 +178,7 @@ internal static class StateCommand
                     .ConfigureAwait(false);
             }
 
-            StateRecord? present = await node.States.FindAsync(address).ConfigureAwait(false);
+            StateRecord? present = await node.Admin.States.FindAsync(address).ConfigureAwait(false);
             if (present?.Value is { } old && StateJson.Read(old) is null)
                 return await NotJsonAsync(address).ConfigureAwait(false);
             Pid? owner = await ChangeAsync(
@@ -215,7 +215,7 @@ internal static class StateCommand
         {
             if (await argument.ReadAsync(parsed).ConfigureAwait(false) is not { } address)
                 return ExitCodes.Usage;
-            StateRecord? present = await node.States.FindAsync(address).ConfigureAwait(false);
+            StateRecord? present = await node.Admin.States.FindAsync(address).ConfigureAwait(false);
             if (present?.Value is null && await IsElsewhereAsync(node, address, present).ConfigureAwait(false))
                 return await FailAsync(ExitCodes.Refused, Elsewhere(address)).ConfigureAwait(false);
             if (present is null)
@@ -246,7 +246,7 @@ internal static class StateCommand
     {
         for (int left = MaxStops; ; left--)
         {
-            Pid? owner = await node.States.ChangeAsync(address, change).ConfigureAwait(false);
+            Pid? owner = await node.Admin.States.ChangeAsync(address, change).ConfigureAwait(false);
             if (owner is not { } pid || !stops || address.IsSingleton || left == 0)
                 return owner;
             // The next process may start before the change. Then that one is ended too.
@@ -264,7 +264,7 @@ internal static class StateCommand
             StreamWriter output = new(Console.OpenStandardOutput(), bufferSize: 1 << 16) { NewLine = "\n" };
             await using (output.ConfigureAwait(false))
             {
-                await foreach (StateInfo state in node.States.ListAsync(cancellationToken).ConfigureAwait(false))
+                await foreach (StateInfo state in node.Admin.States.ListAsync(cancellationToken).ConfigureAwait(false))
                     await output.WriteLineAsync(StateLine.Write(state)).ConfigureAwait(false);
             }
 
@@ -280,7 +280,7 @@ internal static class StateCommand
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
             bool replaces = parsed.GetValue(replace);
-            Dictionary<string, string> stores = await node.States.GetStoresAsync().ConfigureAwait(false);
+            Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
             using StreamReader input = new(Console.OpenStandardInput());
             int saved = 0,
                 refused = 0;
@@ -335,7 +335,7 @@ internal static class StateCommand
         try
         {
             Pid? owner = await node
-                .States.ChangeAsync(address, present =>
+                .Admin.States.ChangeAsync(address, present =>
                 {
                     // An empty record is what a process leaves that has deleted its state and then crashed.
                     bool isSame =
@@ -374,7 +374,7 @@ internal static class StateCommand
 
     /// <summary>Whether the class of a name has its states in an <see cref="IStateStore"/>.</summary>
     private static async Task<bool> IsElsewhereAsync(PaxtorNode node, StateAddress address, StateRecord? record) =>
-        (await node.States.GetStoresAsync().ConfigureAwait(false)).ContainsKey(
+        (await node.Admin.States.GetStoresAsync().ConfigureAwait(false)).ContainsKey(
             record is { Class.Length: > 0 } ? record.Class : KeyText.LeadingText(address.Key.Encoded) ?? ""
         );
 

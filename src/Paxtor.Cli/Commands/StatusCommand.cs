@@ -104,7 +104,7 @@ internal static class StatusCommand
     {
         try
         {
-            return await node.GetCredentialUseAsync().ConfigureAwait(false);
+            return await node.Admin.GetCredentialUseAsync().ConfigureAwait(false);
         }
         catch (QuorumUnavailableException)
         {

@@ -50,7 +50,7 @@ internal static class TokensCommand
         Command command = new("show", ShowDescription) { json };
         ClientAction.Set(command, async (node, parsed, _) =>
         {
-            TokenState state = await node.GetTokensAsync().ConfigureAwait(false);
+            TokenState state = await node.Admin.GetTokensAsync().ConfigureAwait(false);
             if (parsed.GetValue(json))
                 Output.Json(state);
             else
@@ -87,7 +87,7 @@ internal static class TokensCommand
         Command command = new("raise", RaiseDescription) { above, json };
         ClientAction.Set(command, async (node, parsed, _) =>
         {
-            (TokenState state, bool raised) = await node.RaiseTokensAsync(parsed.GetValue(above)).ConfigureAwait(false);
+            (TokenState state, bool raised) = await node.Admin.RaiseTokensAsync(parsed.GetValue(above)).ConfigureAwait(false);
             if (parsed.GetValue(json))
                 Output.Json(
                     new

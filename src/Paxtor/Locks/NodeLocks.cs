@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation;
 using Paxtor.Loop;
+using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -169,11 +170,11 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
         }
         catch (NoQuorumException e)
         {
-            throw new QuorumUnavailableException(
+            throw StoreErrors.Unavailable(
+                e,
                 key == default
                     ? "There is no quorum to ask about locks."
-                    : $"There is no quorum to ask about the lock {key}.",
-                e
+                    : $"There is no quorum to ask about the lock {key}."
             );
         }
         catch (InvalidStoreRequestException e)

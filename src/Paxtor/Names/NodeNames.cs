@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Loop;
 using Paxtor.Processes;
+using Paxtor.Store;
 
 namespace Paxtor.Names;
 
@@ -255,13 +256,9 @@ internal sealed class NodeNames : INames
                 .RunAsync(service.Runtime, cancellationToken)
                 .ConfigureAwait(OwnContext.IsCurrent);
         }
-        catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+        catch (StoreException e) when (StoreErrors.ToPublic(e, "There is no quorum to ask about names.") is { } error)
         {
-            throw new QuorumUnavailableException("There is no quorum to ask about names.", e);
-        }
-        catch (PermissionDeniedException e)
-        {
-            throw new AccessDeniedException(e.Message);
+            throw error;
         }
     }
 }

@@ -12,6 +12,7 @@ using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Voter;
 using Paxtor.Sessions;
+using Paxtor.Store;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;
@@ -182,7 +183,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         }
         catch (NoQuorumException e)
         {
-            throw new QuorumUnavailableException("There is no quorum to read the cluster's state.", e);
+            throw StoreErrors.Unavailable(e, "There is no quorum to read the cluster's state.");
         }
 
         BackupFile.Write(file, takenAt, state!.Revision, state.Encode());

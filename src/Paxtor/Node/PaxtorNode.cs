@@ -6,7 +6,7 @@ using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Node;
 using Paxtor.Processes;
-using Paxtor.Sessions;
+using Paxtor.Store;
 using Paxtor.Transport;
 
 namespace Paxtor;
@@ -27,7 +27,6 @@ public sealed class PaxtorNode : IAsyncDisposable
     private readonly DeferredLocks deferredLocks;
     private readonly DeferredProcesses deferredProcesses = new();
     private readonly NodeNames deferredNames;
-    private readonly ClusterReporter reporter;
     private NodeRuntime? runtime;
     private Task? starting;
     private bool disposed;
@@ -40,12 +39,8 @@ public sealed class PaxtorNode : IAsyncDisposable
         this.loggers = new GuardedLoggerFactory(loggers);
         deferredNames = new NodeNames(settings.Declarations, deferredProcesses);
         deferredLocks = new DeferredLocks(this.loggers.CreateLogger("Paxtor.Node"));
-        reporter = new ClusterReporter(
-            settings.Name,
-            settings.Security.Access,
-            this.loggers.CreateLogger("Paxtor.Audit")
-        );
-        Quorum = new PaxtorQuorum(() => Runtime ?? throw new InvalidOperationException("The node has not started."));
+        Admin = new ClusterAdmin(this, settings, () => Started, this.loggers);
+        Quorum = new PaxtorQuorum(() => Started);
     }
 
     /// <summary>The node's name, <c>name@host</c>.</summary>
@@ -79,6 +74,9 @@ public sealed class PaxtorNode : IAsyncDisposable
             0,
             deferredLocks.Failure?.Message
         );
+
+    /// <summary>The commands of operators.</summary>
+    internal ClusterAdmin Admin { get; }
 
     /// <summary>The name of the store that the nodes use, such as <c>etcd</c>. Null with the embedded quorum.</summary>
     internal string? Engine => settings.Engine?.Name;
@@ -164,7 +162,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     /// <exception cref="InvalidOperationException">The node has not started.</exception>
     public IAsyncEnumerable<LockQueue> ListLocksAsync(CancellationToken cancellationToken = default) =>
-        (Runtime ?? throw new InvalidOperationException("The node has not started.")).ListLocksAsync(cancellationToken);
+        Started.ListLocksAsync(cancellationToken);
 
     /// <summary>
     /// Writes a backup of the running cluster. It contains everything that does not belong to a session, from one
@@ -181,94 +179,10 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// </exception>
     /// <exception cref="IOException">The file exists or cannot be written.</exception>
     public Task<long> BackupAsync(string file, CancellationToken cancellationToken = default) =>
-        (Runtime ?? throw new InvalidOperationException("The node has not started.")).BackupAsync(
+        Started.BackupAsync(
             file,
             cancellationToken
         );
-
-    /// <summary>Reads the greatest fencing token of the cluster so far.</summary>
-    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    internal Task<TokenState> GetTokensAsync() => OnStoreAsync(TokenState.ReadAsync);
-
-    /// <summary>See <see cref="TokenState.RaiseAsync"/>.</summary>
-    /// <exception cref="AccessDeniedException">The node's credential is not that of an operator.</exception>
-    /// <exception cref="QuorumUnavailableException">
-    /// There was no quorum. The call can be repeated without harm.
-    /// </exception>
-    internal Task<(TokenState State, bool Raised)> RaiseTokensAsync(long above) =>
-        OnStoreAsync(store => TokenState.RaiseAsync(store, above));
-
-    /// <summary>
-    /// Releases a lock by the command of an operator, whichever node holds it. The owner is treated as when its session
-    /// is lost: it gets the signal <see cref="LockHandle.Lost"/>, and with <see cref="OnLost.FailFast"/> its node ends
-    /// if it goes on. A request that waits fails with a <see cref="LockLostException"/>.
-    /// </summary>
-    /// <param name="key">The key of the lock.</param>
-    /// <param name="token">The <see cref="LockQueueEntry.Token"/> of the owner, or of the request that waits.</param>
-    /// <param name="cancellationToken">Ends the wait. The lock may be released nevertheless.</param>
-    /// <returns>True when the owner has left the queue. False if it had released the lock already.</returns>
-    /// <exception cref="AccessDeniedException">The node's credential is not that of an operator.</exception>
-    /// <exception cref="NodeUnreachableException">
-    /// The owner's node cannot be reached. The lock is held as before.
-    /// </exception>
-    /// <exception cref="ContractException">The owner's node runs an older version.</exception>
-    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    /// <exception cref="TimeoutException">
-    /// The owner's node has not released the lock in time. It may do so later.
-    /// </exception>
-    internal Task<bool> ReleaseLockAsync(LockKey key, long token, CancellationToken cancellationToken = default)
-    {
-        key.ThrowIfDefault();
-        return OnStoreAsync(_ => Runtime!.Commands.ReleaseLockAsync(key, token)).WaitAsync(cancellationToken);
-    }
-
-    /// <summary>
-    /// Moves all names of a node to other nodes, for its maintenance. The node stays in the cluster, and takes no new
-    /// names until it restarts or <see cref="TakeNamesAsync"/> is called. Calls of the names wait and are answered.
-    /// </summary>
-    /// <param name="node">The node, <c>name@host</c> or only <c>name</c>.</param>
-    /// <param name="cancellationToken">Ends the wait. The names move on.</param>
-    /// <returns>The number of names that have moved.</returns>
-    /// <exception cref="AccessDeniedException">This node's credential is not that of an operator.</exception>
-    /// <exception cref="NodeUnreachableException">
-    /// The node has no session or cannot be reached, or has ended meanwhile.
-    /// </exception>
-    /// <exception cref="ContractException">
-    /// Some names stay, because no other node takes them. Or the node runs an older version.
-    /// </exception>
-    internal Task<int> MoveNamesAsync(string node, CancellationToken cancellationToken = default) =>
-        OnStoreAsync(_ => Runtime!.Commands.MoveNamesAsync(node)).WaitAsync(cancellationToken);
-
-    /// <summary>Lets a node take names again after <see cref="MoveNamesAsync"/>.</summary>
-    /// <inheritdoc cref="MoveNamesAsync"/>
-    internal Task TakeNamesAsync(string node, CancellationToken cancellationToken = default) =>
-        OnStoreAsync(async _ =>
-            {
-                await Runtime!.Commands.TakeNamesAsync(node).ConfigureAwait(false);
-                return true;
-            })
-            .WaitAsync(cancellationToken);
-
-    /// <summary>Reads which nodes accept the secrets or authorities of this node, and others.</summary>
-    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    internal Task<IReadOnlyList<CredentialUse>> GetCredentialUseAsync() =>
-        OnStoreAsync(store => CredentialUse.ReadAsync(store, Name, settings.Security));
-
-    /// <summary>Reads what has happened in the cluster, and when silent sessions end.</summary>
-    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    internal Task<ClusterReport> GetReportAsync(CancellationToken cancellationToken) =>
-        OnStoreAsync(store => reporter.ReadAsync(store, Runtime!.History)).WaitAsync(cancellationToken);
-
-    /// <summary>Records a change that an operator is about to make. Call it before the change.</summary>
-    /// <param name="change">The change, such as "ada released the lock invoice".</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <exception cref="QuorumUnavailableException">There is no quorum. Do not make the change.</exception>
-    /// <exception cref="AccessDeniedException">The node's credential only allows reading.</exception>
-    internal Task RecordAsync(string change, CancellationToken cancellationToken) =>
-        OnStoreAsync(store => reporter.RecordAsync(store, Runtime!.History, change)).WaitAsync(cancellationToken);
-
-    /// <summary>The states and reminders that the cluster stores.</summary>
-    internal StoredStates States => new(this);
 
     /// <summary>The failure that ended the node.</summary>
     internal NodeFailure? Failure => Runtime?.Failure;
@@ -280,6 +194,8 @@ public sealed class PaxtorNode : IAsyncDisposable
     internal bool IsStranded => Runtime is { IsStranded: true };
 
     private NodeRuntime? Runtime => Volatile.Read(ref runtime);
+
+    private NodeRuntime Started => Runtime ?? throw new InvalidOperationException("The node has not started.");
 
     /// <summary>
     /// Starts a node. This needs no quorum, so nodes can start in any order. Requests that need a quorum wait for it.
@@ -358,17 +274,13 @@ public sealed class PaxtorNode : IAsyncDisposable
     {
         try
         {
-            return await (Runtime ?? throw new InvalidOperationException("The node has not started."))
+            return await Started
                 .OnStoreAsync(action)
                 .ConfigureAwait(false);
         }
-        catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+        catch (StoreException e) when (StoreErrors.ToPublic(e) is { } error)
         {
-            throw new QuorumUnavailableException(e.Message, e);
-        }
-        catch (PermissionDeniedException e)
-        {
-            throw new AccessDeniedException(e.Message);
+            throw error;
         }
     }
 

@@ -186,7 +186,7 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
         using HttpResponseMessage answer = await client.SendAsync(request);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
         Assert.Contains(message, await MessageOf(answer), StringComparison.OrdinalIgnoreCase);
-        Assert.DoesNotContain((await node.GetReportAsync(CancellationToken.None)).Events, static e =>
+        Assert.DoesNotContain((await node.Admin.GetReportAsync(CancellationToken.None)).Events, static e =>
             e.Kind == Node.ClusterEventKind.Action
         );
     }

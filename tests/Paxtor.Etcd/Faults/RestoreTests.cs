@@ -142,7 +142,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
     {
         Match remedy = Match.Empty;
         await UntilAsync(() => (remedy = Remedy.Match(node.Status.Problem ?? "")).Success);
-        await node.RaiseTokensAsync(long.Parse(remedy.Groups["above"].Value, CultureInfo.InvariantCulture));
+        await node.Admin.RaiseTokensAsync(long.Parse(remedy.Groups["above"].Value, CultureInfo.InvariantCulture));
     }
 
     private static async Task WriteAsync(PaxtorNode node, int count)

@@ -30,10 +30,10 @@ public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
         Assert.StartsWith("crasher@127.0.0.1 was lost.", lost.Text, StringComparison.Ordinal);
         Assert.True(lost.IsLoss);
 
-        await watcher.RecordAsync("ada releases the lock\n\"a\"", limit.Token);
+        await watcher.Admin.RecordAsync("ada releases the lock\n\"a\"", limit.Token);
         ClusterEvent action = await EventAsync(watcher, static e => e.Kind == ClusterEventKind.Action);
         Assert.Equal((watcher.Name, "ada releases the lock?\"a\""), (action.Node, action.Text));
-        ClusterReport report = await watcher.GetReportAsync(limit.Token);
+        ClusterReport report = await watcher.Admin.GetReportAsync(limit.Token);
         Assert.Equal(report.Events.Count, report.Events.Select(static e => e.Id).Distinct().Count());
     }
 
@@ -58,7 +58,7 @@ public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
         while (true)
         {
-            if ((await node.GetReportAsync(limit.Token)).Events.FirstOrDefault(isWanted) is { } found)
+            if ((await node.Admin.GetReportAsync(limit.Token)).Events.FirstOrDefault(isWanted) is { } found)
                 return found;
             await timer.WaitForNextTickAsync(limit.Token);
         }

@@ -55,7 +55,7 @@ public sealed class AccessTests
         );
         Assert.Contains("member", error.Message);
         await Assert.ThrowsAsync<AccessDeniedException>(() => viewer.Names.RemoveAsync("writer"));
-        await Assert.ThrowsAsync<AccessDeniedException>(() => viewer.RaiseTokensAsync(1L << 50));
+        await Assert.ThrowsAsync<AccessDeniedException>(() => viewer.Admin.RaiseTokensAsync(1L << 50));
         await Assert.ThrowsAsync<AccessDeniedException>(() =>
             PidAsync(viewer, viewer.Names.Name("mine", ProcessSpec.For<Idle>()))
         );
@@ -268,7 +268,7 @@ public sealed class AccessTests
                 )
                 .Discard()
         );
-        await cluster.Nodes[0]!.RaiseTokensAsync(1L << 50);
+        await cluster.Nodes[0]!.Admin.RaiseTokensAsync(1L << 50);
         Assert.Single(cluster.Log.Lines, l =>
             l.Contains($"{member.Name} (member, from 127.0.0.1:")
             && l.Contains(") removed the permanent name \"writer\".")

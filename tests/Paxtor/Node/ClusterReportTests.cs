@@ -40,7 +40,7 @@ public sealed class ClusterReportTests : IDisposable
             e.Kind == ClusterEventKind.Election && e.Node != leader && e.At > end.At
         );
         Assert.Contains(" leads", election.Text, StringComparison.Ordinal);
-        Assert.Contains(end.Id, (await viewer.GetReportAsync(limit.Token)).Events.Select(static e => e.Id));
+        Assert.Contains(end.Id, (await viewer.Admin.GetReportAsync(limit.Token)).Events.Select(static e => e.Id));
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class ClusterReportTests : IDisposable
     {
         await using LoopbackCluster cluster = await StartAsync();
         PaxtorNode member = await cluster.ClientAsync(Of(AccessRole.Member, "orders/"));
-        await member.RecordAsync("ada released the lock \"a\"\nn1 (operator) left", limit.Token);
+        await member.Admin.RecordAsync("ada released the lock \"a\"\nn1 (operator) left", limit.Token);
         ClusterEvent action = await EventAsync(member, static e => e.Kind == ClusterEventKind.Action);
         Assert.Equal((member.Name, "ada released the lock \"a\"?n1 (operator) left"), (action.Node, action.Text));
         string line = Assert.Single(cluster.Log.Lines, static l => l.Contains("ada released"));
@@ -56,14 +56,14 @@ public sealed class ClusterReportTests : IDisposable
         Assert.Contains("reports: ada released the lock \"a\"?n1 (operator) left.", line);
 
         PaxtorNode viewer = await cluster.ClientAsync(Of(AccessRole.Viewer));
-        await Assert.ThrowsAsync<AccessDeniedException>(() => viewer.RecordAsync("eve was here", limit.Token));
+        await Assert.ThrowsAsync<AccessDeniedException>(() => viewer.Admin.RecordAsync("eve was here", limit.Token));
         Assert.DoesNotContain(cluster.Log.Lines, static l => l.Contains("eve was here"));
 
         // An action that nobody can look up later must not be made.
         await cluster.KillAsync(0);
         await cluster.KillAsync(1);
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => member.RecordAsync("too late", limit.Token));
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => viewer.GetReportAsync(limit.Token));
+        await Assert.ThrowsAsync<QuorumUnavailableException>(() => member.Admin.RecordAsync("too late", limit.Token));
+        await Assert.ThrowsAsync<QuorumUnavailableException>(() => viewer.Admin.GetReportAsync(limit.Token));
     }
 
     /// <summary>With an older leader, which would not notice the note, the node logs them too.</summary>
@@ -72,7 +72,7 @@ public sealed class ClusterReportTests : IDisposable
     {
         await using TestCluster cluster = new();
         PaxtorNode node = await cluster.StartNodeAsync();
-        await node.RecordAsync("ada released\nit", limit.Token);
+        await node.Admin.RecordAsync("ada released\nit", limit.Token);
         ClusterEvent action = await EventAsync(node, static e => e.Kind == ClusterEventKind.Action);
         Assert.Equal((node.Name, "ada released?it"), (action.Node, action.Text));
 
@@ -108,7 +108,7 @@ public sealed class ClusterReportTests : IDisposable
         while (true)
         {
             await timer.WaitForNextTickAsync(limit.Token);
-            if (await node.GetReportAsync(limit.Token) is var report && isWanted(report))
+            if (await node.Admin.GetReportAsync(limit.Token) is var report && isWanted(report))
                 return report;
         }
     }

@@ -52,7 +52,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
         foreach (string name in Shuffled())
         {
             Write(name, "secret", next);
-            await UntilAsync(async () => !(await nodes[Index(name)].GetCredentialUseAsync())[0].Id.Equals(Id(old)));
+            await UntilAsync(async () => !(await nodes[Index(name)].Admin.GetCredentialUseAsync())[0].Id.Equals(Id(old)));
         }
 
         await UntilAcceptedAsync(Id(old), by: 0);
@@ -179,7 +179,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
     }
 
     private async Task<CredentialUse?> UseOf(string id) =>
-        (await nodes[0].GetCredentialUseAsync()).FirstOrDefault(u => u.Id == id);
+        (await nodes[0].Admin.GetCredentialUseAsync()).FirstOrDefault(u => u.Id == id);
 
     private Task UntilAcceptedAsync(string id, int by) =>
         UntilAsync(async () =>

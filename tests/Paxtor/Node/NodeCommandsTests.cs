@@ -48,12 +48,12 @@ public sealed class NodeCommandsTests
         {
             await using LockHandle held = await owner.Locks.AcquireAsync("k", Wait.Limit);
             Task<LockHandle> next = cluster.Nodes[1]!.Locks.AcquireAsync("k", Wait.Limit);
-            Assert.True(await asks.ReleaseLockAsync("k", held.Token));
+            Assert.True(await asks.Admin.ReleaseLockAsync("k", held.Token));
             Assert.True(held.Lost.IsCancellationRequested);
             await using LockHandle got = await next;
             Assert.True(got.Token > held.Token);
             Assert.Contains("operator", Assert.Throws<LockLostException>(held.ThrowIfLost).Message);
-            Assert.False(await asks.ReleaseLockAsync("k", held.Token));
+            Assert.False(await asks.Admin.ReleaseLockAsync("k", held.Token));
             Assert.True(got.IsHeld);
             Assert.Contains(cluster.Log.Lines, l =>
                 l.Contains($"An operator at {asks.Name} has released the lock \"k\"")
@@ -70,7 +70,7 @@ public sealed class NodeCommandsTests
         {
             PaxtorNode client = await cluster.ClientAsync(Secret.Derive(new PeerAccess(role)).Reveal());
             AccessDeniedException error = await Assert.ThrowsAsync<AccessDeniedException>(() =>
-                client.ReleaseLockAsync("k", held.Token)
+                client.Admin.ReleaseLockAsync("k", held.Token)
             );
             Assert.Contains($"credential of a {role.ToString().ToLowerInvariant()}", error.Message);
             Assert.Contains("that of an operator", error.Message);
@@ -124,7 +124,7 @@ public sealed class NodeCommandsTests
         }
 
         NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() =>
-            operators.ReleaseLockAsync("k", held.Token)
+            operators.Admin.ReleaseLockAsync("k", held.Token)
         );
         Assert.Contains("its session ends within 60 s, and the lock with it", error.Message);
         await operators.OnStoreAsync(async store =>
@@ -133,7 +133,7 @@ public sealed class NodeCommandsTests
             return true;
         });
         await using LockHandle next = await operators.Locks.AcquireAsync("k", Wait.Limit);
-        Assert.False(await operators.ReleaseLockAsync("k", held.Token));
+        Assert.False(await operators.Admin.ReleaseLockAsync("k", held.Token));
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class NodeCommandsTests
         await LoopbackCluster.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 }, "the connection");
         remoting.LinkOf(old.Name)!.Version = 1;
         ContractException error = await Assert.ThrowsAsync<ContractException>(() =>
-            operators.ReleaseLockAsync("k", held.Token)
+            operators.Admin.ReleaseLockAsync("k", held.Token)
         );
         Assert.Contains($"{old.Name} runs an older version", error.Message);
         Assert.True(held.IsHeld);
@@ -168,7 +168,7 @@ public sealed class NodeCommandsTests
         }
 
         ContractException error = await Assert.ThrowsAsync<ContractException>(() =>
-            operators.ReleaseLockAsync("k", held.Token)
+            operators.Admin.ReleaseLockAsync("k", held.Token)
         );
         Assert.Contains($"{old.Name} runs an older version", error.Message);
         Assert.True(held.IsHeld);
@@ -185,9 +185,9 @@ public sealed class NodeCommandsTests
         }
 
         NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() =>
-            cluster.Nodes[0]!.MoveNamesAsync("web")
+            cluster.Nodes[0]!.Admin.MoveNamesAsync("web")
         );
         Assert.Contains("web can be web@a or web@b", error.Message);
-        Assert.Equal(0, await cluster.Nodes[0]!.MoveNamesAsync("web@b"));
+        Assert.Equal(0, await cluster.Nodes[0]!.Admin.MoveNamesAsync("web@b"));
     }
 }

@@ -145,7 +145,7 @@ public sealed class OwnersStopFirstTests
                     allBegun.SetResult();
                 allBegun.Task.Wait(Wait.Limit * 2);
             });
-        await node.RaiseTokensAsync(1_000_000);
+        await node.Admin.RaiseTokensAsync(1_000_000);
         await allBegun.Task.WaitAsync(Wait.Limit);
         Assert.Equal(0, early);
         GC.KeepAlive(held);

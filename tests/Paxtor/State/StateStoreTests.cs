@@ -105,7 +105,7 @@ public sealed class StateStoreTests
             await ledger.ReadAsync()
         );
         Assert.Contains("paxtor tokens raise", error.Message, StringComparison.Ordinal);
-        await nodes["a"].RaiseTokensAsync(greater);
+        await nodes["a"].Admin.RaiseTokensAsync(greater);
         Assert.Equal(["one"], await ledger.ReadAsync());
     }
 

@@ -14,7 +14,7 @@ public sealed class StoredStatesTests
     public async Task Reminder_MovesTheKeyThatWakesItsName()
     {
         await using Nodes nodes = await Nodes.StartAsync();
-        StoredStates states = nodes["a"].States;
+        StoredStates states = nodes["a"].Admin.States;
         StateAddress ada = new(LockKey.Tuple("ledger.v1", "ada"), IsSingleton: false);
         StateRecord record = new() { Reminders = [new ReminderRecord("weekly", Weekly, 1)], Start = new byte[1] };
 
@@ -34,7 +34,7 @@ public sealed class StoredStatesTests
     public async Task Singleton_KeepsItsState_WhileANodeHasItsLock()
     {
         await using Nodes nodes = await Nodes.StartAsync();
-        StoredStates states = nodes["a"].States;
+        StoredStates states = nodes["a"].Admin.States;
         StateAddress report = new("report", IsSingleton: true);
         StateRecord record = new() { Value = new byte[1] };
         LockHandle held = await nodes["b"].Locks.AcquireAsync("report");
@@ -54,9 +54,9 @@ public sealed class StoredStatesTests
         await using Nodes nodes = await Nodes.StartAsync();
         StateRecord record = new() { Value = new byte[60_000] };
         await Parallel.ForAsync(0, 150, async (i, _) =>
-            Assert.Null(await nodes["a"].States.ChangeAsync(new StateAddress(i, IsSingleton: i % 2 == 0), _ => record))
+            Assert.Null(await nodes["a"].Admin.States.ChangeAsync(new StateAddress(i, IsSingleton: i % 2 == 0), _ => record))
         );
-        List<StateInfo> all = await nodes["b"].States.ListAsync().ToListAsync();
+        List<StateInfo> all = await nodes["b"].Admin.States.ListAsync().ToListAsync();
         Assert.Equal(
             Enumerable.Range(0, 150).Select(static i => new StateAddress(i, IsSingleton: i % 2 == 0)).ToHashSet(),
             all.Select(static s => s.Address).ToHashSet()

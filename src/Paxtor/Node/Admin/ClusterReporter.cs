@@ -16,14 +16,14 @@ internal sealed partial class ClusterReporter(string node, PeerAccess access, IL
     private ClusterEvent[] shown = [];
     private ReportQuestion known;
 
-    /// <summary>See <see cref="PaxtorNode.GetReportAsync"/>.</summary>
+    /// <summary>See <see cref="ClusterAdmin.GetReportAsync"/>.</summary>
     public async ValueTask<ClusterReport> ReadAsync(ICoordinationStore store, MemberHistory? history) =>
         history is not null ? ClusterReport.Empty with { Events = [.. history.Read().Select(Show)] }
         : await AskAsync(store).ConfigureAwait(false) is { } report
             ? new ClusterReport(shown, report.Sessions.ToDictionary(static s => s.Lease, static s => s.Left))
         : ClusterReport.Empty;
 
-    /// <summary>See <see cref="PaxtorNode.RecordAsync"/>.</summary>
+    /// <summary>See <see cref="ClusterAdmin.RecordAsync"/>.</summary>
     public async ValueTask<bool> RecordAsync(ICoordinationStore store, MemberHistory? history, string change)
     {
         // Voters of older versions would not notice the note.

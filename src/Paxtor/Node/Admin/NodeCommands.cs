@@ -46,7 +46,7 @@ internal sealed class NodeCommands : INodeCommands
 
     private NameEvacuation Evacuation => services.Names!.Evacuation;
 
-    /// <summary>See <see cref="PaxtorNode.ReleaseLockAsync"/>.</summary>
+    /// <summary>See <see cref="ClusterAdmin.ReleaseLockAsync"/>.</summary>
     public async ValueTask<bool> ReleaseLockAsync(LockKey key, long token)
     {
         CheckAccess();
@@ -79,7 +79,7 @@ internal sealed class NodeCommands : INodeCommands
         return result is not { Outcome: CommandOutcome.Nothing };
     }
 
-    /// <summary>See <see cref="PaxtorNode.MoveNamesAsync"/>.</summary>
+    /// <summary>See <see cref="ClusterAdmin.MoveNamesAsync"/>.</summary>
     public async ValueTask<int> MoveNamesAsync(string from)
     {
         CheckAccess();
@@ -112,7 +112,7 @@ internal sealed class NodeCommands : INodeCommands
         }
     }
 
-    /// <summary>See <see cref="PaxtorNode.TakeNamesAsync"/>.</summary>
+    /// <summary>See <see cref="ClusterAdmin.TakeNamesAsync"/>.</summary>
     public async ValueTask TakeNamesAsync(string to)
     {
         CheckAccess();

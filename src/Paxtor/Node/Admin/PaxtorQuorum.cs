@@ -2,6 +2,7 @@ using Paxtor.Coordination;
 using Paxtor.Node;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Membership;
+using Paxtor.Store;
 
 namespace Paxtor;
 
@@ -273,13 +274,10 @@ public sealed class PaxtorQuorum
                 .WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (NoQuorumException e)
+        // The caller handles an unknown outcome: the command may have taken effect.
+        catch (StoreException e) when (e is not OutcomeUnknownException && StoreErrors.ToPublic(e) is { } error)
         {
-            throw new QuorumUnavailableException(e.Message, e);
-        }
-        catch (PermissionDeniedException e)
-        {
-            throw new AccessDeniedException(e.Message);
+            throw error;
         }
         catch (InvalidStoreRequestException e) when (command is null)
         {
