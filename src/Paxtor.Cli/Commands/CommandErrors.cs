@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Unix;
+
 namespace Paxtor.Cli.Commands;
 
 /// <summary>
@@ -52,7 +54,7 @@ internal static class CommandErrors
         }
         catch (OperationCanceledException)
         {
-            return ExitCodes.SignalBase + Running.PosixSignals.SIGINT;
+            return ExitCodes.SignalBase + Libc.SIGINT;
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Paxtor.Foundation.Unix;
 using Paxtor.Node;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Storage;
@@ -83,7 +84,7 @@ internal static class QuorumRecoverCommand
                         !parsed.GetValue(yes)
                         && !await ConfirmAsync(found.Identity.NodeName, others).ConfigureAwait(false)
                     )
-                        return ExitCodes.SignalBase + Running.PosixSignals.SIGINT;
+                        return ExitCodes.SignalBase + Libc.SIGINT;
                     RecoveredCluster made = ClusterRecovery.Make(
                         PhysicalDisk.OpenDirectory(directory),
                         new StorageOptions(),

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Paxtor.Cli.Running;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 
@@ -103,7 +104,7 @@ internal sealed class CommandMap : IDisposable
 
         (int ended, int failed) = results.Counts;
         if (isUnread)
-            return ExitCodes.SignalBase + PosixSignals.SIGPIPE;
+            return ExitCodes.SignalBase + Libc.SIGPIPE;
         if (stopped is not null)
         {
             string total = options.Inputs.Count is { } count ? $" of {count - skipped}" : "";

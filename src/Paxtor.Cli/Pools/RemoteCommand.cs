@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Paxtor.Cli.Running;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 
@@ -61,7 +62,7 @@ internal static class RemoteCommand
             WorkingDirectory = DirectoryHere(directory),
         };
         using Process process = Process.Start(info)!;
-        using (cancellationToken.UnsafeRegister(_ => PosixSignals.Send(-process.Id, PosixSignals.SIGTERM), null))
+        using (cancellationToken.UnsafeRegister(_ => PosixSignals.Send(-process.Id, Libc.SIGTERM), null))
         {
             await Task.WhenAll(
                     ShowAsync(process.StandardOutput.BaseStream, Console.Out),

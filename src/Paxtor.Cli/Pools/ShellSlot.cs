@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Paxtor.Cli.Running;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 
@@ -81,7 +82,7 @@ internal sealed class ShellSlot : IDisposable
         bool timedOut = false;
         string? status;
         // SIGTERM ends the shell, too. Then its output closes, and the read below returns.
-        using (cancellationToken.UnsafeRegister(static s => Signal((Process)s!, PosixSignals.SIGTERM), running))
+        using (cancellationToken.UnsafeRegister(static s => Signal((Process)s!, Libc.SIGTERM), running))
         using (timeout is { } limit ? time.CreateTimer(_ => TimeUp(), null, limit, Timeout.InfiniteTimeSpan) : null)
             status = Ask(running, line);
         TimeSpan ran = time.GetElapsedTime(began);
@@ -104,7 +105,7 @@ internal sealed class ShellSlot : IDisposable
         void TimeUp()
         {
             timedOut = true;
-            Signal(running, PosixSignals.SIGTERM);
+            Signal(running, Libc.SIGTERM);
         }
     }
 
@@ -153,11 +154,11 @@ internal sealed class ShellSlot : IDisposable
     private int End()
     {
         Process ending = shell!;
-        Signal(ending, PosixSignals.SIGTERM);
+        Signal(ending, Libc.SIGTERM);
         ending.WaitForExit();
         for (int i = 0; i < Farewell.TotalMilliseconds / PauseMs && PosixSignals.Exists(-ending.Id); i++)
             never.Wait(PauseMs);
-        Signal(ending, PosixSignals.SIGKILL);
+        Signal(ending, Libc.SIGKILL);
         int code = ending.ExitCode;
         Forget();
         return code;

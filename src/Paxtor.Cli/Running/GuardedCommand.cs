@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
 
@@ -55,7 +56,7 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
             _ =>
             {
                 killer.Change(OperatingSystem.IsWindows() ? TimeSpan.Zero : killAfter, Timeout.InfiniteTimeSpan);
-                PosixSignals.Send(id, PosixSignals.SIGTERM);
+                PosixSignals.Send(id, Libc.SIGTERM);
             },
             null
         );

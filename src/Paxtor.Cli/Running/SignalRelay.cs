@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
 
@@ -18,10 +19,10 @@ internal sealed partial class SignalRelay : IDisposable
     /// <param name="stop">Cancelled by a signal that may have come before this object existed.</param>
     public SignalRelay(Action<int, bool> relay, CancellationToken stop)
     {
-        Catch(PosixSignal.SIGTERM, PosixSignals.SIGTERM);
-        Catch(PosixSignal.SIGHUP, PosixSignals.SIGHUP);
-        Catch(PosixSignal.SIGINT, PosixSignals.SIGINT);
-        Catch(PosixSignal.SIGQUIT, PosixSignals.SIGQUIT);
+        Catch(PosixSignal.SIGTERM, Libc.SIGTERM);
+        Catch(PosixSignal.SIGHUP, Libc.SIGHUP);
+        Catch(PosixSignal.SIGINT, Libc.SIGINT);
+        Catch(PosixSignal.SIGQUIT, Libc.SIGQUIT);
         if (OperatingSystem.IsLinux())
         {
             // ABRT, USR1, USR2, ALRM, STKFLT, XCPU, XFSZ, VTALRM, PROF, IO, PWR, SYS. Those of faults are .NET's.
@@ -37,7 +38,7 @@ internal sealed partial class SignalRelay : IDisposable
             _ =>
             {
                 if (!relayed)
-                    relay(PosixSignals.SIGTERM, false);
+                    relay(Libc.SIGTERM, false);
             },
             null
         );
@@ -46,9 +47,9 @@ internal sealed partial class SignalRelay : IDisposable
             registrations.Add(PosixSignalRegistration.Create(signal, context =>
                 {
                     context.Cancel = true;
-                    if (number is PosixSignals.SIGINT or PosixSignals.SIGTERM)
+                    if (number is Libc.SIGINT or Libc.SIGTERM)
                         relayed = true;
-                    relay(number, number is PosixSignals.SIGINT or PosixSignals.SIGQUIT && IsInForeground());
+                    relay(number, number is Libc.SIGINT or Libc.SIGQUIT && IsInForeground());
                 }));
     }
 
@@ -60,7 +61,7 @@ internal sealed partial class SignalRelay : IDisposable
 
     /// <summary>Whether standard input is a terminal whose keys signal this process.</summary>
     private static bool IsInForeground() =>
-        OperatingSystem.IsLinux() ? ForegroundGroup(0) == PosixSignals.OwnGroup() : !Console.IsInputRedirected;
+        OperatingSystem.IsLinux() ? ForegroundGroup(0) == Libc.OwnGroup() : !Console.IsInputRedirected;
 
     [LibraryImport("libc", EntryPoint = "__libc_current_sigrtmin")]
     private static partial int FirstRealTimeSignal();

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Foundation.Files;
 
@@ -13,7 +14,7 @@ internal readonly partial record struct FileOwner(uint User, uint Group)
     {
         const int emptyPath = 0x1000;
         const uint userAndGroup = 0x18;
-        return OperatingSystem.IsLinux() && Statx(file, "", emptyPath, userAndGroup, out FileStatus status) == 0
+        return OperatingSystem.IsLinux() && Libc.GetStatus(file, "", emptyPath, userAndGroup, out Libc.FileStatus status) == 0
             ? new FileOwner(status.User, status.Group)
             : null;
     }
@@ -21,22 +22,7 @@ internal readonly partial record struct FileOwner(uint User, uint Group)
     /// <summary>Makes this the owner of an open file. Only root may do it; otherwise nothing happens.</summary>
     public void Take(SafeFileHandle file) => _ = ChangeOwner(file, User, Group);
 
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Statx(SafeFileHandle file, string path, int flags, uint mask, out FileStatus status);
-
     [LibraryImport("libc", EntryPoint = "fchown")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
-
-    /// <summary>The C structure <c>statx</c>, which is the same on all architectures of Linux.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct FileStatus
-    {
-        [FieldOffset(20)]
-        public uint User;
-
-        [FieldOffset(24)]
-        public uint Group;
-    }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Pool.Workers;
 
@@ -13,7 +14,6 @@ internal sealed partial class KernelKillTimer : IDisposable
 {
     private const int ClockBootTime = 7;
     private const int ByAbsoluteTime = 1;
-    private const int SIGKILL = 9;
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     private readonly Lock gate = new();
@@ -30,7 +30,7 @@ internal sealed partial class KernelKillTimer : IDisposable
             return null;
         try
         {
-            SignalEvent kill = new() { Signal = SIGKILL };
+            SignalEvent kill = new() { Signal = Libc.SIGKILL };
             return Create(ClockBootTime, ref kill, out nint timer) == 0 ? new KernelKillTimer(timer) : null;
         }
         catch (EntryPointNotFoundException)

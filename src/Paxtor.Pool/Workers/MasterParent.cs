@@ -1,4 +1,4 @@
-using System.Globalization;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Pool.Workers;
 
@@ -41,13 +41,11 @@ internal sealed class MasterParent
     {
         try
         {
-            // The name, in parentheses, may contain spaces. The state follows, and then the parent.
-            string stat = File.ReadAllText($"/proc/{process.ToString(CultureInfo.InvariantCulture)}/stat");
-            return int.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[1], CultureInfo.InvariantCulture);
+            return ProcessStat.Read(process)?.Parent ?? 0;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or OutOfMemoryException)
+        catch (OutOfMemoryException)
         {
-            // The process is gone, or jobs have taken all memory.
+            // Jobs have taken all memory.
             return 0;
         }
     }

@@ -1,14 +1,13 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Pool.Workers;
 
 /// <summary>System calls that .NET does not offer.</summary>
 internal static partial class Posix
 {
-    public const int SIGKILL = 9;
-
     /// <summary>The greatest mark of a thread.</summary>
     public const int MarkMax = 0x1FF;
 
@@ -37,7 +36,7 @@ internal static partial class Posix
     /// it do not reach it.
     /// </summary>
     /// <returns>Whether it leads a process group now.</returns>
-    public static bool BecomeLeader() => SetSid() > 0 || GetProcessGroup() == Environment.ProcessId;
+    public static bool BecomeLeader() => Libc.NewSession() > 0 || Libc.OwnGroup() == Environment.ProcessId;
 
     /// <summary>
     /// Kills a process, or a process group if the number is negative. It is no error if it is gone already.
@@ -47,11 +46,11 @@ internal static partial class Posix
         // 0 and -1 mean this process's own group and all processes. They must not be killed by accident.
         if (process is 0 or -1)
             throw new InvalidOperationException("Only a process or a group that is named can be killed.");
-        _ = Send(process, SIGKILL);
+        _ = Libc.Kill(process, Libc.SIGKILL);
     }
 
     /// <summary>Whether a process exists, or a process group if the number is negative.</summary>
-    public static bool Exists(int process) => Send(process, 0) == 0;
+    public static bool Exists(int process) => Libc.Kill(process, 0) == 0;
 
     /// <summary>Redirects standard output to standard error.</summary>
     /// <returns>A descriptor of the former standard output.</returns>
@@ -82,8 +81,8 @@ internal static partial class Posix
     /// <returns>The positions where the bytes begin and end.</returns>
     public static (long Start, long End) AppendTo(SafeFileHandle file, byte[] bytes)
     {
-        _ = Control(file, SetFlags, Append);
-        nint written = Math.Max(0, Write(file, bytes, (nuint)bytes.Length));
+        _ = Libc.ControlFile(file, SetFlags, Append);
+        nint written = Math.Max(0, Libc.Write(file, bytes, bytes.Length));
         long end = Seek(file, 0, FromCurrent);
         return (end - written, end);
     }
@@ -94,11 +93,11 @@ internal static partial class Posix
     /// </summary>
     public static void WriteError(string text)
     {
-        PollEntry error = new() { Descriptor = 2, Wanted = PollOut };
-        if (Poll(ref error, 1, 0) != 1 || (error.Got & PollOut) == 0)
+        Libc.PollEntry error = new() { Descriptor = 2, Wanted = PollOut };
+        if (Libc.Poll(ref error, 1, 0) != 1 || (error.Result & PollOut) == 0)
             return;
         byte[] bytes = System.Text.Encoding.UTF8.GetBytes(text);
-        _ = Write(2, bytes, (nuint)bytes.Length);
+        _ = Libc.Write(2, bytes, bytes.Length);
     }
 
     /// <summary>
@@ -124,27 +123,18 @@ internal static partial class Posix
     /// <summary>Closes standard input and a descriptor.</summary>
     public static void LetGo(int descriptor)
     {
-        int none = Open("/dev/null", ReadOnly);
+        int none = Libc.Open("/dev/null", ReadOnly);
         if (none >= 0)
         {
             _ = DuplicateTo(none, 0);
-            _ = Close(none);
+            _ = Libc.Close(none);
         }
 
-        _ = Close(descriptor);
+        _ = Libc.Close(descriptor);
     }
-
-    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
-    private static partial int Send(int process, int signal);
 
     [LibraryImport("libc", EntryPoint = "personality")]
     private static partial int Personality(int value);
-
-    [LibraryImport("libc", EntryPoint = "setsid")]
-    private static partial int SetSid();
-
-    [LibraryImport("libc", EntryPoint = "getpgrp")]
-    private static partial int GetProcessGroup();
 
     [LibraryImport("libc", EntryPoint = "fallocate")]
     private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);
@@ -155,33 +145,6 @@ internal static partial class Posix
     [LibraryImport("libc", EntryPoint = "dup2")]
     private static partial int DuplicateTo(int from, int to);
 
-    [LibraryImport("libc", EntryPoint = "close")]
-    private static partial int Close(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "poll")]
-    private static partial int Poll(ref PollEntry entry, nuint count, int timeoutMs);
-
-    [LibraryImport("libc", EntryPoint = "write")]
-    private static partial nint Write(int descriptor, [In] byte[] bytes, nuint count);
-
-    [LibraryImport("libc", EntryPoint = "write")]
-    private static partial nint Write(SafeFileHandle file, [In] byte[] bytes, nuint count);
-
     [LibraryImport("libc", EntryPoint = "lseek")]
     private static partial long Seek(SafeFileHandle file, long offset, int from);
-
-    [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int Control(SafeFileHandle file, int command, int value);
-
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
-
-    /// <summary>The C structure <c>pollfd</c>.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private struct PollEntry
-    {
-        public int Descriptor;
-        public short Wanted;
-        public short Got;
-    }
 }

@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text;
 using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Pool.Workers;
 
@@ -77,19 +77,11 @@ internal static class WorkerProcessTree
 
     private static (int Id, int Parent, long Started, int Mark) Read(int process)
     {
-        const int Parent = 1,
-            Started = 19;
         try
         {
-            // The name, in parentheses, may contain spaces.
-            string stat = File.ReadAllText($"/proc/{process}/stat");
-            string[] fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-            return (
-                process,
-                int.Parse(fields[Parent], CultureInfo.InvariantCulture),
-                long.Parse(fields[Started], CultureInfo.InvariantCulture),
-                Posix.ReadMark(File.ReadAllText($"/proc/{process}/personality"))
-            );
+            return ProcessStat.Read(process) is { } stat
+                ? (process, stat.Parent, stat.Started, Posix.ReadMark(File.ReadAllText($"/proc/{process}/personality")))
+                : (process, 0, 0, 0);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -98,28 +90,14 @@ internal static class WorkerProcessTree
         }
     }
 
-    private static IEnumerable<int> Find(string id)
-    {
-        foreach (string directory in Directory.EnumerateDirectories("/proc"))
-        {
-            if (
-                int.TryParse(
-                    Path.GetFileName(directory),
-                    NumberStyles.None,
-                    CultureInfo.InvariantCulture,
-                    out int process
-                ) && Has(directory, $"{Variable}={id}\0")
-            )
-                yield return process;
-        }
-    }
+    private static IEnumerable<int> Find(string id) => ProcessStat.AllIds().Where(p => Has(p, $"{Variable}={id}\0"));
 
-    private static bool Has(string directory, string entry)
+    private static bool Has(int process, string entry)
     {
         try
         {
             // Empty for a process that has ended, and only waits for its parent.
-            return File.ReadAllText(Path.Combine(directory, "environ"), Encoding.Latin1)
+            return File.ReadAllText($"/proc/{process}/environ", Encoding.Latin1)
                 .Contains(entry, StringComparison.Ordinal);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

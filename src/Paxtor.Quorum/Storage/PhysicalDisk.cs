@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Files;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Quorum.Storage;
 
@@ -237,7 +238,7 @@ internal sealed partial class PosixDirectory : IDisposable
             OperatingSystem.IsLinux() ? 0x80000
             : OperatingSystem.IsMacOS() ? 0x1000000
             : 0;
-        int descriptor = NativeOpen(directory, ReadOnly | closeOnExec);
+        int descriptor = Libc.Open(directory, ReadOnly | closeOnExec);
         if (descriptor < 0)
             throw Error($"The directory {directory} cannot be opened");
         handle = new SafeFileHandle(descriptor, ownsHandle: true);
@@ -266,9 +267,6 @@ internal sealed partial class PosixDirectory : IDisposable
         int code = Marshal.GetLastPInvokeError();
         return new IOException($"{what}: {Marshal.GetPInvokeErrorMessage(code)} (errno {code}).");
     }
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int NativeOpen(string path, int flags);
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int NativeSync(SafeFileHandle file);

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Transport;
 
@@ -19,14 +20,12 @@ namespace Paxtor.Transport;
 internal sealed partial class SocketPoller
 {
     private const int MaxEvents = 64;
-    private const int CloseOnExec = 0x80000;
     private const int Add = 1;
     private const int Delete = 2;
     private const uint In = 1;
     private const uint Out = 4;
     private const uint Broken = 0x8 | 0x10 | 0x2000; // an error, or the end of one or both directions
     private const uint EdgeTriggered = 1u << 31;
-    private const int Interrupted = 4;
 
     /// <summary>The offset of the id in an event: the struct is packed on x64 only.</summary>
     private static readonly int IdOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
@@ -103,7 +102,7 @@ internal sealed partial class SocketPoller
             || RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64)
         )
             return null;
-        int created = Create(CloseOnExec);
+        int created = Create(Libc.CloseOnExec);
         if (created < 0)
             return null;
         SocketPoller poller = new(created);
@@ -118,7 +117,7 @@ internal sealed partial class SocketPoller
         while (true)
         {
             int count = Wait(port, ref events[0], MaxEvents, loop is null ? -1 : 0);
-            if (count < 0 && Marshal.GetLastPInvokeError() is int error and not Interrupted)
+            if (count < 0 && Marshal.GetLastPInvokeError() is int error and not Libc.Interrupted)
                 throw new SocketException(error);
             for (int i = 0; i < count; i++)
             {

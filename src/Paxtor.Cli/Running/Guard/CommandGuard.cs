@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Unix;
 using Paxtor.Locks;
 using Paxtor.Sessions;
 
@@ -140,7 +141,7 @@ internal sealed class CommandGuard : IDisposable
             // All but those of faults, of the C library and of the garbage collector.
             BlockedSignals = ~ProgramStart.SetOf(4, 5, 6, 7, 8, 11, 32, 33, 34, 35),
             // While it is ignored, the kernel discards exit codes.
-            DefaultSignals = ProgramStart.SetOf(PosixSignals.SIGCHLD),
+            DefaultSignals = ProgramStart.SetOf(Libc.SIGCHLD),
         };
     }
 
@@ -177,7 +178,7 @@ internal sealed class CommandGuard : IDisposable
             long terminate = Math.Min(lostAt, held.Session.Deadline);
             // When the session is lost, the node waits only a little longer than EndsBeginUntil for the handle.
             long kill = Math.Min(terminate + Time.ToTimestamp(grace), held.Session.EndsBeginUntil);
-            PosixSignals.Send(guard, PosixSignals.SIGCONT);
+            PosixSignals.Send(guard, Libc.SIGCONT);
             if (sent != (terminate, kill))
                 channel!.Send(GuardMessageKind.Deadlines, terminate, kill);
             sent = (terminate, kill);
@@ -190,7 +191,7 @@ internal sealed class CommandGuard : IDisposable
         bool isStarted = false;
         // As the first process of a container, this one also gets orphans that are not the command's.
         int own = guard;
-        using (PosixSignalRegistration.Create((PosixSignal)PosixSignals.SIGCHLD, _ => PosixSignals.ReapOrphans(own)))
+        using (PosixSignalRegistration.Create((PosixSignal)Libc.SIGCHLD, _ => PosixSignals.ReapOrphans(own)))
         {
             while (channel!.TryReceive(out GuardMessage message))
             {
@@ -222,7 +223,7 @@ internal sealed class CommandGuard : IDisposable
         if (!isStarted)
             return Finish(NoGuard(program, "it has exited or was killed"));
         Say($"the guard of '{program}' ({GuardProcess.Name}) was killed; the command was killed too");
-        return Finish(ExitCodes.SignalBase + PosixSignals.SIGKILL);
+        return Finish(ExitCodes.SignalBase + Libc.SIGKILL);
     }
 
     private void KillOrphanedTree()
@@ -249,7 +250,7 @@ internal sealed class CommandGuard : IDisposable
     {
         if (guard == 0)
             return;
-        PosixSignals.Send(guard, PosixSignals.SIGKILL);
+        PosixSignals.Send(guard, Libc.SIGKILL);
         _ = PosixSignals.Reap(guard, waits: true, out _);
         guard = 0;
     }

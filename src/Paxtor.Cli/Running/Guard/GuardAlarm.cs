@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
@@ -12,7 +13,7 @@ internal sealed partial class GuardAlarm
 {
     private const int ClockBootTime = 7;
     private const int Absolute = 1;
-    private const int NonBlockingAndCloseOnExec = 0x800 | 0x80000;
+    private const int NonBlockingAndCloseOnExec = 0x800 | Libc.CloseOnExec;
     private const long NanosecondsPerSecond = 1_000_000_000;
 
     private readonly int signals;
@@ -22,11 +23,11 @@ internal sealed partial class GuardAlarm
     public GuardAlarm()
     {
         Span<ulong> set = new ulong[16];
-        set[0] = ProgramStart.SetOf(PosixSignals.SIGCHLD, PosixSignals.SIGCONT);
+        set[0] = ProgramStart.SetOf(Libc.SIGCHLD, Libc.SIGCONT);
         signals = SignalDescriptor(-1, set, NonBlockingAndCloseOnExec);
         // In struct sigevent, the signal follows a pointer. The zero after it means SIGEV_SIGNAL.
         Span<int> notice = new int[16];
-        notice[nint.Size / sizeof(int)] = PosixSignals.SIGCONT;
+        notice[nint.Size / sizeof(int)] = Libc.SIGCONT;
         if (signals < 0 || CreateTimer(ClockBootTime, notice, out timer) != 0)
             throw new Win32Exception(Marshal.GetLastPInvokeError());
     }
@@ -45,14 +46,11 @@ internal sealed partial class GuardAlarm
     {
         PosixSignals.WaitUntilReadable(signals, descriptor);
         Span<byte> pending = stackalloc byte[1024];
-        _ = Read(signals, pending, pending.Length);
+        _ = Libc.Read(signals, pending, pending.Length);
     }
 
     [LibraryImport("libc", EntryPoint = "signalfd", SetLastError = true)]
     private static partial int SignalDescriptor(int descriptor, ReadOnlySpan<ulong> set, int flags);
-
-    [LibraryImport("libc", EntryPoint = "read")]
-    private static partial nint Read(int descriptor, Span<byte> buffer, nint count);
 
     // Before glibc 2.34, only librt has the timers. Later versions and musl answer to that name too.
     [LibraryImport("librt.so.1", EntryPoint = "timer_create", SetLastError = true)]

@@ -1,16 +1,14 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Paxtor.Sessions;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
 
 /// <summary>
 /// One end of the socket between <c>paxtor lock</c> and its guard. Calls block. One thread sends at a time.
 /// </summary>
-internal sealed partial class GuardChannel(int descriptor) : IDisposable
+internal sealed class GuardChannel(int descriptor) : IDisposable
 {
-    private const int Interrupted = 4;
-
     public int Descriptor => descriptor;
 
     /// <summary>Sends a message. If the other process is gone, <see cref="TryReceive"/> reports it.</summary>
@@ -47,16 +45,16 @@ internal sealed partial class GuardChannel(int descriptor) : IDisposable
         return true;
     }
 
-    public void Dispose() => ProgramStart.Close(descriptor);
+    public void Dispose() => _ = Libc.Close(descriptor);
 
     private bool Read(Span<byte> bytes)
     {
         while (!bytes.IsEmpty)
         {
-            nint count = Read(descriptor, bytes, bytes.Length);
+            nint count = Libc.Read(descriptor, bytes, bytes.Length);
             if (count > 0)
                 bytes = bytes[(int)count..];
-            else if (count == 0 || Marshal.GetLastPInvokeError() != Interrupted)
+            else if (count == 0 || Marshal.GetLastPInvokeError() != Libc.Interrupted)
                 return false;
         }
 
@@ -67,17 +65,11 @@ internal sealed partial class GuardChannel(int descriptor) : IDisposable
     {
         while (!bytes.IsEmpty)
         {
-            nint count = Write(descriptor, bytes, bytes.Length);
+            nint count = Libc.Write(descriptor, bytes, bytes.Length);
             if (count >= 0)
                 bytes = bytes[(int)count..];
-            else if (Marshal.GetLastPInvokeError() != Interrupted)
+            else if (Marshal.GetLastPInvokeError() != Libc.Interrupted)
                 return;
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
-    private static partial nint Read(int descriptor, Span<byte> buffer, nint count);
-
-    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
-    private static partial nint Write(int descriptor, ReadOnlySpan<byte> buffer, nint count);
 }

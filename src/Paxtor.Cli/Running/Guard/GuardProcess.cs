@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Unix;
 using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
@@ -15,7 +15,7 @@ namespace Paxtor.Cli.Running;
 /// It has one thread of its own and writes no output, which could block. It uses neither <c>Console</c> nor
 /// <c>Process</c>: they make .NET handle signals and reap children. Times are nanoseconds of CLOCK_BOOTTIME.
 /// </remarks>
-internal sealed partial class GuardProcess(GuardChannel channel)
+internal sealed class GuardProcess(GuardChannel channel)
 {
     /// <summary>
     /// Its first argument, and its name in the process list. Without "paxtor" in it, <c>pkill -9 paxtor</c> does not
@@ -63,10 +63,10 @@ internal sealed partial class GuardProcess(GuardChannel channel)
         if (
             !OperatingSystem.IsLinux()
             || !int.TryParse(descriptor, CultureInfo.InvariantCulture, out int socket)
-            || Control(socket, SetDescriptorFlags, CloseOnExec) != 0
+            || Libc.ControlFile(socket, SetDescriptorFlags, CloseOnExec) != 0
         )
             return ExitCodes.Usage;
-        _ = Control(SetName, Name, 0, 0, 0);
+        _ = Libc.ControlProcess(SetName, Name, 0, 0, 0);
         // The wrapper warns if the system has no subreapers.
         _ = PosixSignals.AdoptOrphans();
         using GuardChannel channel = new(socket);
@@ -116,7 +116,7 @@ internal sealed partial class GuardProcess(GuardChannel channel)
     private int StartInWrappersGroup()
     {
         int id = new ProgramStart(Find(arguments[0]), arguments, environment).Run();
-        _ = NewSession();
+        _ = Libc.NewSession();
         return id;
     }
 
@@ -207,7 +207,7 @@ internal sealed partial class GuardProcess(GuardChannel channel)
         if (now >= kill)
         {
             if (exitCode is null)
-                PosixSignals.Send(command, PosixSignals.SIGKILL);
+                PosixSignals.Send(command, Libc.SIGKILL);
             _ = tree.Kill();
             if (!isUnkillable && now - kill > LeftoverGrace)
             {
@@ -221,22 +221,13 @@ internal sealed partial class GuardProcess(GuardChannel channel)
         if (!isTerminated && now >= terminate)
         {
             isTerminated = true;
-            int count = tree.Signal(PosixSignals.SIGTERM);
+            int count = tree.Signal(Libc.SIGTERM);
             if (count == 0 && exitCode is null)
-                PosixSignals.Send(command, PosixSignals.SIGTERM);
+                PosixSignals.Send(command, Libc.SIGTERM);
             if (count > 0 && !isLost)
                 channel.Send(GuardMessageKind.Leftovers, count);
         }
 
         return isTerminated ? kill : terminate;
     }
-
-    [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int Control(int descriptor, int command, int argument);
-
-    [LibraryImport("libc", EntryPoint = "prctl", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Control(int option, string value, nuint unused3, nuint unused4, nuint unused5);
-
-    [LibraryImport("libc", EntryPoint = "setsid")]
-    private static partial int NewSession();
 }

@@ -1,6 +1,4 @@
-using System.Buffers.Text;
-using System.Globalization;
-using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
 
@@ -11,10 +9,8 @@ namespace Paxtor.Cli.Running;
 /// <remarks>
 /// Zombies count as members: a process whose main thread has exited looks like one, and its other threads still run.
 /// </remarks>
-internal sealed partial class ProcessTree
+internal sealed class ProcessTree
 {
-    private const int CloseOnExec = 0x80000;
-
     /// <summary>The number of processes that a search reads before it looks at the newest one again.</summary>
     private const int NewestEvery = 8;
 
@@ -24,10 +20,7 @@ internal sealed partial class ProcessTree
     /// Whether <c>/proc</c> is that of this PID namespace. Otherwise its numbers mean other processes, and the tree
     /// appears empty.
     /// </summary>
-    public static bool IsVisible =>
-        Read("/proc/self/stat", stackalloc byte[16]) is var line
-        && Utf8Parser.TryParse(line, out int id, out _)
-        && id == Environment.ProcessId;
+    public static bool IsVisible => ProcessStat.IsOfThisNamespace;
 
     /// <summary>
     /// Leaves out the present descendants, and what they start. A shell passes its children on when it becomes this
@@ -59,7 +52,7 @@ internal sealed partial class ProcessTree
         bool found = false;
         Search(id =>
         {
-            PosixSignals.Send(id, PosixSignals.SIGKILL);
+            PosixSignals.Send(id, Libc.SIGKILL);
             found = true;
         });
         return found;
@@ -81,20 +74,12 @@ internal sealed partial class ProcessTree
             return;
         Dictionary<int, bool> known = new() { [Environment.ProcessId] = true };
         int count = 0;
-        foreach (string directory in Directory.EnumerateDirectories("/proc"))
+        foreach (int id in ProcessStat.AllIds())
         {
             // A process that forks and exits in a loop has another id long before a list of all has been read.
             if (count++ % NewestEvery == 0)
-                _ = IsMember(Newest());
-            if (
-                int.TryParse(
-                    Path.GetFileName(directory.AsSpan()),
-                    NumberStyles.None,
-                    CultureInfo.InvariantCulture,
-                    out int id
-                )
-            )
-                _ = IsMember(id);
+                _ = IsMember(ProcessStat.NewestId());
+            _ = IsMember(id);
         }
 
         bool IsMember(int id)
@@ -112,48 +97,6 @@ internal sealed partial class ProcessTree
         }
     }
 
-    /// <summary>
-    /// Reads field 4 of a process, see proc(5). Returns 0 if it is gone, or is only a further thread.
-    /// </summary>
-    private static int ParentOf(int id)
-    {
-        ReadOnlySpan<byte> line = Read(
-            $"/proc/{id.ToString(CultureInfo.InvariantCulture)}/stat",
-            stackalloc byte[1024]
-        );
-        // The name, field 2, is in brackets, and may itself contain blanks and brackets.
-        int at = line.LastIndexOf((byte)')');
-        if (at < 0)
-            return 0;
-        line = line[(at + ") S ".Length)..];
-        _ = Utf8Parser.TryParse(line, out int parent, out _);
-        // Field 38, the signal for the parent, is -1 for threads. The newest id may be one, also of this process.
-        for (int field = 4; field < 38; field++)
-            line = line[(line.IndexOf((byte)' ') + 1)..];
-        return line.StartsWith("-1"u8) ? 0 : parent;
-    }
-
-    /// <summary>Returns the id that the kernel has given out last: the last field of <c>/proc/loadavg</c>.</summary>
-    private static int Newest()
-    {
-        ReadOnlySpan<byte> line = Read("/proc/loadavg", stackalloc byte[128]);
-        return Utf8Parser.TryParse(line[(line.LastIndexOf((byte)' ') + 1)..], out int id, out _) ? id : 0;
-    }
-
-    /// <summary>Reads the start of a file; nothing if it is gone. An exception would take longer than a fork.</summary>
-    private static ReadOnlySpan<byte> Read(string path, Span<byte> buffer)
-    {
-        int file = Open(path, CloseOnExec);
-        if (file < 0)
-            return [];
-        nint count = Read(file, buffer, buffer.Length);
-        Sessions.ProgramStart.Close(file);
-        return buffer[..(int)Math.Max(count, 0)];
-    }
-
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "read")]
-    private static partial nint Read(int descriptor, Span<byte> buffer, nint count);
+    /// <summary>Returns 0 if the process is gone. Also for a thread: the newest id may be one of this process.</summary>
+    private static int ParentOf(int id) => ProcessStat.Read(id) is { IsThread: false } stat ? stat.Parent : 0;
 }

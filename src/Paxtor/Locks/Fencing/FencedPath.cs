@@ -1,11 +1,12 @@
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Locks;
 
 /// <summary>The file that a path leads to, so that all its names share one fencing token.</summary>
 /// <param name="File">The path of the file, without symbolic links. The file need not exist.</param>
 /// <param name="Links">The symbolic links that stand for the file itself, and not for a directory above it.</param>
-internal sealed partial record FencedPath(string File, IReadOnlyList<string> Links)
+internal sealed record FencedPath(string File, IReadOnlyList<string> Links)
 {
     /// <summary>The limit of Linux.</summary>
     private const int MaxLinks = 40;
@@ -54,11 +55,11 @@ internal sealed partial record FencedPath(string File, IReadOnlyList<string> Lin
         const int Regular = 0x8000;
         if (!OperatingSystem.IsLinux())
             return 0;
-        Status status;
+        Libc.FileStatus status;
         try
         {
             // fs.protected_symlinks stops at the links of other users in /tmp. Resolve would follow them.
-            if (GetStatus(CurrentDirectory, path, 0, TypeAndLinks, out status) != 0)
+            if (Libc.GetStatus(CurrentDirectory, path, 0, TypeAndLinks, out status) != 0)
                 return Marshal.GetLastPInvokeError() == AccessDenied
                     ? throw new UnauthorizedAccessException($"Access to the path '{path}' is denied.")
                     : 0;
@@ -83,19 +84,5 @@ internal sealed partial record FencedPath(string File, IReadOnlyList<string> Lin
         foreach (string part in path[root.Length..].Split(separators, StringSplitOptions.RemoveEmptyEntries).Reverse())
             parts.Push(part);
         return root.Length > 0 ? root : directory;
-    }
-
-    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int GetStatus(int directory, string path, int flags, uint mask, out Status status);
-
-    /// <summary><c>struct statx</c>, which is the same on all architectures.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private readonly struct Status
-    {
-        [FieldOffset(16)]
-        public readonly uint Links;
-
-        [FieldOffset(28)]
-        public readonly ushort Mode;
     }
 }

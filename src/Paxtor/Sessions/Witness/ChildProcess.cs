@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Sessions;
 
@@ -8,12 +9,8 @@ namespace Paxtor.Sessions;
 /// A child process with a socket as its standard input, and with other sockets that it inherits. .NET's
 /// <see cref="System.Diagnostics.Process"/> cannot give it sockets. Linux only.
 /// </summary>
-internal sealed partial class ChildProcess
+internal sealed class ChildProcess
 {
-    private const int SignalKill = 9;
-    private const int SignalUser1 = 10;
-    private const int SignalChild = 17;
-
     private readonly int id;
 
     private ChildProcess(int id, Socket input)
@@ -51,7 +48,7 @@ internal sealed partial class ChildProcess
                     .. sockets.Select(static (socket, i) => ((int)socket.DangerousGetHandle(), 3 + i)),
                 ],
                 // A shell that ignores the end of its children does not learn their exit codes.
-                DefaultSignals = ProgramStart.SetOf(SignalUser1, SignalChild),
+                DefaultSignals = ProgramStart.SetOf(Libc.SIGUSR1, Libc.SIGCHLD),
                 LeadsSession = true,
             };
             return new ChildProcess(start.Run(), input);
@@ -63,23 +60,17 @@ internal sealed partial class ChildProcess
         }
         finally
         {
-            ProgramStart.Close(far);
+            _ = Libc.Close(far);
         }
     }
 
     /// <summary>Waits until the process has ended, and frees its place in the system's list. Call it once.</summary>
-    public void Reap() => _ = Wait(id, 0, 0);
+    public void Reap() => _ = Libc.WaitForChild(id, out _, 0);
 
     /// <summary>Kills the process instead of waiting for its end. Call this or <see cref="Reap"/>.</summary>
     public void Kill()
     {
-        _ = Send(id, SignalKill);
+        _ = Libc.Kill(id, Libc.SIGKILL);
         Reap();
     }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Send(int process, int signal);
-
-    [LibraryImport("libc", EntryPoint = "waitpid")]
-    private static partial int Wait(int process, nint status, int options);
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Sessions;
 
@@ -21,7 +22,6 @@ internal sealed partial class ProgramStart(
 
     private const int UnixFamily = 1;
     private const int StreamType = 1;
-    private const int CloseOnExec = 0x80000;
     private const int DuplicateAbove = 1030;
     private const int ReadWrite = 2;
     private const short SetsSignals = 0x04 | 0x08;
@@ -62,12 +62,9 @@ internal sealed partial class ProgramStart(
     public static unsafe (int Near, int Far) SocketPair()
     {
         int* pair = stackalloc int[2];
-        Check(SocketPair(UnixFamily, StreamType | CloseOnExec, 0, pair) == 0 ? 0 : Marshal.GetLastPInvokeError());
+        Check(SocketPair(UnixFamily, StreamType | Libc.CloseOnExec, 0, pair) == 0 ? 0 : Marshal.GetLastPInvokeError());
         return (pair[0], pair[1]);
     }
-
-    /// <summary>Closes a descriptor.</summary>
-    public static void Close(int descriptor) => _ = CloseDescriptor(descriptor);
 
     /// <summary>Starts the program.</summary>
     /// <returns>Its process id.</returns>
@@ -123,7 +120,7 @@ internal sealed partial class ProgramStart(
             foreach (nint text in variables)
                 Marshal.FreeCoTaskMem(text);
             foreach (int copy in copies)
-                Close(copy);
+                _ = Libc.Close(copy);
         }
     }
 
@@ -138,7 +135,7 @@ internal sealed partial class ProgramStart(
 
     private static int Copy(int descriptor, int above)
     {
-        int copy = Control(descriptor, DuplicateAbove, above);
+        int copy = Libc.ControlFile(descriptor, DuplicateAbove, above);
         Check(copy < 0 ? Marshal.GetLastPInvokeError() : 0);
         return copy;
     }
@@ -151,12 +148,6 @@ internal sealed partial class ProgramStart(
 
     [LibraryImport("libc", EntryPoint = "socketpair", SetLastError = true)]
     private static unsafe partial int SocketPair(int family, int type, int protocol, int* pair);
-
-    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
-    private static partial int Control(int descriptor, int command, int argument);
-
-    [LibraryImport("libc", EntryPoint = "close")]
-    private static partial int CloseDescriptor(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "posix_spawnp", StringMarshalling = StringMarshalling.Utf8)]
     private static unsafe partial int Spawn(
