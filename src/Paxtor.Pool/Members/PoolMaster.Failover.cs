@@ -12,25 +12,16 @@ namespace Paxtor.Pool.Members;
 /// </summary>
 internal sealed partial class PoolMaster
 {
-    private const int StandbyCount = 2;
-
     /// <summary>Masters number the incarnations from here on, each above the one before.</summary>
     private const int TermShift = 20;
 
     /// <summary>The incarnation of a worker that does not run.</summary>
     private const long Missing = -1;
 
-    private static readonly TimeSpan VoteAgain = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan FirstStandbyPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestStandbyPause = TimeSpan.FromSeconds(30);
-
     /// <summary>For the time that the end of a worker itself takes, as in <see cref="MemberEndTimes"/>.</summary>
     private static readonly TimeSpan EndMargin = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan IdleCheck = TimeSpan.FromSeconds(2);
-
-    /// <summary>The time after which another standby votes instead of one that is silent.</summary>
-    private static readonly TimeSpan VoterSilence = TimeSpan.FromSeconds(3);
 
     /// <summary>The workers that this master or one before it has started: the host of each, by its name.</summary>
     private readonly Dictionary<string, PoolHost> wanted = new(StringComparer.Ordinal);
@@ -41,9 +32,7 @@ internal sealed partial class PoolMaster
     /// <summary>The nodes that had contact with this master while there were <see cref="returning"/> members.</summary>
     private readonly HashSet<(string Node, long Incarnation)> answered = [];
 
-    private readonly TaskCompletionSource<IReadOnlyList<PoolStartFailure>> standbysStarted = new(
-        TaskCreationOptions.RunContinuationsAsynchronously
-    );
+    private readonly Standbys standbys;
 
     /// <summary>The hosts that the pool was started with.</summary>
     private IReadOnlyList<PoolHost> hosts = [];
@@ -54,21 +43,8 @@ internal sealed partial class PoolMaster
     /// <summary>
     /// Returns when the pool can go on without this master, or when that takes longer. The result says why it does.
     /// </summary>
-    public async Task<IReadOnlyList<PoolStartFailure>> WhenGuardedAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await standbysStarted
-                .Task.WaitAsync(options.StartTimeout, Node.Time, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            string reason =
-                $"The standbys did not get ready within {options.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout). Until they are, the pool ends with its master.";
-            return [new PoolStartFailure(here, $"{options.Name}-standby", reason, null, [])];
-        }
-    }
+    public Task<IReadOnlyList<PoolStartFailure>> WhenGuardedAsync(CancellationToken cancellationToken) =>
+        standbys.WhenStartedAsync(cancellationToken);
 
     /// <summary>Opens the port for lifelines, on the master or a standby.</summary>
     public static LifelineServer ServeLifelines(
@@ -186,7 +162,7 @@ internal sealed partial class PoolMaster
 
         foreach (PoolMemberInfo member in record.Members.Where(static m => m.IsDraining))
             _ = FinishDrainAsync(member);
-        _ = KeepStandbysAsync();
+        _ = standbys.KeepAsync();
         _ = RemoveMissingAsync();
         _ = StopWhenIdleAsync();
     }
@@ -259,126 +235,11 @@ internal sealed partial class PoolMaster
         await CloseAsync().ConfigureAwait(false);
     }
 
-    // The standbys.
-
-    /// <summary>Starts a standby whenever one is missing, and lets them vote.</summary>
-    private async Task KeepStandbysAsync()
+    /// <summary>The hosts on which standbys may run: those of the workers, and those of the pool's start.</summary>
+    private PoolHost[] KnownHosts()
     {
-        TimeSpan pause = FirstStandbyPause;
-        int failed = 0;
-        bool votes = false;
-        try
-        {
-            while (true)
-            {
-                (IReadOnlyList<PoolMemberInfo> members, Task changed) = Node.Table.Read();
-                string[] standbys =
-                [
-                    .. members.Where(m => m.Role == PoolRole.Standby && m.Node != Node.Name).Select(static m => m.Node),
-                ];
-                if (standbys.Length >= StandbyCount)
-                {
-                    pause = FirstStandbyPause;
-                    // From then on, the quorum itself replaces voters that are lost.
-                    votes = votes || await TryLetVoteAsync([Node.Name, .. standbys], changed).ConfigureAwait(false);
-                    if (!votes)
-                        continue;
-                    standbysStarted.TrySetResult([]);
-                    await changed.WaitAsync(stopping.Token).ConfigureAwait(false);
-                    continue;
-                }
-
-                // After a failure, other hosts come first.
-                PoolStartFailure?[] failures = await Task.WhenAll(
-                        StandbyLocations(members)
-                            .Skip(failed % (StandbyCount + 1))
-                            .Take(StandbyCount - standbys.Length)
-                            .Select(async l =>
-                                (await StartWorkerAsync(l, stopping.Token).ConfigureAwait(false)).Failure
-                            )
-                    )
-                    .ConfigureAwait(false);
-                if (failures.All(static f => f is null))
-                    continue;
-                failed++;
-                standbysStarted.TrySetResult([.. failures.OfType<PoolStartFailure>()]);
-                await Task.Delay(pause, Node.Time, stopping.Token).ConfigureAwait(false);
-                pause = pause * 2 < LongestStandbyPause ? pause * 2 : LongestStandbyPause;
-            }
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            standbysStarted.TrySetResult([]);
-        }
-    }
-
-    /// <summary>
-    /// Returns locations for standbys whose names are free: on each host one, before any host has two. Other machines
-    /// come first.
-    /// </summary>
-    private IEnumerable<WorkerLocation> StandbyLocations(IReadOnlyList<PoolMemberInfo> members)
-    {
-        PoolHost[] ordered;
         lock (gate)
-        {
-            ordered =
-            [
-                .. wanted
-                    .Values.Concat(hosts)
-                    .DefaultIfEmpty(new PoolHost(here))
-                    .DistinctBy(static h => h.Name, StringComparer.OrdinalIgnoreCase)
-                    .OrderBy(static h => WorkerLocation.IsThisMachine(h.Name)),
-            ];
-        }
-
-        return WorkerLocation
-            .Of(
-                Enumerable
-                    .Range(0, ordered.Length + StandbyCount + 1)
-                    .Select(i => ordered[i % ordered.Length] with { Workers = 1 }),
-                $"{options.Name}-standby",
-                here
-            )
-            .Where(l => l.Node != Node.Name && members.All(m => m.Node != l.Node))
-            .Select(static l => l with { IsStandby = true });
-    }
-
-    /// <summary>Lets the standbys vote with this node.</summary>
-    /// <param name="voters">The names of the nodes.</param>
-    /// <param name="changed">Completes when the members change. A standby may be lost before it votes.</param>
-    /// <returns>Whether all vote.</returns>
-    private async Task<bool> TryLetVoteAsync(IReadOnlyList<string> voters, Task changed)
-    {
-        using CancellationTokenSource until = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
-        Task voting = LetVoteAsync(voters, until.Token);
-        await Task.WhenAny(voting, changed).ConfigureAwait(false);
-#pragma warning disable VSTHRD103, CA1849, MA0042 // Nothing that is registered there takes long.
-        until.Cancel();
-#pragma warning restore VSTHRD103, CA1849, MA0042
-        await voting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        stopping.Token.ThrowIfCancellationRequested();
-        return voting.IsCompletedSuccessfully;
-    }
-
-    private async Task LetVoteAsync(IReadOnlyList<string> voters, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                await Node.Node.Quorum.SetVotersAsync(voters, cancellationToken).ConfigureAwait(false);
-                await Node
-                    .Node.Quorum.SetPolicyAsync(new QuorumPolicy(VoterSilence, VoterSilence), cancellationToken)
-                    .ConfigureAwait(false);
-                return;
-            }
-            catch (PaxtorException)
-            {
-                // A standby has just joined, and its voter has not shown itself yet. Or there is no quorum for a
-                // moment.
-                await Task.Delay(VoteAgain, Node.Time, cancellationToken).ConfigureAwait(false);
-            }
-        }
+            return [.. wanted.Values, .. hosts];
     }
 
     // After a take-over.

@@ -53,6 +53,7 @@ internal sealed partial class PoolMaster
         this.log = log;
         Node = node;
         lost = new LostWorkers(node, StartWorkerAsync, IsDrained, log, stopping.Token);
+        standbys = new Standbys(node, options, here, KnownHosts, StartWorkerAsync, stopping.Token);
     }
 
     public PoolNode Node { get; }
@@ -144,7 +145,7 @@ internal sealed partial class PoolMaster
         await Node.BeControlledAsync(this, cancellationToken).ConfigureAwait(false);
         await Node.OpenAsync(cancellationToken).ConfigureAwait(false);
         if (options.MasterFailover)
-            _ = KeepStandbysAsync();
+            _ = standbys.KeepAsync();
     }
 
     /// <summary>Starts workers, and attaches nodes that run already.</summary>

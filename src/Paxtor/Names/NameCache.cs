@@ -142,7 +142,7 @@ internal sealed class NameWatches : IDisposable
         ExitReason reason;
         try
         {
-            reason = await runtime.WaitForExitAsync(pid, watch.Dropped).ConfigureAwait(OwnContext.IsCurrent);
+            reason = await runtime.Signals.WaitForExitAsync(pid, watch.Dropped).ConfigureAwait(OwnContext.IsCurrent);
         }
         catch (OperationCanceledException)
         {

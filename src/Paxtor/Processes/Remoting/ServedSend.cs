@@ -14,7 +14,7 @@ internal sealed class ServedSend<TContract, TRequest>(Remoting remoting, Contrac
             : new IncomingSend<TContract, TRequest>(this, default, frame.Payload.ToArray());
 
     /// <summary>Logs a message that the process did not get.</summary>
-    public void Lost(string whom, string why) => Remoting.MessageLost(Method, whom, why);
+    public void Lost(string whom, string why) => Remoting.Server.MessageLost(Method, whom, why);
 }
 
 /// <summary>A one-way message from another node in a process's mailbox.</summary>

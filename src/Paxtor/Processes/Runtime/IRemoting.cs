@@ -3,8 +3,8 @@ namespace Paxtor.Processes;
 /// <summary>
 /// Reaches the processes of other nodes for the runtime of this one. Node names are never that of this node.
 /// Thread-safe. For each pair of processes, messages and signals keep the order of the calls. In the other direction,
-/// remoting calls <see cref="ProcessRuntime.Deliver(long, ProcessMessage)"/>, <see cref="ProcessRuntime.OnSignal"/>,
-/// <see cref="ProcessRuntime.OnUndelivered"/>, <see cref="ProcessRuntime.OnNodeLost"/> and
+/// remoting calls <see cref="ProcessRuntime.Deliver(long, ProcessMessage)"/>, <see cref="RemoteSignals.OnSignal"/>,
+/// <see cref="RemoteSignals.OnUndelivered"/>, <see cref="RemoteSignals.OnNodeLost"/> and
 /// <see cref="ProcessRuntime.StartFromRemote"/>.
 /// </summary>
 internal interface IRemoting
@@ -69,8 +69,8 @@ internal interface IRemoting
 
     /// <summary>
     /// Sends a signal, and connects first if necessary. If the signal cannot be delivered,
-    /// <see cref="ProcessRuntime.OnUndelivered"/> is called. If it may have been lost with its connection,
-    /// <see cref="ProcessRuntime.OnNodeLost"/> is called. The caller holds the lock of a process. So this method must
+    /// <see cref="RemoteSignals.OnUndelivered"/> is called. If it may have been lost with its connection,
+    /// <see cref="RemoteSignals.OnNodeLost"/> is called. The caller holds the lock of a process. So this method must
     /// not wait, and must not call the runtime before it returns.
     /// </summary>
     /// <param name="node">The node of <see cref="ProcessSignal.To"/>, or of the name.</param>

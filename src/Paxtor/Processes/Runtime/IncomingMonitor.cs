@@ -23,8 +23,8 @@ internal abstract class IncomingMonitor
     {
         public override void Notify(Pid from, long reference, ExitReason reason)
         {
-            runtime.ForgetMonitor(new IncomingMonitorKey(watcher, reference));
-            runtime.SendRemote(watcher.Node, new ProcessSignal(SignalKind.Down, from, watcher, reference, reason));
+            runtime.Signals.ForgetMonitor(new IncomingMonitorKey(watcher, reference));
+            runtime.Signals.SendRemote(watcher.Node, new ProcessSignal(SignalKind.Down, from, watcher, reference, reason));
         }
     }
 }
@@ -91,8 +91,8 @@ internal sealed class ExitWaiter(ProcessRuntime runtime, long reference) : Pendi
     protected override void OnAbandoned()
     {
         Cell?.RemoveMonitor(Key);
-        if (Node is { } node && runtime.TakeWaiter(reference) is not null)
-            runtime.SendRemote(node, TakeBack!);
+        if (Node is { } node && runtime.Signals.TakeWaiter(reference) is not null)
+            runtime.Signals.SendRemote(node, TakeBack!);
     }
 
     private sealed class Waiting(ExitWaiter waiter) : IncomingMonitor

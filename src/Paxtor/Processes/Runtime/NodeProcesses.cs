@@ -88,14 +88,14 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         if (runtime.IsOfThisNode(pid))
             runtime.Find(pid)?.OnExitRequest(from, reason);
         else if (pid.Node.Length > 0)
-            runtime.SendRemote(pid.Node, new ProcessSignal(SignalKind.Exit, from, pid, 0, reason));
+            runtime.Signals.SendRemote(pid.Node, new ProcessSignal(SignalKind.Exit, from, pid, 0, reason));
     }
 
     public Task<ExitReason> WaitForExitAsync(ProcessRef process, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(process);
         return process.Registry is null
-            ? runtime.WaitForExitAsync(process, cancellationToken).AsTask()
+            ? runtime.Signals.WaitForExitAsync(process, cancellationToken).AsTask()
             : WaitForKeyAsync(process, cancellationToken);
     }
 
@@ -158,7 +158,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
             .WhereIsAsync(process.Key!, cancellationToken)
             .ConfigureAwait(OwnContext.IsCurrent)
             is { } pid
-            ? await runtime.WaitForExitAsync(pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
+            ? await runtime.Signals.WaitForExitAsync(pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             : ExitReason.NoProcess;
 
     private NodeUnreachableException Unreachable(string node) =>

@@ -405,7 +405,7 @@ internal sealed partial class ProcessCell
         NotifyLinks(links, reason);
         NotifyMonitors(incomingMonitors, reason);
         if (HasRemoteLinks)
-            runtime.RemoteLinks.Remove(this);
+            runtime.Signals.RemoteLinks.Remove(this);
         runtime.Ended(this, reason, had.Error);
         NotifyWaiters(incomingMonitors, reason);
         had.FailedStart?.Fail(reason, had.Error);

@@ -40,7 +40,7 @@ internal sealed partial class ProcessCell
                 return;
             links[pid] = had with { IsActive = true };
             // Under the lock, so that the signals of a pair of processes leave in the order in which the link changed.
-            runtime.SendRemote(pid.Node, new ProcessSignal(SignalKind.Link, Pid, pid), this);
+            runtime.Signals.SendRemote(pid.Node, new ProcessSignal(SignalKind.Link, Pid, pid), this);
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed partial class ProcessCell
             {
                 long reference = runtime.NextReference();
                 links[pid] = new LinkState(IsActive: false, reference);
-                runtime.SendRemote(pid.Node, new ProcessSignal(SignalKind.Unlink, Pid, pid, reference), this);
+                runtime.Signals.SendRemote(pid.Node, new ProcessSignal(SignalKind.Unlink, Pid, pid, reference), this);
             }
         }
 
@@ -219,7 +219,7 @@ internal sealed partial class ProcessCell
                 // The other process has the link. This signal finds out whether it can still be reached. If it has
                 // ended, its exit arrives before the reply to this signal, which then finds no link.
                 if (early is null)
-                    runtime.SendRemote(known.Node, new ProcessSignal(SignalKind.Link, Pid, known), this);
+                    runtime.Signals.SendRemote(known.Node, new ProcessSignal(SignalKind.Link, Pid, known), this);
             }
 
             if (--Extras.LinkedStarts == 0)
@@ -231,7 +231,7 @@ internal sealed partial class ProcessCell
         if (early is not null)
             OnLinkExit(pid, early);
         else if (isDead)
-            runtime.SendRemote(
+            runtime.Signals.SendRemote(
                 pid.Node,
                 new ProcessSignal(SignalKind.LinkExit, Pid, pid, 0, Paxtor.ExitReason.NoProcess)
             );
@@ -250,7 +250,7 @@ internal sealed partial class ProcessCell
             // will treat the link as removed.
             if (links.GetValueOrDefault(from).Unlinking == 0)
                 links[from] = new LinkState(IsActive: true, 0);
-            runtime.RemoteLinks.Add(from.Node, this);
+            runtime.Signals.RemoteLinks.Add(from.Node, this);
             return true;
         }
     }
@@ -304,7 +304,7 @@ internal sealed partial class ProcessCell
             if (state.CrossClusterEnd is { } crossCluster)
                 crossCluster.OnExit(reason);
             else if (!runtime.IsOfThisNode(other))
-                runtime.SendRemote(other.Node, new ProcessSignal(SignalKind.LinkExit, self, other, 0, reason));
+                runtime.Signals.SendRemote(other.Node, new ProcessSignal(SignalKind.LinkExit, self, other, 0, reason));
             else
                 runtime.Find(other)?.OnLinkExit(self, reason);
         }
@@ -358,7 +358,7 @@ internal sealed partial class ProcessCell
                 return new MonitorRef(reference);
             (Extras.OutgoingMonitors ??= []).Add(reference, monitor);
             if (node is not null)
-                runtime.SendRemote(
+                runtime.Signals.SendRemote(
                     node,
                     new ProcessSignal(SignalKind.Monitor, Pid, process.Pid ?? default, reference, null, process.Name),
                     this
@@ -411,7 +411,7 @@ internal sealed partial class ProcessCell
                 monitor.Cell = watched = monitor.Node is null ? runtime.Find(pid) : null;
                 if (monitor.Node is { } node)
                 {
-                    runtime.SendRemote(node, new ProcessSignal(SignalKind.Monitor, Pid, pid, reference), this);
+                    runtime.Signals.SendRemote(node, new ProcessSignal(SignalKind.Monitor, Pid, pid, reference), this);
                     return;
                 }
             }
@@ -453,7 +453,7 @@ internal sealed partial class ProcessCell
                 return false;
             (Extras.IncomingMonitors ??= [])[key] = monitor;
             if (!runtime.IsOfThisNode(key.Watcher))
-                runtime.RemoteLinks.Add(key.Watcher.Node, this);
+                runtime.Signals.RemoteLinks.Add(key.Watcher.Node, this);
             return true;
         }
     }
@@ -530,7 +530,7 @@ internal sealed partial class ProcessCell
         }
 
         foreach (IncomingMonitorKey key in over)
-            runtime.ForgetMonitor(key);
+            runtime.Signals.ForgetMonitor(key);
         foreach (Pid other in linked)
             OnLinkExit(other, Paxtor.ExitReason.NoConnection);
         foreach (long reference in monitored)
@@ -551,7 +551,7 @@ internal sealed partial class ProcessCell
                 || (extras?.OutgoingMonitors?.Values.Any(m => m.Node == node && !m.HasFired) ?? false)
                 || (extras?.IncomingMonitors?.Keys.Any(k => k.Watcher.Node == node) ?? false);
             if (!isTied)
-                runtime.RemoteLinks.Remove(node, this);
+                runtime.Signals.RemoteLinks.Remove(node, this);
         }
     }
 
@@ -570,7 +570,7 @@ internal sealed partial class ProcessCell
     private void Drop(long reference, OutgoingMonitor monitor)
     {
         if (monitor.Node is { } node)
-            runtime.SendRemote(
+            runtime.Signals.SendRemote(
                 node,
                 new ProcessSignal(
                     SignalKind.Demonitor,

@@ -16,11 +16,6 @@ internal sealed partial class ProcessRuntime
     private readonly LockService lockService;
     private readonly Action<Exception> onBroken;
     private long lastReference;
-    private readonly Lock gate = new();
-    private readonly Dictionary<long, ExitWaiter> waiters = [];
-
-    /// <summary>The processes of this node on which other nodes have monitors.</summary>
-    private readonly Dictionary<IncomingMonitorKey, ProcessCell> remotelyMonitored = [];
 
     /// <summary>The exit reason of a start that failed because another process has the name.</summary>
     public const string NameTaken = "the name is taken";
@@ -61,6 +56,7 @@ internal sealed partial class ProcessRuntime
         Table = new ProcessTable(scheduler.IsDeterministic ? 1 : 8);
         Log = loggers.CreateLogger("Paxtor.Processes");
         Processes = new NodeProcesses(this, null);
+        Signals = new RemoteSignals(this);
     }
 
     public string Node { get; }
@@ -80,6 +76,8 @@ internal sealed partial class ProcessRuntime
     public CallTimeoutSweeper Sweeper { get; }
 
     public ProcessTable Table { get; }
+
+    public RemoteSignals Signals { get; }
 
     public ProcessMetrics Metrics { get; } = new();
 
@@ -264,11 +262,6 @@ internal sealed partial class ProcessRuntime
             $"The process class {type} is not declared on this node: add it by services.AddProcess<{type.Name}>() or PaxtorOptions.Processes."
         );
 
-    // Signals to and from other nodes, and waits of code that is not a process.
-
-    /// <summary>The processes of this node that have had links or monitors with other nodes.</summary>
-    public RemoteLinkIndex RemoteLinks { get; } = new();
-
     /// <summary>Puts a message into a mailbox.</summary>
     public PostResult Deliver(long number, ProcessMessage message) =>
         Find(number) is { } cell ? cell.Post(message) : PostResult.NotFound;
@@ -278,250 +271,14 @@ internal sealed partial class ProcessRuntime
         Find(name) is { } cell ? cell.Post(message) : PostResult.NotFound;
 
     /// <summary>
-    /// Sends a signal to another node. If it cannot be sent, the reaction comes later, never inside this call.
-    /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="signal">The signal.</param>
-    /// <param name="linked">
-    /// The process that must be notified when the node is lost. The caller holds its lock, and it has not ended.
-    /// </param>
-    public void SendRemote(string node, ProcessSignal signal, ProcessCell? linked = null)
-    {
-        if (linked is not null)
-            RemoteLinks.Add(node, linked);
-        if (Remoting is { } remoting)
-            remoting.SendSignal(node, signal);
-        else
-            Scheduler.Queue(new UndeliveredItem(this, node, signal));
-    }
-
-    /// <summary>
-    /// Handles a signal from another node, and replies by <see cref="IRemoting.SendSignal"/>. Called for one signal at
-    /// a time for each pair of processes.
-    /// </summary>
-    public void OnSignal(ProcessSignal signal)
-    {
-        ProcessCell? cell = signal.Name is { } name ? Find(name) : Find(signal.To);
-        switch (signal.Kind)
-        {
-            case SignalKind.Exit:
-                cell?.OnExitRequest(signal.From, signal.Reason!);
-                break;
-            case SignalKind.LinkExit:
-                cell?.OnLinkExit(signal.From, signal.Reason!);
-                break;
-            case SignalKind.Link:
-                if (cell is null || !cell.OnLink(signal.From))
-                    SendRemote(
-                        signal.From.Node,
-                        new ProcessSignal(SignalKind.LinkExit, signal.To, signal.From, 0, ExitReason.NoProcess)
-                    );
-                break;
-            case SignalKind.Unlink:
-                cell?.OnUnlink(signal.From);
-                SendRemote(
-                    signal.From.Node,
-                    new ProcessSignal(SignalKind.UnlinkAck, signal.To, signal.From, signal.Reference)
-                );
-                break;
-            case SignalKind.UnlinkAck:
-                cell?.OnUnlinkAck(signal.From, signal.Reference);
-                break;
-            case SignalKind.Monitor:
-                OnMonitor(signal, cell);
-                break;
-            case SignalKind.Demonitor:
-                OnDemonitor(new IncomingMonitorKey(signal.From, signal.Reference));
-                break;
-            case SignalKind.Down:
-                OnDown(signal.To, signal.Reference, signal.Reason!);
-                break;
-            default:
-                throw new InvalidOperationException($"There is no signal {signal.Kind}.");
-        }
-    }
-
-    /// <summary>Handles a signal of this node that did not reach the other.</summary>
-    /// <param name="node">The other node.</param>
-    /// <param name="signal">The signal.</param>
-    /// <param name="reason">
-    /// <see cref="ExitReason.NoConnection"/>, or <see cref="ExitReason.NoProcess"/> when the node has restarted.
-    /// </param>
-    public void OnUndelivered(string node, ProcessSignal signal, ExitReason reason)
-    {
-        switch (signal.Kind)
-        {
-            case SignalKind.Link:
-                Find(signal.From)?.OnLinkExit(signal.To, reason);
-                break;
-            case SignalKind.Unlink:
-                Find(signal.From)?.OnUnlinkAck(signal.To, signal.Reference);
-                break;
-            case SignalKind.Monitor:
-                OnDown(signal.From, signal.Reference, reason);
-                break;
-            default:
-                // Exits, downs and removals are for a process that cannot be reached. Its own node reports the loss to
-                // it.
-                return;
-        }
-
-        // No connection was lost, so no other code removes the process from the node's list.
-        Find(signal.From)?.ForgetNodeUnlessTied(node);
-    }
-
-    /// <summary>
-    /// Handles the loss of a connection to a node, or the end of an incarnation of a node. Links and monitors between
-    /// the nodes report the loss on both sides.
-    /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="incarnation">The incarnation of the node.</param>
-    public void OnNodeLost(string node, long incarnation)
-    {
-        List<ExitWaiter> waiting = [];
-        lock (gate)
-        {
-            foreach ((long reference, ExitWaiter waiter) in waiters)
-            {
-                if (
-                    waiter.Node == node
-                    && (waiter.TakeBack!.To.Node.Length == 0 || waiter.TakeBack.To.Incarnation == incarnation)
-                )
-                    waiting.Add(waiter);
-            }
-        }
-
-        foreach (ProcessCell cell in RemoteLinks.Of(node))
-            cell.OnNodeLost(node, incarnation);
-
-        // As when a process ends: code that has waited for it must find that links and monitors were notified.
-        foreach (ExitWaiter waiter in waiting)
-        {
-            TakeWaiter(waiter.Key.Reference);
-            waiter.TrySetResult(ExitReason.NoConnection);
-        }
-    }
-
-    /// <summary>Waits until a process has ended. See <see cref="IProcesses.WaitForExitAsync"/>.</summary>
-    public ValueTask<ExitReason> WaitForExitAsync(ProcessRef process, CancellationToken cancellationToken)
-    {
-        if (cancellationToken.IsCancellationRequested)
-            return ValueTask.FromCanceled<ExitReason>(cancellationToken);
-        long reference = NextReference();
-        ExitWaiter waiter = new(this, reference);
-        string? node = RemoteNodeOf(process);
-        ValueTask<ExitReason> ended;
-        if (node is null)
-        {
-            waiter.Cell = FindLocal(process);
-            ended = waiter.Begin(cancellationToken);
-            if (waiter.Cell is null || !waiter.Cell.TryAddMonitor(waiter.Key, waiter.Monitor))
-                waiter.TrySetResult(ExitReason.NoProcess);
-            else if (waiter.IsAbandoned)
-                waiter.Cell.RemoveMonitor(waiter.Key);
-            return ended;
-        }
-
-        waiter.Node = node;
-        waiter.TakeBack = new ProcessSignal(
-            SignalKind.Demonitor,
-            NodePid,
-            process.Pid ?? default,
-            reference,
-            null,
-            process.Name
-        );
-        lock (gate)
-            waiters.Add(reference, waiter);
-        ended = waiter.Begin(cancellationToken);
-        SendRemote(
-            node,
-            new ProcessSignal(SignalKind.Monitor, NodePid, process.Pid ?? default, reference, null, process.Name)
-        );
-        return ended;
-    }
-
-    /// <summary>
     /// The entries that are left although no process exists and no code waits. Empty when there are none. For checks.
     /// </summary>
     public string Leftovers =>
         string.Join(", ", TableSizes.Where(static a => a.Count > 0).Select(static a => $"{a.Count} {a.What}"));
 
     /// <summary>The number of entries in each table of processes, for checks.</summary>
-    public (string What, int Count)[] TableSizes
-    {
-        get
-        {
-            lock (gate)
-            {
-                return
-                [
-                    ("processes", Table.Count),
-                    ("names", names.Count),
-                    ("waits for exits", waiters.Count),
-                    ("monitors of other nodes", remotelyMonitored.Count),
-                    ("ties to other nodes", RemoteLinks.Count),
-                ];
-            }
-        }
-    }
-
-    public ExitWaiter? TakeWaiter(long reference)
-    {
-        lock (gate)
-        {
-            waiters.Remove(reference, out ExitWaiter? waiter);
-            return waiter;
-        }
-    }
-
-    private void OnMonitor(ProcessSignal signal, ProcessCell? cell)
-    {
-        IncomingMonitorKey key = new(signal.From, signal.Reference);
-        if (cell is not null)
-        {
-            lock (gate)
-                remotelyMonitored[key] = cell;
-            if (cell.TryAddMonitor(key, new IncomingMonitor.Remote(this, signal.From)))
-                return;
-            lock (gate)
-                remotelyMonitored.Remove(key);
-        }
-
-        SendRemote(
-            signal.From.Node,
-            new ProcessSignal(SignalKind.Down, signal.To, signal.From, signal.Reference, ExitReason.NoProcess)
-        );
-    }
-
-    private void OnDemonitor(IncomingMonitorKey key)
-    {
-        ProcessCell? cell;
-        lock (gate)
-            remotelyMonitored.Remove(key, out cell);
-        cell?.RemoveMonitor(key);
-    }
-
-    /// <summary>Removes a monitor of another node that has been notified.</summary>
-    public void ForgetMonitor(IncomingMonitorKey key)
-    {
-        lock (gate)
-            remotelyMonitored.Remove(key);
-    }
-
-    private void OnDown(Pid watcher, long reference, ExitReason reason)
-    {
-        if (watcher.Number == 0)
-            TakeWaiter(reference)?.TrySetResult(reason);
-        else
-            Find(watcher)?.OnDown(reference, reason);
-    }
-
-    private sealed class UndeliveredItem(ProcessRuntime runtime, string node, ProcessSignal signal)
-        : IThreadPoolWorkItem
-    {
-        public void Execute() => runtime.OnUndelivered(node, signal, ExitReason.NoConnection);
-    }
+    public (string What, int Count)[] TableSizes =>
+        [("processes", Table.Count), ("names", names.Count), .. Signals.TableSizes];
 
     // Starts of processes, and the stop of the node.
 

@@ -1,0 +1,83 @@
+using System.Runtime.CompilerServices;
+
+namespace Paxtor.Pool.Members;
+
+/// <summary>The master's process by which nodes join.</summary>
+/// <param name="pool">The master's node.</param>
+[Process("paxtor.pool.members")]
+internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
+{
+    /// <summary>The name of this process on the master.</summary>
+    public const string LocalName = "paxtor.pool.members";
+
+    public async IAsyncEnumerable<string> JoinAsync(
+        string node,
+        PoolRole role,
+        long incarnation,
+        int lifelinePort,
+        string workerId,
+        string version,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        if (version != PoolNode.Version)
+            throw new PoolException(
+                $"The node {node} runs version {version} of Paxtor, and the master of the pool {pool.PoolName} runs {PoolNode.Version}. All nodes of a pool must run the same version."
+            );
+        if (role == PoolRole.Master)
+            throw new PoolException($"The node {node} cannot be a second master.");
+        if (workerId.Length > 0 && !MemberListFormat.IsWorkerId(workerId))
+            throw new PoolException($"The node {node} has sent no valid id of a worker.");
+
+        // At its awaits, a stream takes turns with the other messages of its process. So it must go on in the context
+        // of the process.
+#pragma warning disable CA2007, MA0004, VSTHRD111
+        await pool.Opened.WaitAsync(cancellationToken);
+        // Other members must be able to find the node as soon as they learn of it.
+        await pool.Node.WhenMemberAsync(node, cancellationToken);
+        PoolMemberInfo member = new(node, role, incarnation, lifelinePort, workerId);
+        if (Admit(member) is { } refusal)
+            throw new PoolException(refusal);
+        try
+        {
+            while (true)
+            {
+                (IReadOnlyList<PoolMemberInfo> members, Task changed) = pool.Table.Read();
+                if (members.Contains(member))
+                    yield return MemberListFormat.Write(members);
+                else if (!pool.Roster.Now.Contains(member))
+                    yield break;
+                await changed.WaitAsync(cancellationToken);
+            }
+        }
+#pragma warning restore CA2007, MA0004, VSTHRD111
+        finally
+        {
+            if (pool.Control is { } control)
+                control.Strike(node, incarnation);
+            else
+                pool.Roster.Remove(member);
+        }
+    }
+
+    public async IAsyncEnumerable<string> WhenEndedAsync(
+        string node,
+        long incarnation,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        if (pool.Members.Any(m => m.Node == node && m.Incarnation == incarnation))
+            throw new PoolException($"{node} is a member of the pool {pool.PoolName}.");
+#pragma warning disable CA2007, MA0004, VSTHRD111 // As above.
+        WorkerEnd? end = await pool.Ends.WhenEndedAsync(node, incarnation, cancellationToken);
+#pragma warning restore CA2007, MA0004, VSTHRD111
+        yield return end?.Write() ?? "";
+    }
+
+    private string? Admit(PoolMemberInfo member)
+    {
+        if (pool.Control is { } control)
+            return control.Admit(member);
+        return pool.Roster.Add(member) ? null : $"The pool {pool.PoolName} has a member called {member.Node} already.";
+    }
+}

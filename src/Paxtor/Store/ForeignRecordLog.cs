@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
+
+namespace Paxtor.Store;
+
+/// <summary>
+/// Logs records of the store that cannot be read and are skipped. At most one line in 10 s. On the loop.
+/// </summary>
+internal sealed partial class ForeignRecordLog(EventLoop loop, ILogger log)
+{
+    private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
+
+    private long nextLineAt = long.MinValue;
+    private int count;
+
+    public void PassedOver(StoreKey key, string reason)
+    {
+        loop.AssertCurrent();
+        count++;
+        long now = loop.Time.GetTimestamp();
+        if (now < nextLineAt)
+            return;
+        nextLineAt = now + loop.Time.ToTimestamp(LineInterval);
+        LogPassedOver(log, key.ToString(), reason, count);
+        count = 0;
+    }
+
+    [LoggerMessage(
+        EventId = 104,
+        Level = LogLevel.Error,
+        Message = "The store's key {Key} has a prefix of Paxtor's own records but cannot be read, so it is skipped: {Reason}. "
+            + "Remove the key, and change the prefix of the program that wrote it. {Count} such records since the last line."
+    )]
+    private static partial void LogPassedOver(ILogger log, string key, string reason, int count);
+}
