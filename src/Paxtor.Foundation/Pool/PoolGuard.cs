@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Paxtor.Foundation.Pool;
 
 /// <summary>
@@ -43,11 +45,19 @@ internal static class PoolGuard
     private static void Run()
     {
         while (true)
-        {
-            GuardedWork[] works = Volatile.Read(ref watched);
-            foreach (GuardedWork work in works)
-                work.Look();
-            Woken.WaitOne(works.Length == 0 ? Timeout.Infinite : PeriodMilliseconds);
-        }
+            Woken.WaitOne(LookAtAll());
+    }
+
+    /// <summary>
+    /// Returns the time until the next check. A method of its own, since the variables of <see cref="Run"/> would keep
+    /// a disposed node alive while the thread sleeps.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static int LookAtAll()
+    {
+        GuardedWork[] works = Volatile.Read(ref watched);
+        foreach (GuardedWork work in works)
+            work.Look();
+        return works.Length == 0 ? Timeout.Infinite : PeriodMilliseconds;
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Unix;
@@ -119,17 +120,27 @@ internal sealed partial class SocketPoller
             int count = Wait(port, ref events[0], MaxEvents, loop is null ? -1 : 0);
             if (count < 0 && Marshal.GetLastPInvokeError() is int error and not Libc.Interrupted)
                 throw new SocketException(error);
-            for (int i = 0; i < count; i++)
-            {
-                ReadOnlySpan<byte> each = events.AsSpan(i * EventBytes, EventBytes);
-                uint kinds = MemoryMarshal.Read<uint>(each);
-                if (sockets.TryGetValue(MemoryMarshal.Read<ulong>(each[IdOffset..]), out PolledSocket? socket))
-                    socket.OnReady((kinds & In) != 0, (kinds & Out) != 0, (kinds & Broken) != 0);
-            }
-
-            if (loop is { } runs && !runs.RunOnce())
-                loop = null;
+            Handle(events, count);
         }
+    }
+
+    /// <summary>
+    /// Reports the events to their sockets, and runs one turn of the loop. A method of its own, since the variables of
+    /// <see cref="Run"/> would keep a disposed node alive while the thread waits.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void Handle(byte[] events, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            ReadOnlySpan<byte> each = events.AsSpan(i * EventBytes, EventBytes);
+            uint kinds = MemoryMarshal.Read<uint>(each);
+            if (sockets.TryGetValue(MemoryMarshal.Read<ulong>(each[IdOffset..]), out PolledSocket? socket))
+                socket.OnReady((kinds & In) != 0, (kinds & Out) != 0, (kinds & Broken) != 0);
+        }
+
+        if (loop is { } runs && !runs.RunOnce())
+            loop = null;
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 
@@ -208,17 +209,25 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
         private static void Run()
         {
             while (true)
-            {
-                ThreadSessionWatchdog[] watchdogs = Volatile.Read(ref all);
-                TimeSpan sleep = MaxSleep;
-                foreach (ThreadSessionWatchdog watchdog in watchdogs)
-                {
-                    if (watchdog.Look() is var next && next < sleep)
-                        sleep = next;
-                }
+                Woken.WaitOne(LookAtAll());
+        }
 
-                Woken.WaitOne(watchdogs.Length == 0 ? Timeout.InfiniteTimeSpan : sleep);
+        /// <summary>
+        /// Returns the time until the next look. A method of its own, since the variables of <see cref="Run"/> would
+        /// keep a disposed node alive while the thread sleeps.
+        /// </summary>
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        private static TimeSpan LookAtAll()
+        {
+            ThreadSessionWatchdog[] watchdogs = Volatile.Read(ref all);
+            TimeSpan sleep = MaxSleep;
+            foreach (ThreadSessionWatchdog watchdog in watchdogs)
+            {
+                if (watchdog.Look() is var next && next < sleep)
+                    sleep = next;
             }
+
+            return watchdogs.Length == 0 ? Timeout.InfiniteTimeSpan : sleep;
         }
     }
 }

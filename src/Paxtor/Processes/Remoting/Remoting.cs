@@ -24,7 +24,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     /// <see cref="Connecting"/>.
     /// </summary>
     private readonly ConcurrentDictionary<string, WeakReference<NodeLink>> links = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<Type, object> pools = new();
+    private readonly RequestPools pools;
     private readonly Func<string, bool> isKeptByQuorum;
     private readonly ProcessRuntime runtime;
     private readonly ProcessDeclarations declarations;
@@ -81,6 +81,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         this.listens = listens;
         this.log = log;
         self = new Pid(runtime.Node, runtime.Incarnation, 0);
+        pools = new RequestPools(this);
         Requests = new RequestTable(options.MaxRequests);
         loop.AtEndOfTurn(Flush);
         members.Observe(OnMembersChanged);
@@ -287,7 +288,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     public ProcessSpec ReadSpec(string className, byte[] arguments) => declarations.ReadSpec(className, arguments);
 
     /// <summary>Takes an unused call object.</summary>
-    public RemoteCall<T> Rent<T>() => Pool<T>().Rent();
+    public RemoteCall<T> Rent<T>() => pools.Of<T>().Rent();
 
     /// <summary>Cancels a request at another node: its caller no longer waits for the reply.</summary>
     public void SendCancel(NodeLink link, long epoch, RequestId id)
@@ -349,21 +350,6 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         }
 
         sweepAt = Math.Max(MinSweep, links.Count * 2);
-    }
-
-    private RequestPool<T> Pool<T>()
-    {
-        RequestPool<T>? last = LastPool<T>.Pool;
-        if (last is not null && ReferenceEquals(last.Remoting, this))
-            return last;
-        return LastPool<T>.Pool =
-            (RequestPool<T>)pools.GetOrAdd(typeof(T), static (_, owner) => new RequestPool<T>(owner), this);
-    }
-
-    /// <summary>The pool that was found last. A program has one node, rarely two.</summary>
-    private static class LastPool<T>
-    {
-        public static volatile RequestPool<T>? Pool;
     }
 
     /// <summary>Sends a signal, and reports when it was not delivered.</summary>

@@ -22,8 +22,6 @@ internal sealed class RequestPool<T>
         stripes = [.. Enumerable.Range(0, count).Select(static _ => new Stripe())];
     }
 
-    public Remoting Remoting => remoting;
-
     public RemoteCall<T> Rent()
     {
         // Also checks the stripes of other processors. A call often ends on another processor, so one stripe fills

@@ -50,6 +50,8 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
     {
         lock (gate)
         {
+            if (disposed)
+                return;
             if (count == entries.Length)
                 Array.Resize(ref entries, count * 2);
             entries[count++] = reply.IsUsedOnce
@@ -68,12 +70,19 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
             Arm();
     }
 
+    /// <summary>
+    /// Stops the checks, and drops all that leads to the node: call objects in the static <see cref="CallPool{TCall}"/>
+    /// still refer to this object.
+    /// </summary>
     public void Dispose()
     {
         lock (gate)
         {
             disposed = true;
             timer?.Dispose();
+            timer = null;
+            entries = [];
+            count = 0;
         }
     }
 

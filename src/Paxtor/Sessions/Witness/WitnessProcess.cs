@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Paxtor.Transport;
@@ -235,8 +236,8 @@ internal sealed class WitnessProcess : IDisposable
             BlockingCollection<Action> work = [];
             new Thread(() =>
             {
-                foreach (Action action in work.GetConsumingEnumerable())
-                    action();
+                while (true)
+                    RunNext(work);
             })
             {
                 IsBackground = true,
@@ -244,5 +245,9 @@ internal sealed class WitnessProcess : IDisposable
             }.UnsafeStart();
             return work;
         }
+
+        /// <summary>A method of its own, so that no variable keeps the last action and its node alive.</summary>
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        private static void RunNext(BlockingCollection<Action> work) => work.Take()();
     }
 }
