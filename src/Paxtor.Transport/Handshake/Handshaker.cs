@@ -281,6 +281,7 @@ internal sealed class Handshaker(
                 new HandshakeCandidate(table, hello, attempt.TakeTransport, decision, preface: null)
                 {
                     IsRenewal = isRenewal,
+                    Inquiry = inquiry,
                     Renewal = renewal,
                 }
             )

@@ -32,6 +32,13 @@ internal sealed class Connection
     /// <summary>The socket that the connection leaves; null if it does not move.</summary>
     private SocketTransport? old;
 
+    /// <summary>The latest handshake in which the peer has asked to move. Only on the node that was dialed.</summary>
+    private HandshakeCandidate? request;
+
+    /// <summary>The socket of <see cref="request"/>, until the peer moves to it or asks again.</summary>
+    private SocketTransport? offered;
+    private PeerInfo? offeredInfo;
+
     /// <summary>Whether the end of the old socket is in the bytes that are being sent.</summary>
     private bool sendsMoved;
 
@@ -92,8 +99,8 @@ internal sealed class Connection
     /// <summary>Whether the connection moves to another socket.</summary>
     public bool IsMoving => next is not null;
 
-    /// <summary>Whether the peer has left the old socket, and this node has no other one yet.</summary>
-    public bool IsStranded => hasReceivedMoved && next is null;
+    /// <summary>Whether the peer has left the old socket, and this node has not dialed another one yet.</summary>
+    public bool IsStranded => IsDialed && hasReceivedMoved && next is null;
 
     /// <summary>The number of the arbiter's decision for this connection.</summary>
     public ulong Decision { get; }
@@ -171,6 +178,28 @@ internal sealed class Connection
         // The peer may have moved already.
         if (hasReceivedMoved && !receiving && !handling)
             StartReceiving();
+        table.Credentials.OnProven(this);
+    }
+
+    /// <summary>Notes that the peer asks to move. It dials one socket at a time, so it has given up earlier ones.</summary>
+    public void ExpectOffer(HandshakeCandidate inquiry)
+    {
+        request = inquiry;
+        ReleaseOffered();
+    }
+
+    /// <summary>
+    /// Keeps the socket of a handshake, and moves to it when the peer has left the old one. Until then the peer may
+    /// still refuse the socket, or give up waiting for this node's hello.
+    /// </summary>
+    /// <returns>False if the peer has asked again meanwhile.</returns>
+    public bool TryOffer(HandshakeCandidate candidate)
+    {
+        if (candidate.Inquiry != request)
+            return false;
+        (offered, offeredInfo) = (candidate.TakeTransport(), candidate.Hello.Peer);
+        FollowPeer();
+        return true;
     }
 
     /// <summary>Asks the peer to dial again, because this node accepts its credential no longer.</summary>
@@ -233,6 +262,7 @@ internal sealed class Connection
         sender.Abort();
         receiver.Abort();
         next?.Abort();
+        offered?.Abort();
     }
 
     /// <summary>
@@ -309,6 +339,7 @@ internal sealed class Connection
                     if (hasReceivedMoved || !incoming.IsEmpty)
                         throw new WireFormatException("something follows the end of a socket");
                     hasReceivedMoved = true;
+                    FollowPeer();
                 }
                 else if (mark == FrameFormat.Renew)
                 {
@@ -392,6 +423,22 @@ internal sealed class Connection
         outgoing.Swap();
     }
 
+    /// <summary>Moves to the offered socket, if the peer has.</summary>
+    private void FollowPeer()
+    {
+        if (!hasReceivedMoved || offered is not { } other)
+            return;
+        offered = null;
+        MoveTo(other, offeredInfo!);
+    }
+
+    private void ReleaseOffered()
+    {
+        offered?.Abort();
+        offered?.Release();
+        offered = null;
+    }
+
     /// <summary>Goes on receiving on the new socket. Returns false if there is none yet.</summary>
     private bool TryReceiveOnNext()
     {
@@ -442,6 +489,7 @@ internal sealed class Connection
         outgoing.Release();
         old?.Release();
         next?.Release();
+        ReleaseOffered();
         sender.Release();
         table.Released(this);
     }

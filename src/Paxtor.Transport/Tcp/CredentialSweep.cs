@@ -55,10 +55,21 @@ internal sealed class CredentialSweep
     /// <summary>Whether this node does not accept a peer any more.</summary>
     public bool IsRefused(PeerInfo peer) => peer.Proof is { } proof && !identities.Accept(proof);
 
-    /// <summary>Goes on, if this is the peer that the sweep waits for.</summary>
-    public void OnProven(Peer peer)
+    /// <summary>
+    /// Called when a connection has a new socket. Goes on, if the sweep waits for that peer. Begins, if the credential
+    /// on that socket was deleted or revoked during its handshake.
+    /// </summary>
+    public void OnProven(Connection connection)
     {
-        if (peer == current)
+        if (table.IsStopped)
+            return;
+        // A connection that is to be closed already must not gain time by a move.
+        if (
+            IsRefused(connection.Info)
+            && (identities.HaveRevoked(connection.Info.Proof!) || !toClose.Contains(connection))
+        )
+            Begin();
+        else if (connection.Peer == current)
             Next();
     }
 

@@ -51,6 +51,9 @@ internal sealed class HandshakeCandidate(
     /// <summary>Whether the connection replaces the socket of the present one.</summary>
     public bool IsRenewal { get; init; }
 
+    /// <summary>The earlier step of the same handshake, on the node that was dialed.</summary>
+    public HandshakeCandidate? Inquiry { get; init; }
+
     /// <summary>Whether this node has dialed.</summary>
     public bool IsDialed { get; init; }
 

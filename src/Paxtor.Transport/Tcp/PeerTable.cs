@@ -134,7 +134,9 @@ internal sealed class PeerTable
         if (IsStopped)
             return HandshakeVerdict.Abandoned;
         Hello hello = candidate.Hello;
-        if (Credentials.IsRefused(hello.Peer))
+        // Once both hellos of a renewal are sent, the peer may have moved, and a refusal would break the connection.
+        // If the credential was deleted meanwhile, the sweep takes the connection after its move.
+        if (Credentials.IsRefused(hello.Peer) && (candidate.IsInquiry || !candidate.IsRenewal))
             return Refuse(
                 candidate,
                 RefusalCode.Name,
@@ -201,8 +203,8 @@ internal sealed class PeerTable
 
     /// <summary>
     /// Dials a peer to which there is a connection, to prove the present credentials of both nodes. Then the connection
-    /// moves to the new socket. Does nothing if the peer has dialed, or while the connection moves: the peer could
-    /// take the new socket, which this node would refuse.
+    /// moves to the new socket. Does nothing if the peer has dialed, or while the connection moves: the peer would
+    /// drop the socket to which this node has moved.
     /// </summary>
     public void DialAgain(Peer peer)
     {
@@ -341,7 +343,8 @@ internal sealed class PeerTable
     public static bool IsArbiter(string name, string other) => string.CompareOrdinal(name, other) < 0;
 
     /// <summary>
-    /// Moves a connection to a new socket, on which both nodes have proven their present credentials.
+    /// Moves a connection to a new socket, on which both nodes have proven their present credentials. The node that has
+    /// dialed moves first, and the other one follows.
     /// </summary>
     private HandshakeVerdict Renew(HandshakeCandidate candidate)
     {
@@ -356,9 +359,15 @@ internal sealed class PeerTable
         )
             return Refuse(candidate, RefusalCode.Duplicate, "the connection to renew has ended, or has another role");
         if (candidate.IsInquiry)
+        {
+            present.ExpectOffer(candidate);
             return HandshakeVerdict.Proceed;
-        present.MoveTo(candidate.TakeTransport(), hello.Peer);
-        Credentials.OnProven(present.Peer);
+        }
+
+        if (candidate.IsDialed)
+            present.MoveTo(candidate.TakeTransport(), hello.Peer);
+        else if (!present.TryOffer(candidate))
+            return Refuse(candidate, RefusalCode.Duplicate, "a later renewal has begun");
         return HandshakeVerdict.Attached;
     }
 
@@ -484,7 +493,7 @@ internal sealed class PeerTable
         Handler.OnConnected(peer.Id);
         connection.Flush();
         connection.StartReceiving();
-        Credentials.OnProven(peer);
+        Credentials.OnProven(connection);
     }
 
     private void Detach(Connection connection)
