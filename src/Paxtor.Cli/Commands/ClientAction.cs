@@ -61,7 +61,8 @@ internal static class ClientAction
         }
         catch (Exception e) when (e is PaxtorException or TimeoutException)
         {
-            await node.Admin.RecordAsync($"{Environment.UserName} could not do that: {e.Message}", cancellationToken)
+            await node
+                .Admin.RecordAsync($"{Environment.UserName} could not do that: {e.Message}", cancellationToken)
                 .ConfigureAwait(false);
             throw;
         }

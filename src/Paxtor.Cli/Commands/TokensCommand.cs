@@ -87,7 +87,9 @@ internal static class TokensCommand
         Command command = new("raise", RaiseDescription) { above, json };
         ClientAction.Set(command, async (node, parsed, _) =>
         {
-            (TokenState state, bool raised) = await node.Admin.RaiseTokensAsync(parsed.GetValue(above)).ConfigureAwait(false);
+            (TokenState state, bool raised) = await node
+                .Admin.RaiseTokensAsync(parsed.GetValue(above))
+                .ConfigureAwait(false);
             if (parsed.GetValue(json))
                 Output.Json(
                     new

@@ -14,7 +14,9 @@ internal readonly partial record struct FileOwner(uint User, uint Group)
     {
         const int emptyPath = 0x1000;
         const uint userAndGroup = 0x18;
-        return OperatingSystem.IsLinux() && Libc.GetStatus(file, "", emptyPath, userAndGroup, out Libc.FileStatus status) == 0
+        return
+            OperatingSystem.IsLinux()
+            && Libc.GetStatus(file, "", emptyPath, userAndGroup, out Libc.FileStatus status) == 0
             ? new FileOwner(status.User, status.Group)
             : null;
     }

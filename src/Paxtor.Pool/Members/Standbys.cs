@@ -80,9 +80,7 @@ internal sealed class Standbys(
                         StandbyLocations(members)
                             .Skip(failed % (StandbyCount + 1))
                             .Take(StandbyCount - standbys.Length)
-                            .Select(async l =>
-                                (await start(l, stopping).ConfigureAwait(false)).Failure
-                            )
+                            .Select(async l => (await start(l, stopping).ConfigureAwait(false)).Failure)
                     )
                     .ConfigureAwait(false);
                 if (failures.All(static f => f is null))

@@ -37,7 +37,7 @@ internal sealed class Connection
 
     /// <summary>The socket of <see cref="request"/>, until the peer moves to it or asks again.</summary>
     private SocketTransport? offered;
-    private PeerInfo? offeredInfo;
+    private PeerInfo offeredInfo;
 
     /// <summary>Whether the end of the old socket is in the bytes that are being sent.</summary>
     private bool sendsMoved;
@@ -181,7 +181,7 @@ internal sealed class Connection
         table.Credentials.OnProven(this);
     }
 
-    /// <summary>Notes that the peer asks to move. It dials one socket at a time, so it has given up earlier ones.</summary>
+    /// <summary>The peer asks to move. It dials one socket at a time, so it has given up earlier ones.</summary>
     public void ExpectOffer(HandshakeCandidate inquiry)
     {
         request = inquiry;
@@ -429,12 +429,11 @@ internal sealed class Connection
         if (!hasReceivedMoved || offered is not { } other)
             return;
         offered = null;
-        MoveTo(other, offeredInfo!);
+        MoveTo(other, offeredInfo);
     }
 
     private void ReleaseOffered()
     {
-        offered?.Abort();
         offered?.Release();
         offered = null;
     }

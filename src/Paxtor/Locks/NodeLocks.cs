@@ -170,7 +170,7 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
         }
         catch (NoQuorumException e)
         {
-            throw StoreErrors.Unavailable(
+            throw StoreErrors.ToPublic(
                 e,
                 key == default
                     ? "There is no quorum to ask about locks."

@@ -256,9 +256,9 @@ internal sealed class NodeNames : INames
                 .RunAsync(service.Runtime, cancellationToken)
                 .ConfigureAwait(OwnContext.IsCurrent);
         }
-        catch (StoreException e) when (StoreErrors.ToPublic(e, "There is no quorum to ask about names.") is { } error)
+        catch (StoreException e) when (StoreErrors.HasPublic(e))
         {
-            throw error;
+            throw StoreErrors.ToPublic(e, "There is no quorum to ask about names.");
         }
     }
 }

@@ -183,7 +183,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         }
         catch (NoQuorumException e)
         {
-            throw StoreErrors.Unavailable(e, "There is no quorum to read the cluster's state.");
+            throw StoreErrors.ToPublic(e, "There is no quorum to read the cluster's state.");
         }
 
         BackupFile.Write(file, takenAt, state!.Revision, state.Encode());

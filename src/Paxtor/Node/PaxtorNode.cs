@@ -179,10 +179,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// </exception>
     /// <exception cref="IOException">The file exists or cannot be written.</exception>
     public Task<long> BackupAsync(string file, CancellationToken cancellationToken = default) =>
-        Started.BackupAsync(
-            file,
-            cancellationToken
-        );
+        Started.BackupAsync(file, cancellationToken);
 
     /// <summary>The failure that ended the node.</summary>
     internal NodeFailure? Failure => Runtime?.Failure;
@@ -274,13 +271,11 @@ public sealed class PaxtorNode : IAsyncDisposable
     {
         try
         {
-            return await Started
-                .OnStoreAsync(action)
-                .ConfigureAwait(false);
+            return await Started.OnStoreAsync(action).ConfigureAwait(false);
         }
-        catch (StoreException e) when (StoreErrors.ToPublic(e) is { } error)
+        catch (StoreException e) when (StoreErrors.HasPublic(e))
         {
-            throw error;
+            throw StoreErrors.ToPublic(e);
         }
     }
 

@@ -149,7 +149,7 @@ public sealed class MoveTests : IDisposable
         Assert.Equal(sent, received);
     }
 
-    /// <summary>Reads up to a mark or the length of a frame. Only marks that a node repeats may come before it.</summary>
+    /// <summary>Reads up to a mark or a frame's length. Only marks that a node repeats may come before it.</summary>
     private async Task UntilMarkAsync(Stream stream, uint wanted)
     {
         byte[] header = new byte[FrameFormat.HeaderBytes];

@@ -52,7 +52,9 @@ public sealed class CredentialChangeTests : IAsyncLifetime
         foreach (string name in Shuffled())
         {
             Write(name, "secret", next);
-            await UntilAsync(async () => !(await nodes[Index(name)].Admin.GetCredentialUseAsync())[0].Id.Equals(Id(old)));
+            await UntilAsync(async () =>
+                !(await nodes[Index(name)].Admin.GetCredentialUseAsync())[0].Id.Equals(Id(old))
+            );
         }
 
         await UntilAcceptedAsync(Id(old), by: 0);

@@ -20,9 +20,9 @@ public sealed class DisposedNodeTests
         string voter = $"host@127.0.0.1:{OwnPorts.Take(1)[0]}";
         PaxtorOptions hosting = Options("host@127.0.0.1");
         hosting.Durability = DurabilityMode.Memory;
-        hosting.Processes.Add<Tally>();
+        hosting.Processes.Add<Visits>();
         PaxtorOptions calling = Options("caller@127.0.0.1");
-        calling.Processes.AddClient<ITally>(Tally.Name);
+        calling.Processes.AddClient<IVisits>(Visits.Name);
         await using PaxtorNode host = await PaxtorNode.StartAsync(hosting);
         await using PaxtorNode caller = await PaxtorNode.StartAsync(calling);
         Dictionary<string, WeakReference> parts = await UseAsync(host, caller);
@@ -48,8 +48,8 @@ public sealed class DisposedNodeTests
     {
         await using TestCluster cluster = new();
         return await UseAsync(
-            await cluster.StartNodeAsync("host", static o => o.Processes.Add<Tally>()),
-            await cluster.StartNodeAsync("caller", static o => o.Processes.AddClient<ITally>(Tally.Name))
+            await cluster.StartNodeAsync("host", static o => o.Processes.Add<Visits>()),
+            await cluster.StartNodeAsync("caller", static o => o.Processes.AddClient<IVisits>(Visits.Name))
         );
     }
 
@@ -61,8 +61,8 @@ public sealed class DisposedNodeTests
         foreach (PaxtorNode node in new[] { host, caller })
         {
             await using LockHandle held = await node.Locks.AcquireAsync("door");
-            ITally tally = node.Names.Get<ITally>("visits", patient);
-            Assert.Equal((await tally.AddAsync()).Count + 1, (await tally.AddAsync()).Count);
+            IVisits visits = node.Names.Get<IVisits>("visits", patient);
+            Assert.Equal((await visits.AddAsync()).Count + 1, (await visits.AddAsync()).Count);
             parts[node.Name] = new WeakReference(node);
             parts[$"the processes of {node.Name}"] = new WeakReference(node.ProcessRuntime);
             parts[$"the loop of {node.Name}"] = new WeakReference(node.LockService!.Loop);
@@ -78,25 +78,26 @@ public sealed class DisposedNodeTests
                 GC.Collect();
                 return !parts.Values.Any(static part => part.IsAlive);
             },
-            () => "Still alive: " + string.Join(", ", parts.Where(static p => p.Value.IsAlive).Select(static p => p.Key))
+            () =>
+                "Still alive: " + string.Join(", ", parts.Where(static p => p.Value.IsAlive).Select(static p => p.Key))
         );
 }
 
 /// <summary>A result type that no other test uses, so none replaces what is cached for it.</summary>
-public sealed record TallyCount(int Count);
+public sealed record VisitCount(int Count);
 
 [ProcessContract]
-public interface ITally
+public interface IVisits
 {
-    ValueTask<TallyCount> AddAsync();
+    ValueTask<VisitCount> AddAsync();
 }
 
 [Process(Name)]
-public sealed class Tally : ITally
+public sealed class Visits : IVisits
 {
-    public const string Name = "tally";
+    public const string Name = "visits";
 
     private int count;
 
-    public ValueTask<TallyCount> AddAsync() => new(new TallyCount(++count));
+    public ValueTask<VisitCount> AddAsync() => new(new VisitCount(++count));
 }

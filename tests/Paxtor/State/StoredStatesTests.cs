@@ -54,7 +54,9 @@ public sealed class StoredStatesTests
         await using Nodes nodes = await Nodes.StartAsync();
         StateRecord record = new() { Value = new byte[60_000] };
         await Parallel.ForAsync(0, 150, async (i, _) =>
-            Assert.Null(await nodes["a"].Admin.States.ChangeAsync(new StateAddress(i, IsSingleton: i % 2 == 0), _ => record))
+            Assert.Null(
+                await nodes["a"].Admin.States.ChangeAsync(new StateAddress(i, IsSingleton: i % 2 == 0), _ => record)
+            )
         );
         List<StateInfo> all = await nodes["b"].Admin.States.ListAsync().ToListAsync();
         Assert.Equal(

@@ -97,6 +97,6 @@ internal sealed class ProcessTree
         }
     }
 
-    /// <summary>Returns 0 if the process is gone. Also for a thread: the newest id may be one of this process.</summary>
+    /// <summary>Returns 0 for a process that is gone, and for a thread: the newest id may be one of ours.</summary>
     private static int ParentOf(int id) => ProcessStat.Read(id) is { IsThread: false } stat ? stat.Parent : 0;
 }

@@ -59,7 +59,7 @@ internal sealed class ClusterAdmin(
     /// Moves all names of a node to other nodes, for its maintenance. The node stays in the cluster, and takes no new
     /// names until it restarts or <see cref="TakeNamesAsync"/> is called. Calls of the names wait and are answered.
     /// </summary>
-    /// <param name="node">The node, <c>name@host</c> or only <c>name</c>.</param>
+    /// <param name="name">The node, <c>name@host</c> or only <c>name</c>.</param>
     /// <param name="cancellationToken">Ends the wait. The names move on.</param>
     /// <returns>The number of names that have moved.</returns>
     /// <exception cref="AccessDeniedException">This node's credential is not that of an operator.</exception>
@@ -69,15 +69,15 @@ internal sealed class ClusterAdmin(
     /// <exception cref="ContractException">
     /// Some names stay, because no other node takes them. Or the node runs an older version.
     /// </exception>
-    public Task<int> MoveNamesAsync(string node, CancellationToken cancellationToken = default) =>
-        node.OnStoreAsync(_ => runtime().Commands.MoveNamesAsync(node)).WaitAsync(cancellationToken);
+    public Task<int> MoveNamesAsync(string name, CancellationToken cancellationToken = default) =>
+        node.OnStoreAsync(_ => runtime().Commands.MoveNamesAsync(name)).WaitAsync(cancellationToken);
 
     /// <summary>Lets a node take names again after <see cref="MoveNamesAsync"/>.</summary>
     /// <inheritdoc cref="MoveNamesAsync"/>
-    public Task TakeNamesAsync(string node, CancellationToken cancellationToken = default) =>
+    public Task TakeNamesAsync(string name, CancellationToken cancellationToken = default) =>
         node.OnStoreAsync(async _ =>
             {
-                await runtime().Commands.TakeNamesAsync(node).ConfigureAwait(false);
+                await runtime().Commands.TakeNamesAsync(name).ConfigureAwait(false);
                 return true;
             })
             .WaitAsync(cancellationToken);

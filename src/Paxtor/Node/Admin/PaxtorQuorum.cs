@@ -275,9 +275,9 @@ public sealed class PaxtorQuorum
                 .ConfigureAwait(false);
         }
         // The caller handles an unknown outcome: the command may have taken effect.
-        catch (StoreException e) when (e is not OutcomeUnknownException && StoreErrors.ToPublic(e) is { } error)
+        catch (StoreException e) when (e is not OutcomeUnknownException && StoreErrors.HasPublic(e))
         {
-            throw error;
+            throw StoreErrors.ToPublic(e);
         }
         catch (InvalidStoreRequestException e) when (command is null)
         {

@@ -24,7 +24,10 @@ internal abstract class IncomingMonitor
         public override void Notify(Pid from, long reference, ExitReason reason)
         {
             runtime.Signals.ForgetMonitor(new IncomingMonitorKey(watcher, reference));
-            runtime.Signals.SendRemote(watcher.Node, new ProcessSignal(SignalKind.Down, from, watcher, reference, reason));
+            runtime.Signals.SendRemote(
+                watcher.Node,
+                new ProcessSignal(SignalKind.Down, from, watcher, reference, reason)
+            );
         }
     }
 }

@@ -176,7 +176,14 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         ended = waiter.Begin(cancellationToken);
         SendRemote(
             node,
-            new ProcessSignal(SignalKind.Monitor, runtime.NodePid, process.Pid ?? default, reference, null, process.Name)
+            new ProcessSignal(
+                SignalKind.Monitor,
+                runtime.NodePid,
+                process.Pid ?? default,
+                reference,
+                null,
+                process.Name
+            )
         );
         return ended;
     }
@@ -249,8 +256,7 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
             runtime.Find(watcher)?.OnDown(reference, reason);
     }
 
-    private sealed class UndeliveredItem(RemoteSignals signals, string node, ProcessSignal signal)
-        : IThreadPoolWorkItem
+    private sealed class UndeliveredItem(RemoteSignals signals, string node, ProcessSignal signal) : IThreadPoolWorkItem
     {
         public void Execute() => signals.OnUndelivered(node, signal, ExitReason.NoConnection);
     }
