@@ -59,18 +59,20 @@ public sealed class MoveTests : IDisposable
     {
         using TcpListener listener = new(IPAddress.Loopback, 0);
         listener.Start();
-        await using TestNode a = Node("a@x", First, Second);
+        await using TestNode a = Node("a@x", First);
         await a.OpenAsync("b@x", listener.LocalEndpoint.ToString()!);
         HandshakeMessage hello = new(Hello: RawClient.HelloOf("b@x", a) with { Target = "", Renewal = 7 });
-        SslStream old = await AcceptAsync(listener, Second);
+        SslStream old = await AcceptAsync(listener, First);
         await SayAsync(old, hello);
         Assert.NotNull((await HandshakeStream.ReadAsync(old, limit.Token)).Decision);
 
-        await old.WriteAsync(RawClient.Frame([], FrameFormat.Renew), limit.Token);
+        await UseAsync(a, Second);
         SslStream next = await AcceptAsync(listener, Second);
         await UseAsync(a, First);
+        // The end of the old socket may overtake the hello on the new one.
+        await old.WriteAsync(RawClient.Frame([], FrameFormat.Moved), limit.Token);
         await SayAsync(next, hello);
-        await MoveAsync(old);
+        await UntilMarkAsync(old, FrameFormat.Moved);
         await PassAsync(next, a, "has moved");
 
         SslStream last = await AcceptAsync(listener, First);

@@ -104,11 +104,17 @@ public sealed class LeftoverTests
         Run(cluster, node, async () => pid = await node.Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, true)));
         Task waits = cluster["c2@sim"].Run(async () => await cluster["c2@sim"].Processes.WaitForExitAsync(pid));
         Assert.True(
-            cluster.Simulation.RunUntil(() => node.ProcessRuntime!.RemoteLinks.Count == 1, TimeSpan.FromSeconds(10))
+            cluster.Simulation.RunUntil(
+                () => node.ProcessRuntime!.Signals.RemoteLinks.Count == 1,
+                TimeSpan.FromSeconds(10)
+            )
         );
         cluster["c2@sim"].Kill();
         Assert.True(
-            cluster.Simulation.RunUntil(() => node.ProcessRuntime!.RemoteLinks.Count == 0, TimeSpan.FromSeconds(20))
+            cluster.Simulation.RunUntil(
+                () => node.ProcessRuntime!.Signals.RemoteLinks.Count == 0,
+                TimeSpan.FromSeconds(20)
+            )
         );
         Assert.False(waits.IsCompleted);
         Assert.NotNull(node.ProcessRuntime!.Find(pid));
@@ -126,9 +132,12 @@ public sealed class LeftoverTests
             await watcher.MonitorAsync(new Pid("gone1@sim", 1, 1));
             await watcher.LinkAsync(new Pid("gone2@sim", 1, 1));
         });
-        Assert.Equal(2, node.ProcessRuntime!.RemoteLinks.Count);
+        Assert.Equal(2, node.ProcessRuntime!.Signals.RemoteLinks.Count);
         Assert.True(
-            cluster.Simulation.RunUntil(() => node.ProcessRuntime!.RemoteLinks.Count == 0, TimeSpan.FromSeconds(30))
+            cluster.Simulation.RunUntil(
+                () => node.ProcessRuntime!.Signals.RemoteLinks.Count == 0,
+                TimeSpan.FromSeconds(30)
+            )
         );
     }
 

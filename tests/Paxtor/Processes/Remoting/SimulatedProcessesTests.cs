@@ -114,7 +114,7 @@ public sealed class SimulatedProcessesTests
             Pid own = await node.Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, true));
             await node.Processes.Get<IWatcher>(own).MonitorAsync(far);
             // The first moment at which the end is told, without the steps of a task.
-            node.ProcessRuntime!.WaitForExitAsync(far, CancellationToken.None)
+            node.ProcessRuntime!.Signals.WaitForExitAsync(far, CancellationToken.None)
                 .ConfigureAwait(false)
                 .GetAwaiter()
                 .UnsafeOnCompleted(() => notified = board.Lines.Contains($"down of {far}: no connection"));
