@@ -17,11 +17,11 @@ public sealed class DisposedNodeTests
 
     private static async Task<Dictionary<string, WeakReference>> RunOnSocketsAsync(bool isKilled)
     {
-        string voter = $"host@127.0.0.1:{OwnPorts.Take(1)[0]}";
-        PaxtorOptions hosting = Options("host@127.0.0.1");
+        PaxtorOptions hosting = Options("host@127.0.0.1", PaxtorOptions.SingleQuorum);
+        hosting.Listen = $"127.0.0.1:{OwnPorts.Take()}";
         hosting.Durability = DurabilityMode.Memory;
         hosting.Processes.Add<Visits>();
-        PaxtorOptions calling = Options("caller@127.0.0.1");
+        PaxtorOptions calling = Options("caller@127.0.0.1", $"host@{hosting.Listen}");
         calling.Processes.AddClient<IVisits>(Visits.Name);
         await using PaxtorNode host = await PaxtorNode.StartAsync(hosting);
         await using PaxtorNode caller = await PaxtorNode.StartAsync(calling);
@@ -34,11 +34,11 @@ public sealed class DisposedNodeTests
 
         return parts;
 
-        PaxtorOptions Options(string name) =>
+        static PaxtorOptions Options(string name, string quorum) =>
             new()
             {
                 Name = name,
-                Quorum = { voter },
+                Quorum = { quorum },
                 RequestTimeout = TestOptions.RequestTimeout,
                 SessionTimeToLive = TestOptions.SessionTimeToLive,
             };
