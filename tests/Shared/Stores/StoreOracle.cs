@@ -1,6 +1,6 @@
 using Paxtor.Coordination;
 
-namespace Paxtor.Quorum.Tests.StateMachine;
+namespace Paxtor.Tests.Stores;
 
 /// <summary>
 /// The store as one would write it without a thought for speed: the meaning of a transaction, step by step, over
@@ -11,7 +11,7 @@ internal sealed class StoreOracle
     private readonly Dictionary<LeaseId, long> grants = [];
     private long granted;
 
-    public SortedDictionary<StoreKey, KeyValue> Keys { get; } = [];
+    public SortedList<StoreKey, KeyValue> Keys { get; } = [];
 
     public IReadOnlyDictionary<LeaseId, long> Leases => grants;
 
@@ -56,6 +56,18 @@ internal sealed class StoreOracle
         return null;
     }
 
+    /// <summary>Uses a binary search, because bursts make thousands of requests on thousands of keys.</summary>
+    public KeyValue[] InRange(KeyRange range)
+    {
+        if (range.IsSingle)
+            return Keys.TryGetValue(range.Start, out KeyValue? only) ? [only] : [];
+        int first = CountBefore(range.Start);
+        KeyValue[] found = new KeyValue[Math.Max(0, (range.IsUnbounded ? Keys.Count : CountBefore(range.End)) - first)];
+        for (int i = 0; i < found.Length; i++)
+            found[i] = Keys.GetValueAtIndex(first + i);
+        return found;
+    }
+
     private void EndRevision(int before)
     {
         if (Events.Count > before)
@@ -64,8 +76,8 @@ internal sealed class StoreOracle
 
     private bool Holds(Compare compare)
     {
-        List<KeyValue> items = InRange(compare.Range);
-        if (items.Count > 0)
+        KeyValue[] items = InRange(compare.Range);
+        if (items.Length > 0)
             return items.All(i => HoldsFor(compare, i));
         return compare.Target != CompareTarget.Value
             && HoldsFor(compare, new KeyValue(compare.Range.Start, default, 0, 0, 0, default));
@@ -92,20 +104,20 @@ internal sealed class StoreOracle
 
     private OperationResult Run(Operation operation)
     {
-        List<KeyValue> items = InRange(operation.Range);
+        KeyValue[] items = InRange(operation.Range);
         switch (operation.Kind)
         {
             case OperationKind.Get:
                 return new OperationResult(
                     OperationKind.Get,
                     operation.CountOnly ? [] : [.. Select(operation, items)],
-                    items.Count
+                    items.Length
                 );
             case OperationKind.Put:
-                KeyValue? old = items.Count > 0 ? items[0] : null;
+                KeyValue? old = items.Length > 0 ? items[0] : null;
                 KeyValue item = new(
                     operation.Range.Start,
-                    operation.Value,
+                    operation.Value.ToArray(),
                     old?.CreateRevision ?? Revision + 1,
                     Revision + 1,
                     (old?.Version ?? 0) + 1,
@@ -115,16 +127,16 @@ internal sealed class StoreOracle
                 Events.Add(new WatchEvent(WatchEventKind.Put, item));
                 return new OperationResult(OperationKind.Put, operation.ReturnPrevious ? [.. items] : [], 0);
             default:
-                items.ForEach(Remove);
+                Array.ForEach(items, Remove);
                 return new OperationResult(
                     OperationKind.Delete,
                     operation.ReturnPrevious ? [.. items] : [],
-                    items.Count
+                    items.Length
                 );
         }
     }
 
-    private static IEnumerable<KeyValue> Select(Operation get, List<KeyValue> items)
+    private static IEnumerable<KeyValue> Select(Operation get, KeyValue[] items)
     {
         IEnumerable<KeyValue> chosen = items.Where(i =>
             get.MaxCreateRevision == 0 || i.CreateRevision <= get.MaxCreateRevision
@@ -140,6 +152,8 @@ internal sealed class StoreOracle
                     _ => x.Value.Span.SequenceCompareTo(y.Value.Span),
                 }
         );
+        if (get.Limit == 1)
+            return (get.Descending ? chosen.Max(order) : chosen.Min(order)) is { } first ? [first] : [];
         chosen = get.Descending ? chosen.OrderDescending(order) : chosen.Order(order);
         return get.Limit == 0 ? chosen : chosen.Take(get.Limit);
     }
@@ -150,5 +164,15 @@ internal sealed class StoreOracle
         Events.Add(new WatchEvent(WatchEventKind.Delete, new KeyValue(item.Key, default, 0, Revision + 1, 0, default)));
     }
 
-    private List<KeyValue> InRange(KeyRange range) => [.. Keys.Values.Where(i => range.Contains(i.Key.Span))];
+    private int CountBefore(StoreKey key)
+    {
+        (int low, int high) = (0, Keys.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = Keys.GetKeyAtIndex(middle).CompareTo(key) < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
 }
