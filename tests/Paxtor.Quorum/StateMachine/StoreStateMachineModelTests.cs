@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;
+using Paxtor.Tests.Stores;
 
 namespace Paxtor.Quorum.Tests.StateMachine;
 
