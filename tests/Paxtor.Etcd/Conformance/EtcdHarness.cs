@@ -7,8 +7,8 @@ namespace Paxtor.Etcd.Tests.Conformance;
 /// <summary>Runs the conformance suite on real etcd.</summary>
 public sealed class EtcdHarness : StoreHarness
 {
-    /// <summary>The request time-out of tests in which many requests fail without a quorum.</summary>
-    public static readonly TimeSpan RefusedAfter = TimeSpan.FromSeconds(4);
+    /// <summary>The request time-out of tests in which requests fail without a quorum.</summary>
+    public static readonly TimeSpan RefusedAfter = TimeSpan.FromSeconds(8);
 
     private readonly EtcdCluster cluster;
     private readonly StoreHost host = new();

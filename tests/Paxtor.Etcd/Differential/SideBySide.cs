@@ -36,7 +36,7 @@ public sealed class SideBySide(
             EtcdSettings.Read(
                 cluster.Options($"differential/{host.Loop.Random.Next()}/{runs}/"),
                 "test",
-                StoreHost.Long
+                TestOptions.RequestTimeout
             ),
             Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance
         );

@@ -15,7 +15,6 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
     /// </summary>
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(20);
 
-
     [Fact]
     public Task QuorumKilled_IsSeen_AndRequestsAreAnsweredInTime() => WithStore("gone/", async (host, store) =>
         {
@@ -120,7 +119,7 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
 
     [Fact]
     public Task AllKilledAndRestarted_EverythingIsStillThere() =>
-        WithStore("disk/", StoreHost.Long, async (host, store) =>
+        WithStore("disk/", TestOptions.RequestTimeout, async (host, store) =>
         {
             LeaseId lease = new(host.Loop.Random.NextInt64(1, long.MaxValue));
             await store.GrantLeaseAsync(lease, TimeSpan.FromSeconds(60));
@@ -230,7 +229,7 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
         EtcdStore store = await host.ConnectAsync(cluster.Options(prefix), requestTimeout);
         try
         {
-            await host.OnLoop(() => body(host, store));
+            await host.OnLoop(() => body(host, store)).WaitAsync(Wait.Limit);
         }
         finally
         {

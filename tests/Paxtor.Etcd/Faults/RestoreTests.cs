@@ -33,16 +33,16 @@ public sealed partial class RestoreTests : IAsyncLifetime
         etcd.RestoreSnapshot(token);
         etcd.StartAll();
 
-        await UntilAsync(() => held.Lost.IsCancellationRequested && owner.Status.Problem?.Contains(cause) == true);
+        await Wait.UntilAsync(() => held.Lost.IsCancellationRequested && owner.Status.Problem?.Contains(cause) == true);
         Assert.False(owner.Status.HasQuorum || owner.Status.SessionValid);
         await UntilFloorAsync(owner);
 
         // Neither a node that knows nothing of the past is served, nor does it help that the revision catches up.
         PaxtorNode fresh = await StartAsync("fresh", etcd.Options());
         Task<LockHandle> next = fresh.Locks.AcquireAsync("k");
-        await UntilAsync(() => fresh.Status.Problem?.Contains("another node has seen") == true);
+        await Wait.UntilAsync(() => fresh.Status.Problem?.Contains("another node has seen") == true);
         await WriteAsync(fresh, 150);
-        await UntilAsync(() => owner.Status.Revision > held.Token);
+        await Wait.UntilAsync(() => owner.Status.Revision > held.Token);
         Assert.False(next.IsCompleted || owner.Status.HasQuorum || fresh.Status.SessionValid);
         Assert.All(await fresh.GetVotersAsync(), static voter => Assert.False(voter.HasQuorum));
 
@@ -69,7 +69,9 @@ public sealed partial class RestoreTests : IAsyncLifetime
         member.ClientPort = usual;
         etcd.StartAll();
 
-        await UntilAsync(() => held.Lost.IsCancellationRequested && owner.Status.Problem?.Contains("lacks") == true);
+        await Wait.UntilAsync(() =>
+            held.Lost.IsCancellationRequested && owner.Status.Problem?.Contains("lacks") == true
+        );
     }
 
     [Fact]
@@ -112,7 +114,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         foreach (string endpoints in (string[])[$"{urls[0]},{urls[1]}", $"{urls[1]},{urls[0]}"])
         {
             await using PaxtorNode node = await StartAsync("both", new EtcdOptions { Endpoints = { endpoints } });
-            await UntilAsync(() => node.Status.Problem?.Contains("different etcd clusters") == true);
+            await Wait.UntilAsync(() => node.Status.Problem?.Contains("different etcd clusters") == true);
             Assert.False(node.Status.HasQuorum || node.Status.SessionValid);
             Assert.Equal([false, false], (await node.GetVotersAsync()).Select(static v => v.HasQuorum));
         }
@@ -129,7 +131,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         await using LockHandle held = await owner.Locks.AcquireAsync("k", Wait.Limit);
         second.StartAll();
 
-        await UntilAsync(() =>
+        await Wait.UntilAsync(() =>
             held.Lost.IsCancellationRequested && owner.Status.Problem?.Contains("different etcd clusters") == true
         );
     }
@@ -141,7 +143,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
     private static async Task RaiseAsync(PaxtorNode node)
     {
         Match remedy = Match.Empty;
-        await UntilAsync(() => (remedy = Remedy.Match(node.Status.Problem ?? "")).Success);
+        await Wait.UntilAsync(() => (remedy = Remedy.Match(node.Status.Problem ?? "")).Success);
         await node.RaiseTokensAsync(long.Parse(remedy.Groups["above"].Value, CultureInfo.InvariantCulture));
     }
 
@@ -152,22 +154,12 @@ public sealed partial class RestoreTests : IAsyncLifetime
             await node.OnStoreAsync(store => store.CommitAsync(put));
     }
 
-    private static async Task UntilFloorAsync(PaxtorNode node)
-    {
-        using CancellationTokenSource timeout = new(Wait.Limit);
-        while (TokenKeys.Of(await node.OnStoreAsync(static store => store.CommitAsync(TokenKeys.Read))).Floor == 0)
-            timeout.Token.ThrowIfCancellationRequested();
-    }
+    private static Task UntilFloorAsync(PaxtorNode node) =>
+        Wait.UntilAsync(async () =>
+            TokenKeys.Of(await node.OnStoreAsync(static store => store.CommitAsync(TokenKeys.Read))).Floor != 0
+        );
 
-    private static Task UntilSessionAsync(PaxtorNode node) => UntilAsync(() => node.Status.SessionValid);
-
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        using CancellationTokenSource timeout = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!holds())
-            await timer.WaitForNextTickAsync(timeout.Token);
-    }
+    private static Task UntilSessionAsync(PaxtorNode node) => Wait.UntilAsync(() => node.Status.SessionValid);
 
     /// <summary>Takes a lock that the snapshot lacks, under a session that it has.</summary>
     private async Task<LockHandle> HoldAfterSnapshotAsync(PaxtorNode owner)
@@ -185,7 +177,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         {
             Name = $"{name}@127.0.0.1",
             SessionTimeToLive = TimeSpan.FromMinutes(10),
-            RequestTimeout = StoreHost.Long,
+            RequestTimeout = TestOptions.RequestTimeout,
             StopTimeout = TimeSpan.FromSeconds(1),
             SessionMargin = TimeSpan.FromSeconds(30),
             OnFatal = static e => Console.Error.WriteLine(e),

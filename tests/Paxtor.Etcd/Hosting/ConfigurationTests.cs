@@ -163,7 +163,7 @@ public sealed class ConfigurationTests(OneMember etcd)
         await host.StartAsync();
         await using (LockHandle held = await locks(host.Services).AcquireAsync("configured", Wait.Limit))
         {
-            PaxtorOptions options = new();
+            PaxtorOptions options = new PaxtorOptions().Patient();
             options.UseEtcd(etcd.Options("configured/"));
             await using PaxtorNode other = await PaxtorNode.StartAsync(options);
             Assert.Equal(held.Pid, await other.Locks.WhereIsAsync("configured"));

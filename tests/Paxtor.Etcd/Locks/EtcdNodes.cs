@@ -7,17 +7,14 @@ public sealed class EtcdNodes(EtcdCluster cluster, string prefix) : IAsyncDispos
 {
     private readonly List<PaxtorNode> nodes = [];
 
-    public static TimeSpan MarginOf(TimeSpan timeToLive) => timeToLive / 3;
-
-    public async Task<PaxtorNode> StartAsync(string name, TimeSpan? timeToLive = null)
+    public async Task<PaxtorNode> StartAsync(string name, Action<PaxtorOptions>? change = null)
     {
-        PaxtorOptions options = new()
+        PaxtorOptions options = new PaxtorOptions
         {
             Name = $"{name}@127.0.0.1",
-            SessionTimeToLive = timeToLive ?? TimeSpan.FromSeconds(4),
-            SessionMargin = MarginOf(timeToLive ?? TimeSpan.FromSeconds(4)),
             OnFatal = static e => Console.Error.WriteLine(e),
-        };
+        }.Patient();
+        change?.Invoke(options);
         PaxtorNode node = await PaxtorNode.StartAsync(options.UseEtcd(cluster.Options(prefix)));
         nodes.Add(node);
         return node;

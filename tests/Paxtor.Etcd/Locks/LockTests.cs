@@ -8,19 +8,11 @@ namespace Paxtor.Etcd.Tests.Locks;
 [Collection(nameof(LockMembers))]
 public sealed class LockTests(LockMembers cluster)
 {
-    /// <summary>The time to live in tests in which no session may end. A stall of 2 s can end one of 4 s.</summary>
-    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(30);
-
     [Fact]
     public async Task Contention_OneOwnerAtATime_TokensGrow_NoIncrementIsLost()
     {
         await using EtcdNodes nodes = new(cluster, "contention/");
-        PaxtorNode[] all =
-        [
-            await nodes.StartAsync("a", Lasting),
-            await nodes.StartAsync("b", Lasting),
-            await nodes.StartAsync("c", Lasting),
-        ];
+        PaxtorNode[] all = [await nodes.StartAsync("a"), await nodes.StartAsync("b"), await nodes.StartAsync("c")];
         int owners = 0,
             count = 0;
         long lastToken = 0;
@@ -47,8 +39,8 @@ public sealed class LockTests(LockMembers cluster)
     public async Task Waiters_AreServedInTheOrderOfAsking_AndACancelledOneLeavesNothing()
     {
         await using EtcdNodes nodes = new(cluster, "order/");
-        PaxtorNode first = await nodes.StartAsync("a", Lasting);
-        PaxtorNode second = await nodes.StartAsync("b", Lasting);
+        PaxtorNode first = await nodes.StartAsync("a");
+        PaxtorNode second = await nodes.StartAsync("b");
         LockHandle held = await first.Locks.AcquireAsync("k");
         List<int> order = [];
         List<Task> waiting = [];
@@ -60,20 +52,20 @@ public sealed class LockTests(LockMembers cluster)
             if (i == 3)
                 leaves = node.Locks.AcquireAsync("k", cancellationToken: cancelled.Token);
             else
-                waiting.Add(Wait(node, i));
+                waiting.Add(OwnAsync(node, i));
             int queued = i + 2;
-            await UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == queued);
+            await Wait.UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == queued);
         }
 
         await cancelled.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => leaves!);
-        await UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == 6);
+        await Wait.UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == 6);
         await held.DisposeAsync();
         await Task.WhenAll(waiting).WaitAsync(Wait.Limit);
         Assert.Equal([0, 1, 2, 4, 5], order);
-        await UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == 0);
+        await Wait.UntilAsync(async () => (await first.Locks.GetQueueAsync("k")).Count == 0);
 
-        async Task Wait(PaxtorNode node, int number)
+        async Task OwnAsync(PaxtorNode node, int number)
         {
             await using LockHandle mine = await node.Locks.AcquireAsync("k");
             order.Add(number);
@@ -100,7 +92,7 @@ public sealed class LockTests(LockMembers cluster)
     public async Task DeadOwner_IsReplaced_AfterItsTimeToLive_AndNotBefore()
     {
         await using EtcdNodes nodes = new(cluster, "dead/");
-        PaxtorNode dies = await nodes.StartAsync("a", TimeSpan.FromSeconds(3));
+        PaxtorNode dies = await nodes.StartAsync("a", Deadlines.Expiring);
         PaxtorNode waits = await nodes.StartAsync("b");
         LockHandle held = await dies.Locks.AcquireAsync("k");
         Task<LockHandle> next = waits.Locks.AcquireAsync("k");
@@ -111,7 +103,7 @@ public sealed class LockTests(LockMembers cluster)
         await using LockHandle got = await next.WaitAsync(Wait.Limit);
         Assert.True(got.Token > held.Token);
         Assert.True(
-            TimeProvider.System.GetElapsedTime(killed) > EtcdNodes.MarginOf(TimeSpan.FromSeconds(3)) * 0.9,
+            TimeProvider.System.GetElapsedTime(killed) > Deadlines.ExpiringMargin * 0.9,
             $"replaced after {TimeProvider.System.GetElapsedTime(killed)}"
         );
     }
@@ -120,7 +112,7 @@ public sealed class LockTests(LockMembers cluster)
     public async Task MemberKilledWhileLocksAreTaken_TwoNeverOwn_AndAllGoesOn()
     {
         await using EtcdNodes nodes = new(cluster, "killed/");
-        PaxtorNode[] all = [await nodes.StartAsync("a"), await nodes.StartAsync("b")];
+        PaxtorNode[] all = [await nodes.StartAsync("a", Deadlines.Hasty), await nodes.StartAsync("b", Deadlines.Hasty)];
         int owners = 0,
             grants = 0;
         long lastToken = 0;
@@ -141,9 +133,7 @@ public sealed class LockTests(LockMembers cluster)
         Task GrantsAsync(int more)
         {
             int wanted = Volatile.Read(ref grants) + more;
-            return UntilAsync(() =>
-                Task.FromResult(Volatile.Read(ref grants) >= wanted || workers.Any(static w => w.IsFaulted))
-            );
+            return Wait.UntilAsync(() => Volatile.Read(ref grants) >= wanted || workers.Any(static w => w.IsFaulted));
         }
 
         async Task Work(PaxtorNode node)
@@ -167,11 +157,17 @@ public sealed class LockTests(LockMembers cluster)
     public async Task NoQuorum_IsAnswered_TheLostSignalComesInTime_AndAllHeals()
     {
         await using EtcdNodes nodes = new(cluster, "lost/");
-        PaxtorNode node = await nodes.StartAsync("a");
-        PaxtorNode other = await nodes.StartAsync("b");
+        PaxtorNode node = await nodes.StartAsync("a", static o =>
+        {
+            Deadlines.Expiring(o);
+            Deadlines.Hasty(o);
+        });
+        PaxtorNode other = await nodes.StartAsync("b", Deadlines.Hasty);
+        PaxtorNode reader = await nodes.StartAsync("c");
+        await Wait.UntilAsync(() => other.Status is { HasQuorum: true, SessionValid: true });
         LockHandle held = await node.Locks.AcquireAsync("k");
         Task<LockResult> waits = other.Locks.LockAsync("k", new LockOptions { NoQuorum = NoQuorum.Return });
-        await UntilAsync(async () => (await node.Locks.GetQueueAsync("k")).Count == 2);
+        await Wait.UntilAsync(async () => (await reader.Locks.GetQueueAsync("k")).Count == 2);
         long lost = TimeProvider.System.GetTimestamp();
         await Task.Run(() => cluster.SetQuorum(false));
         Assert.Equal(LockStatus.NoQuorum, (await waits.WaitAsync(Wait.Limit)).Status);
@@ -189,18 +185,10 @@ public sealed class LockTests(LockMembers cluster)
         await using LockHandle again = await other.Locks.AcquireAsync("k").WaitAsync(Wait.Limit);
         Assert.True(again.Token > held.Token);
 
-        // An idle machine needs up to 2 s, and up to 3.5 s for the signal. A busy one may need more.
+        // An idle machine needs up to 2 s, and up to 6 s for the signal. A busy one may need more.
         Console.WriteLine(
             $"figure: a waiter over etcd was told of no quorum after {took.TotalSeconds:0.00} s, a request refused in {refused.TotalSeconds:0.00} s, the loss of the lock told after {told.TotalSeconds:0.00} s"
         );
         Assert.All([took, refused, told], static t => Assert.True(t < TimeSpan.FromSeconds(20), $"Only after {t}."));
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using CancellationTokenSource timeout = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!await holds())
-            await timer.WaitForNextTickAsync(timeout.Token);
     }
 }

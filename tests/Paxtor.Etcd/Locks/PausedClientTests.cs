@@ -18,8 +18,9 @@ public sealed class PausedClientTests(LockMembers cluster)
         {
             Name = "a@127.0.0.1",
             Engine = engine,
-            SessionTimeToLive = TimeSpan.FromSeconds(4),
-            SessionMargin = TimeSpan.FromSeconds(2),
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TimeSpan.FromSeconds(10),
+            SessionMargin = TimeSpan.FromSeconds(5),
         };
         await using PaxtorNode node = await PaxtorNode.StartAsync(options);
         LockHandle held = await node.Locks.AcquireAsync("k");

@@ -7,7 +7,7 @@ namespace Paxtor.Etcd.Tests.Members;
 [Collection(nameof(LockMembers))]
 public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
 {
-    private readonly CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
+    private readonly CancellationTokenSource limit = new(Wait.Limit);
 
     [Fact]
     public async Task Node_KnowsWhoJoined_WhoLeft_WhoWasLost_AndItsActions()
@@ -15,7 +15,7 @@ public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
         await using PaxtorNode watcher = await StartAsync("watcher");
         await watcher.WhenMemberAsync(watcher.Name, limit.Token);
         PaxtorNode leaver = await StartAsync("leaver");
-        PaxtorNode crasher = await StartAsync("crasher", timeToLive: 4);
+        PaxtorNode crasher = await StartAsync("crasher", Deadlines.Expiring);
         await EventAsync(watcher, e => e.Kind == ClusterEventKind.NodeJoined && e.Node == leaver.Name);
         await EventAsync(watcher, e => e.Kind == ClusterEventKind.NodeJoined && e.Node == crasher.Name);
 
@@ -42,25 +42,15 @@ public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
     private static bool IsEnd(ClusterEvent e, PaxtorNode of) =>
         e.Kind == ClusterEventKind.SessionEnded && e.Node == of.Name;
 
-    /// <summary>Starts a node. Its session outlasts a stall, unless it is given fewer seconds to live.</summary>
-    private Task<PaxtorNode> StartAsync(string name, int timeToLive = 30) =>
-        PaxtorNode.StartAsync(
-            new PaxtorOptions
-            {
-                Name = $"{name}@127.0.0.1",
-                Listen = "127.0.0.1:0",
-                SessionTimeToLive = TimeSpan.FromSeconds(timeToLive),
-            }.UseEtcd(cluster.Options("events/"))
-        );
-
-    private async Task<ClusterEvent> EventAsync(PaxtorNode node, Func<ClusterEvent, bool> isWanted)
+    private Task<PaxtorNode> StartAsync(string name, Action<PaxtorOptions>? change = null)
     {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        while (true)
-        {
-            if ((await node.GetReportAsync(limit.Token)).Events.FirstOrDefault(isWanted) is { } found)
-                return found;
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
+        PaxtorOptions options = new PaxtorOptions { Name = $"{name}@127.0.0.1", Listen = "127.0.0.1:0" }.Patient();
+        change?.Invoke(options);
+        return PaxtorNode.StartAsync(options.UseEtcd(cluster.Options("events/")));
     }
+
+    private async Task<ClusterEvent> EventAsync(PaxtorNode node, Func<ClusterEvent, bool> isWanted) =>
+        (await Wait.ForAsync(() => node.GetReportAsync(limit.Token), r => r.Events.Any(isWanted))).Events.First(
+            isWanted
+        );
 }

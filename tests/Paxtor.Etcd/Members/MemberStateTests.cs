@@ -6,15 +6,13 @@ namespace Paxtor.Etcd.Tests.Members;
 
 /// <summary>A node shows the members of etcd as the voters of its cluster.</summary>
 [Collection(nameof(FaultyMembers))]
-public sealed class MemberStateTests(FaultyMembers cluster) : IDisposable
+public sealed class MemberStateTests(FaultyMembers cluster)
 {
-    private readonly CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
-
     [Fact]
     public async Task Members_AreShown_AlsoThoseThatAreGone()
     {
         await using EtcdNodes nodes = new(cluster, "members/");
-        PaxtorNode node = await nodes.StartAsync("a");
+        PaxtorNode node = await nodes.StartAsync("a", Deadlines.Hasty);
         // The list of members may come later than their states. A member that has just started has no URL in it.
         ClusterView view = await ViewAsync(node, static v =>
             v.Health == "all 3 voters healthy"
@@ -89,27 +87,16 @@ public sealed class MemberStateTests(FaultyMembers cluster) : IDisposable
     {
         using EtcdCluster full = new(1, "http", "--quota-backend-bytes=1");
         await using EtcdNodes nodes = new(full, "full/");
-        PaxtorNode node = await nodes.StartAsync("a");
+        PaxtorNode node = await nodes.StartAsync("a", Deadlines.Hasty);
         ClusterView view = await ViewAsync(node, static v =>
             v.Voters.Any(static m => m is { IsReached: true, Problem: not null })
         );
         Assert.Contains("reached its quota", Assert.Single(view.Voters).Problem, StringComparison.Ordinal);
     }
 
-    public void Dispose() => limit.Dispose();
-
     /// <summary>Whether all reached members name the same leader. They answer at different moments.</summary>
     private static bool HasOneLeader(ClusterView view) => view.Voters.All(m => !m.IsReached || m.Leader == view.Leader);
 
-    private async Task<ClusterView> ViewAsync(PaxtorNode node, Func<ClusterView, bool> isWanted)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
-        while (true)
-        {
-            ClusterView view = ClusterView.Of("c", await node.GetVotersAsync(limit.Token));
-            if (isWanted(view))
-                return view;
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
+    private static Task<ClusterView> ViewAsync(PaxtorNode node, Func<ClusterView, bool> isWanted) =>
+        Wait.ForAsync(async () => ClusterView.Of("c", await node.GetVotersAsync()), isWanted);
 }

@@ -9,7 +9,7 @@ namespace Paxtor.Etcd.Tests.Security;
 /// </summary>
 public sealed class Certificates : IDisposable
 {
-    private readonly DirectoryInfo directory = Directory.CreateTempSubdirectory("paxtor-etcd-certificates-");
+    private readonly TempFolder directory = new();
 
     public Certificates()
     {
@@ -20,11 +20,11 @@ public sealed class Certificates : IDisposable
         Issue("other", stranger);
     }
 
-    public string File(string name) => Path.Combine(directory.FullName, name + ".pem");
+    public string File(string name) => directory[name + ".pem"];
 
-    public string KeyFile(string name) => Path.Combine(directory.FullName, name + "-key.pem");
+    public string KeyFile(string name) => directory[name + "-key.pem"];
 
-    public void Dispose() => directory.Delete(recursive: true);
+    public void Dispose() => directory.Dispose();
 
     private X509Certificate2 Authority(string name)
     {

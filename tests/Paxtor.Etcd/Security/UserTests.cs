@@ -98,7 +98,7 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
         public async ValueTask InitializeAsync()
         {
             await using StoreHost host = new();
-            await host.ConnectAsync(Options());
+            await host.ConnectAsync(this.Options());
             using GrpcChannel channel = new(new Uri(Members[0].ClientUrl), null, TimeSpan.FromSeconds(30));
             await Ask("UserAdd", ("root", "rootpassword"));
             await Ask("UserGrantRole", ("root", "root"));

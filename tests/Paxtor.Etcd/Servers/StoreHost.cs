@@ -11,9 +11,8 @@ public sealed class StoreHost : IAsyncDisposable
     private readonly TaskCompletionSource<Exception> failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentStack<EtcdStore> stores = [];
 
-    /// <summary>Time-outs of requests: the default, and one for tests on busy machines.</summary>
-    public static readonly TimeSpan Usual = TimeSpan.FromMilliseconds(1_800),
-        Long = TimeSpan.FromSeconds(30);
+    /// <summary>The default time-out of requests, for tests that let them time out.</summary>
+    public static readonly TimeSpan Usual = new PaxtorOptions().RequestTimeout;
 
     private static int hosts;
 
@@ -33,7 +32,7 @@ public sealed class StoreHost : IAsyncDisposable
     /// <summary>Makes a store and waits until it has a quorum.</summary>
     internal async Task<EtcdStore> ConnectAsync(EtcdOptions options, TimeSpan? requestTimeout = null)
     {
-        EtcdStore store = await MakeAsync(options, requestTimeout ?? Long);
+        EtcdStore store = await MakeAsync(options, requestTimeout ?? TestOptions.RequestTimeout);
         await OnLoop(() => UntilQuorum(store, true));
         return store;
     }
@@ -93,7 +92,7 @@ public sealed class StoreHost : IAsyncDisposable
                 ),
             null
         );
-        timer.Arm(TimeSpan.FromMinutes(2));
+        timer.Arm(Wait.Limit);
         await changed.Task;
     }
 

@@ -17,8 +17,7 @@ public sealed partial class TelemetryTests
     public async Task LockRequest_IsOneTrace_FromTheCallToTheLeader()
     {
         await using LoopbackCluster cluster = new();
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        await cluster.StartAsync();
         PaxtorNode client = await cluster.ClientAsync();
         await (await client.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
         using ActivitySource source = new("test.application");
@@ -44,15 +43,12 @@ public sealed partial class TelemetryTests
         {
             Activity? call = null;
             Activity? request = null;
-            await LoopbackCluster.UntilAsync(
-                () =>
-                {
-                    call = ended.SingleOrDefault(a => a.TraceId == trace && a.OperationName == name);
-                    request = ended.FirstOrDefault(a => a.ParentSpanId == call?.SpanId);
-                    return request is not null;
-                },
-                $"{name} and its request to end"
-            );
+            await Wait.UntilAsync(() =>
+            {
+                call = ended.SingleOrDefault(a => a.TraceId == trace && a.OperationName == name);
+                request = ended.FirstOrDefault(a => a.ParentSpanId == call?.SpanId);
+                return request is not null;
+            });
             Assert.Equal("\"traced\"", call!.GetTagItem("paxtor.lock.key"));
             Assert.Equal("paxtor.quorum.request", request!.OperationName);
             Assert.Equal(client.Status.Leader, request.GetTagItem("paxtor.node.name"));
@@ -79,8 +75,7 @@ public sealed partial class TelemetryTests
         listener.SetMeasurementEventCallback<int>((i, v, _, _) => seen[i.Name] = v);
         listener.Start();
         await using LoopbackCluster cluster = new();
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        await cluster.StartAsync();
         LockHandle held = await cluster.Nodes[0]!.Locks.AcquireAsync("k", Wait.Limit);
         listener.RecordObservableInstruments();
         await held.DisposeAsync();

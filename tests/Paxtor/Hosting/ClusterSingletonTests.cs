@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Paxtor.Tests.Node;
 using Paxtor.Tests.Singletons;
 
 namespace Paxtor.Tests.Hosting;
@@ -45,7 +44,7 @@ public sealed class ClusterSingletonTests
     {
         List<string> told = [];
         using IHost host = await StartAsync(s => s.AddSingleton(told).AddScoped<Tool>().AddClusterSingleton<Careful>());
-        await Stage.UntilAsync(() => told.Contains("runs"), "the service runs");
+        await Wait.UntilAsync(() => told.Contains("runs"));
         await host.StopAsync();
         Assert.Equal(
             [
@@ -162,11 +161,7 @@ public sealed class ClusterSingletonTests
         Stage.Act act = await stage.ActAsync(1);
         await Record.ExceptionAsync(() => host.StopAsync());
         if (onLost == OnLost.FailFast)
-            Assert.Contains(
-                "\"stage\"",
-                (await fatal.Task.WaitAsync(Wait.Limit)).Message,
-                StringComparison.Ordinal
-            );
+            Assert.Contains("\"stage\"", (await fatal.Task.WaitAsync(Wait.Limit)).Message, StringComparison.Ordinal);
         else
             Assert.False(act.Tenure.IsHeld);
         Assert.Equal(onLost == OnLost.FailFast, fatal.Task.IsCompleted);
@@ -236,9 +231,8 @@ public sealed class ClusterSingletonTests
         using IHost second = await StartAsync(static s => s.AddClusterSingleton<Actor>("stage"), Configure);
         Task<LockHandle> ordinary = second.Services.GetRequiredService<ILocks>().AcquireAsync("stage");
         TestLog log = second.Services.GetRequiredService<TestLog>();
-        await Stage.UntilAsync(
-            () => log.Lines.Any(static l => l.Contains("has been waiting", StringComparison.Ordinal)),
-            "the ordinary wait is logged"
+        await Wait.UntilAsync(() =>
+            log.Lines.Any(static l => l.Contains("has been waiting", StringComparison.Ordinal))
         );
         Assert.Single(log.Lines, static l => l.Contains("has been waiting", StringComparison.Ordinal));
         await second.StopAsync();

@@ -20,7 +20,7 @@ public sealed class HealthTests
         Assert.Equal((HealthStatus.Healthy, HealthStatus.Unhealthy), await CheckAsync(host));
         await host.StartAsync();
         PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
-        await LoopbackCluster.UntilAsync(() => node.Status is { HasQuorum: true, SessionValid: true }, "a session");
+        await Wait.UntilAsync(() => node.Status is { HasQuorum: true, SessionValid: true });
         Assert.Equal((HealthStatus.Healthy, HealthStatus.Healthy), await CheckAsync(host));
         HealthReport report = await host
             .Services.GetRequiredService<HealthCheckService>()
@@ -58,18 +58,14 @@ public sealed class HealthTests
     public async Task VoterThatLostItsDisk_IsNotReady_AndTheOthersAre()
     {
         await using LoopbackCluster cluster = new();
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        await cluster.StartAsync();
         foreach (PaxtorNode? node in cluster.Nodes)
             await UntilReadyAsync(node!);
         await cluster.KillAsync(2);
         Directory.Delete(cluster.DirectoryOf(2), recursive: true);
         await cluster.StartAsync(2);
         PaxtorNode empty = cluster.Nodes[2]!;
-        await LoopbackCluster.UntilAsync(
-            () => empty.Status is { HasQuorum: true, SessionValid: true, Problem: not null },
-            "a session and a problem"
-        );
+        await Wait.UntilAsync(() => empty.Status is { HasQuorum: true, SessionValid: true, Problem: not null });
         HealthCheckResult result = await ReadyAsync(empty);
         Assert.Equal(HealthStatus.Unhealthy, result.Status);
         Assert.Contains($"{empty.Name} has lost its disk", result.Description, StringComparison.Ordinal);
@@ -114,52 +110,37 @@ public sealed class HealthTests
         request.CertificateExtensions.Add(names.Build());
         DateTimeOffset ends = new(DateTime.UtcNow.Date.AddDays(4), TimeSpan.Zero);
         using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), ends);
-        string folder = Directory.CreateTempSubdirectory("paxtor-health-tests-").FullName;
-        try
-        {
-            string file = Path.Combine(folder, "node.pem");
-            await File.WriteAllTextAsync(
-                file,
-                certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem()
-            );
-            if (!OperatingSystem.IsWindows())
-                File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            HostApplicationBuilder builder = TestHost.Builder([
-                .. TestHost.InMemory(),
-                ("Paxtor:CertificateFile", file),
-                ("Paxtor:AuthorityFile", file),
-            ]);
-            builder.AddPaxtor();
-            using IHost host = builder.Build();
-            await host.StartAsync();
-            PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
-            await LoopbackCluster.UntilAsync(() => node.Status is { HasQuorum: true, SessionValid: true }, "a session");
-            HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-            Assert.Equal(HealthStatus.Degraded, report.Entries["paxtor.ready"].Status);
-            Assert.Contains(
-                "certificate ends in 3 days",
-                report.Entries["paxtor.ready"].Description,
-                StringComparison.Ordinal
-            );
-            Assert.Equal(ends, Assert.Single(await node.GetVotersAsync()).CertificateExpires);
-            Assert.Contains(host.Services.GetRequiredService<TestLog>().Lines, static l =>
-                l.Contains("certificate ends in 3 days", StringComparison.Ordinal)
-            );
-            await host.StopAsync();
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        using TempFolder folder = new();
+        string file = folder["node.pem"];
+        await File.WriteAllTextAsync(file, certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem());
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        HostApplicationBuilder builder = TestHost.Builder([
+            .. TestHost.InMemory(),
+            ("Paxtor:CertificateFile", file),
+            ("Paxtor:AuthorityFile", file),
+        ]);
+        builder.AddPaxtor();
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
+        await Wait.UntilAsync(() => node.Status is { HasQuorum: true, SessionValid: true });
+        HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal(HealthStatus.Degraded, report.Entries["paxtor.ready"].Status);
+        Assert.Contains(
+            "certificate ends in 3 days",
+            report.Entries["paxtor.ready"].Description,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(ends, Assert.Single(await node.GetVotersAsync()).CertificateExpires);
+        Assert.Contains(host.Services.GetRequiredService<TestLog>().Lines, static l =>
+            l.Contains("certificate ends in 3 days", StringComparison.Ordinal)
+        );
+        await host.StopAsync();
     }
 
-    private static async Task UntilReadyAsync(PaxtorNode node)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while ((await ReadyAsync(node)).Status != HealthStatus.Healthy)
-            await timer.WaitForNextTickAsync(limit.Token);
-    }
+    private static Task UntilReadyAsync(PaxtorNode node) =>
+        Wait.UntilAsync(async () => (await ReadyAsync(node)).Status == HealthStatus.Healthy);
 
     private static Task<HealthCheckResult> ReadyAsync(PaxtorNode node)
     {

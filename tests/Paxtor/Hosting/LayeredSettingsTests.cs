@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Paxtor.Node;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Hosting;
 
@@ -14,11 +13,11 @@ namespace Paxtor.Tests.Hosting;
 /// </summary>
 public sealed class LayeredSettingsTests : IDisposable
 {
-    private readonly DirectoryInfo root = Directory.CreateTempSubdirectory("paxtor-layers-");
+    private readonly TempFolder root = new();
     private readonly int[] ports = OwnPorts.Take(6);
     private int files;
 
-    public void Dispose() => root.Delete(recursive: true);
+    public void Dispose() => root.Dispose();
 
     [Theory]
     [InlineData("'single'", "['A','B','C']", "A,B,C", null)]
@@ -114,11 +113,7 @@ public sealed class LayeredSettingsTests : IDisposable
     [InlineData("nothing", "voters single (only itself), from the defaults for Development.")]
     public async Task FirstLineOfTheLog_NamesTheVotersAndTheirSource(string source, string line)
     {
-        HostApplicationBuilder builder = TestHost.Builder(
-            "Development",
-            root.FullName,
-            ("Paxtor:Durability", "Memory")
-        );
+        HostApplicationBuilder builder = TestHost.Builder("Development", root.Path, ("Paxtor:Durability", "Memory"));
         Add(builder.Configuration, source == "nothing" ? "null" : "'single'");
         if (source is "file" or "arguments")
             Add(builder.Configuration, source == "file" ? "['A','B','C']" : "=A,B,C");
@@ -174,7 +169,7 @@ public sealed class LayeredSettingsTests : IDisposable
             return;
         }
 
-        string file = Path.Combine(root.FullName, $"{++files}.json");
+        string file = root[$"{++files}.json"];
         File.WriteAllText(file, ("{'Paxtor':{'Quorum':" + Expand(layer) + "}}").Replace('\'', '"'), Encoding.UTF8);
         builder.AddJsonFile(file);
     }

@@ -9,11 +9,11 @@ namespace Paxtor.Tests.Hosting;
 /// <summary>Settings with what editors and environment files leave around them. <c>{}</c> is the clean value.</summary>
 public sealed class PaddedSettingsTests : IDisposable
 {
-    private readonly DirectoryInfo root = Directory.CreateTempSubdirectory("paxtor-padded-");
+    private readonly TempFolder root = new();
 
-    private string Data => Path.Combine(root.FullName, "data");
+    private string Data => root["data"];
 
-    public void Dispose() => root.Delete(recursive: true);
+    public void Dispose() => root.Dispose();
 
     [Theory]
     [InlineData("{}\r")]
@@ -25,7 +25,7 @@ public sealed class PaddedSettingsTests : IDisposable
     [InlineData("'{}'")]
     public async Task EverySetting_ReadsLikeTheCleanOne(string form)
     {
-        string secret = Path.Combine(root.FullName, "secret");
+        string secret = root["secret"];
         await File.WriteAllTextAsync(secret, $"\uFEFF{ClusterSecret.New().Reveal()}\r\n");
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(secret, UnixFileMode.UserRead);
@@ -70,7 +70,7 @@ public sealed class PaddedSettingsTests : IDisposable
     {
         long first = await TokenAsync(Data);
         Assert.True(await TokenAsync(Data + "\r") > first);
-        Assert.Single(root.GetDirectories());
+        Assert.Single(Directory.GetDirectories(root.Path));
     }
 
     [Theory]
@@ -133,7 +133,7 @@ public sealed class PaddedSettingsTests : IDisposable
     /// <summary>Leaves a voter's data under exactly this name.</summary>
     private async Task<long> StoreAsync(string directory)
     {
-        string made = Path.Combine(root.FullName, "made");
+        string made = root["made"];
         long token = await TokenAsync(made);
         Directory.CreateDirectory(Path.GetDirectoryName(directory)!);
         Directory.Move(made, directory);

@@ -205,7 +205,7 @@ public sealed class ScheduledSingletonTests
     public void FaultsOfTheStore_NoReturnedRunIsRepeated_AndNoDueTimeIsLeftOut()
     {
         Fault[] faults = [Fault.NoQuorum, Fault.Dropped, Fault.AnswerLost, Fault.Late];
-        for (int seed = 1; seed <= 40; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(10, 40); seed++)
         {
             FakeWorld faulty = new FakeWorld(seed).Ready();
             Random random = faulty.Simulation.CreateRandom();
@@ -286,8 +286,7 @@ public sealed class ScheduledSingletonTests
     }
 
     /// <summary>Waits for what follows on the thread pool. This thread must stay that of the simulation.</summary>
-    private static void WaitFor(Task task) =>
-        Assert.True(SpinWait.SpinUntil(() => task.IsCompleted, TimeSpan.FromSeconds(60)));
+    private static void WaitFor(Task task) => Assert.True(SpinWait.SpinUntil(() => task.IsCompleted, Wait.Limit));
 
     private abstract class WithState : BackgroundService
     {

@@ -107,22 +107,15 @@ public sealed class SettingsTests
     [Fact]
     public async Task Development_NothingSet_IsAQuorumByItself_WithItsDataBesideTheProject()
     {
-        DirectoryInfo root = Directory.CreateTempSubdirectory("paxtor-hosting-");
-        try
-        {
-            long first = await OnceAsync();
-            Assert.True(Directory.Exists(Path.Combine(root.FullName, ".paxtor", "data")));
-            Assert.Equal("*\n", await File.ReadAllTextAsync(Path.Combine(root.FullName, ".paxtor", ".gitignore")));
-            Assert.True(await OnceAsync() > first);
-        }
-        finally
-        {
-            root.Delete(recursive: true);
-        }
+        using TempFolder root = new();
+        long first = await OnceAsync();
+        Assert.True(Directory.Exists(Path.Combine(root.Path, ".paxtor", "data")));
+        Assert.Equal("*\n", await File.ReadAllTextAsync(Path.Combine(root.Path, ".paxtor", ".gitignore")));
+        Assert.True(await OnceAsync() > first);
 
         async Task<long> OnceAsync()
         {
-            HostApplicationBuilder builder = TestHost.Builder("Development", root.FullName);
+            HostApplicationBuilder builder = TestHost.Builder("Development", root.Path);
             builder.AddPaxtor();
             using IHost host = builder.Build();
             await host.StartAsync();
@@ -141,20 +134,13 @@ public sealed class SettingsTests
     [Fact]
     public async Task NoName_IsThatOfTheDataDirectory()
     {
-        DirectoryInfo root = Directory.CreateTempSubdirectory("paxtor-hosting-");
-        try
-        {
-            Assert.Equal("web@laptop", await OnceAsync(("Paxtor:Name", "web@laptop")));
-            Assert.Equal("web@laptop", await OnceAsync());
-        }
-        finally
-        {
-            root.Delete(recursive: true);
-        }
+        using TempFolder root = new();
+        Assert.Equal("web@laptop", await OnceAsync(("Paxtor:Name", "web@laptop")));
+        Assert.Equal("web@laptop", await OnceAsync());
 
         async Task<string> OnceAsync(params (string Key, string Value)[] settings)
         {
-            HostApplicationBuilder builder = TestHost.Builder("Development", root.FullName, settings);
+            HostApplicationBuilder builder = TestHost.Builder("Development", root.Path, settings);
             builder.AddPaxtor();
             using IHost host = builder.Build();
             await host.StartAsync();
@@ -170,31 +156,22 @@ public sealed class SettingsTests
     [Fact]
     public async Task Development_Memory_HostsRunSideBySide()
     {
-        DirectoryInfo root = Directory.CreateTempSubdirectory("paxtor-hosting-");
-        try
-        {
-            IHost[] hosts = [.. Enumerable.Range(0, 3).Select(_ => Build())];
-            await Task.WhenAll(hosts.Select(static h => h.StartAsync()));
-            LockHandle[] held = await Task.WhenAll(
-                hosts.Select(static h =>
-                    h.Services.GetRequiredService<ILocks>().AcquireAsync("k", Wait.Limit)
-                )
-            );
-            Assert.All(held, static h => Assert.True(h.IsHeld));
-            await Task.WhenAll(hosts.Select(static h => h.StopAsync()));
-            Assert.All(hosts, static h => h.Dispose());
-            Assert.Empty(root.EnumerateFileSystemInfos());
-        }
-        finally
-        {
-            root.Delete(recursive: true);
-        }
+        using TempFolder root = new();
+        IHost[] hosts = [.. Enumerable.Range(0, 3).Select(_ => Build())];
+        await Task.WhenAll(hosts.Select(static h => h.StartAsync()));
+        LockHandle[] held = await Task.WhenAll(
+            hosts.Select(static h => h.Services.GetRequiredService<ILocks>().AcquireAsync("k", Wait.Limit))
+        );
+        Assert.All(held, static h => Assert.True(h.IsHeld));
+        await Task.WhenAll(hosts.Select(static h => h.StopAsync()));
+        Assert.All(hosts, static h => h.Dispose());
+        Assert.Empty(Directory.EnumerateFileSystemEntries(root.Path));
 
         IHost Build()
         {
             HostApplicationBuilder builder = TestHost.Builder(
                 "Development",
-                root.FullName,
+                root.Path,
                 ("Paxtor:Durability", "Memory")
             );
             builder.AddPaxtor();

@@ -22,7 +22,7 @@ public sealed class SingletonPlanTests
     [Fact]
     public void RandomRuns_AreThoseThatCountingEachDueTimeFinds()
     {
-        for (int seed = 1; seed <= 300; seed++)
+        for (int seed = 1; seed <= TestOptions.Scale(100, 300); seed++)
         {
             Random random = new(seed);
             ClusterSingletonOptions options = new()

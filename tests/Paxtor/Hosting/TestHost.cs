@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Hosting;
 
@@ -37,5 +36,11 @@ internal static class TestHost
 
     /// <summary>A quorum of one that keeps nothing.</summary>
     public static (string Key, string Value)[] InMemory(string section = "Paxtor") =>
-        [($"{section}:Quorum", "single"), ($"{section}:Durability", "Memory"), ($"{section}:Name", "test@localhost")];
+        [
+            ($"{section}:Quorum", "single"),
+            ($"{section}:Durability", "Memory"),
+            ($"{section}:Name", "test@localhost"),
+            ($"{section}:RequestTimeout", $"{TestOptions.RequestTimeout}"),
+            ($"{section}:SessionTimeToLive", $"{TestOptions.SessionTimeToLive}"),
+        ];
 }

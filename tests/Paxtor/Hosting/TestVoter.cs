@@ -17,11 +17,11 @@ internal sealed class TestVoter : IAsyncDisposable
             Durability = DurabilityMode.Memory,
         };
         options.Quorum.Add(PaxtorOptions.SingleQuorum);
-        node = await PaxtorNode.StartAsync(options);
+        node = await PaxtorNode.StartAsync(options.Patient());
     }
 
     /// <summary>Makes the settings those of a client.</summary>
-    public void Configure(PaxtorOptions options) => options.Quorum.Add(address);
+    public void Configure(PaxtorOptions options) => options.Patient().Quorum.Add(address);
 
     public async ValueTask DisposeAsync()
     {

@@ -7,8 +7,6 @@ namespace Paxtor.Tests.Locks;
 /// <summary>Real deadlocks, and what the queues and the log say about them.</summary>
 public sealed class DeadlockTests
 {
-    private static readonly TimeSpan Bound = Wait.Limit;
-
     [Fact]
     public async Task TwoCallers_AreNamedWithTheirCalls_AndLogged()
     {
@@ -26,32 +24,28 @@ public sealed class DeadlockTests
             Assert.Equal([m.Has.Entry.Pid], m.Waits.Entry.CallerPids);
             Assert.Equal($"{typeof(DeadlockTests).FullName}.{nameof(TakeBothAsync)}", m.Waits.Entry.Call);
         });
-        await LoopbackCluster.UntilAsync(
-            () => node.Log.Lines.Any(static l => l.Contains("Deadlock:", StringComparison.Ordinal)),
-            "the log to name the deadlock"
-        );
+        await Wait.UntilAsync(() => node.Log.Lines.Any(static l => l.Contains("Deadlock:", StringComparison.Ordinal)));
         Assert.Contains(node.Log.Lines, static l =>
             l.Contains("Deadlock:", StringComparison.Ordinal)
             && l.Contains(nameof(TakeBothAsync), StringComparison.Ordinal)
         );
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls.WaitAsync(Bound));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls.WaitAsync(Wait.Limit));
     }
 
     [Fact]
     public async Task CallersOnTwoNodes_AreNamedByTheThird()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
-        for (int i = 0; i < cluster.Nodes.Length; i++)
-            await cluster.StartAsync(i);
+        await using LoopbackCluster cluster = new();
+        await cluster.StartAsync();
         using CancellationTokenSource stop = new();
         ILocks[] locks = [.. cluster.Nodes.Select(static n => n!.Locks)];
-        await (await locks[2].AcquireAsync("formed", Bound)).DisposeAsync();
+        await (await locks[2].AcquireAsync("formed", Wait.Limit)).DisposeAsync();
         Task calls = DeadlockAsync(locks[0], locks[1], LockMode.Shared, stop.Token);
         LockDeadlock deadlock = await FindAsync(cluster.Nodes[2]!);
         Assert.Equal(2, deadlock.Members.Select(static m => m.Waits.Entry.Pid.Node).Distinct().Count());
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls.WaitAsync(Bound));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -122,12 +116,13 @@ public sealed class DeadlockTests
         TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Task[] calls = [HoldAsync(locks, "a", release.Task), HoldAsync(locks, "b", release.Task)];
         Task waits = HoldAsync(locks, "a", release.Task);
-        IReadOnlyList<LockQueueEntry> queue = [];
-        while (queue.All(static e => e.CallerPids.Count == 0))
-            queue = await locks.GetQueueAsync("a");
+        IReadOnlyList<LockQueueEntry> queue = await Wait.ForAsync(
+            () => locks.GetQueueAsync("a"),
+            static q => q.Any(static e => e.CallerPids.Count > 0)
+        );
         Assert.Equal([outer.Pid], queue[^1].CallerPids);
         release.SetResult();
-        await Task.WhenAll([.. calls, waits]).WaitAsync(Bound);
+        await Task.WhenAll([.. calls, waits]).WaitAsync(Wait.Limit);
     }
 
     private static Task<TestNode> StartAsync() =>
@@ -159,7 +154,7 @@ public sealed class DeadlockTests
         CancellationToken stop
     )
     {
-        await using LockHandle one = await locks.AcquireAsync(first, mode, Bound, stop);
+        await using LockHandle one = await locks.AcquireAsync(first, mode, Wait.Limit, stop);
         hasFirst.SetResult();
         await otherHasFirst;
         await using LockHandle two = await locks.AcquireAsync(second, cancellationToken: stop);
@@ -168,20 +163,10 @@ public sealed class DeadlockTests
     /// <summary>Waits until the queues show a deadlock, a second after the requests have begun to wait.</summary>
     private static async Task<LockDeadlock> FindAsync(PaxtorNode node)
     {
-        using CancellationTokenSource end = new(Bound);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (await timer.WaitForNextTickAsync(end.Token))
-        {
-            List<LockQueue> queues = [];
-            await foreach (LockQueue queue in node.ListLocksAsync(end.Token))
-                queues.Add(queue);
-            if (
-                new LockGraph(queues).Deadlocks is [var found]
-                && found.Members.All(static m => m.Waits.Entry.Call is not null)
-            )
-                return found;
-        }
-
-        throw new InvalidOperationException("The timer was disposed.");
+        LockGraph graph = await Wait.ForAsync(
+            async () => new LockGraph(await node.ListLocksAsync().ToListAsync()),
+            static g => g.Deadlocks is [var found] && found.Members.All(static m => m.Waits.Entry.Call is not null)
+        );
+        return graph.Deadlocks[0];
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 
 namespace Paxtor.Tests.Locks;
@@ -8,7 +7,7 @@ public sealed class FencedFileLinkTests : IDisposable
 {
     private const string Target = "data/report.json";
 
-    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("paxtor-links-");
+    private readonly TempFolder folder = new();
 
     public FencedFileLinkTests()
     {
@@ -23,7 +22,7 @@ public sealed class FencedFileLinkTests : IDisposable
         Link("app/through", "inner/../report.json");
     }
 
-    public void Dispose() => folder.Delete(recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Theory]
     [InlineData("app/absolute")]
@@ -141,12 +140,10 @@ public sealed class FencedFileLinkTests : IDisposable
     private static async Task RunAsync(string program, params string[] arguments)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only detected on Linux.");
-        using Process process = Process.Start(program, arguments);
-        await process.WaitForExitAsync();
-        Assert.Equal(0, process.ExitCode);
+        Assert.Equal(0, (await ChildProcess.RunAsync(program, arguments)).Code);
     }
 
-    private string At(string name) => Path.Combine(folder.FullName, name);
+    private string At(string name) => folder[name];
 
     private void Link(string name, string target) => File.CreateSymbolicLink(At(name), target);
 

@@ -1,16 +1,15 @@
-using System.Diagnostics;
 using System.Text;
 
 namespace Paxtor.Tests.Locks;
 
 public sealed class FencedFileTests : IDisposable
 {
-    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("paxtor-fence-");
+    private readonly TempFolder folder = new();
     private readonly string path;
 
-    public FencedFileTests() => path = Path.Combine(folder.FullName, "report.json");
+    public FencedFileTests() => path = folder["report.json"];
 
-    public void Dispose() => folder.Delete(recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Fact]
     public async Task SmallerTokenThanThatOfTheLastWrite_IsRefused()
@@ -135,21 +134,15 @@ public sealed class FencedFileTests : IDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs the command flock.");
         await WriteAsync("old", 7);
         Task next;
-        ProcessStartInfo start = new("flock", [path + ".fence", "sh", "-c", "echo locked; cat"])
+        await using (ChildProcess writer = ChildProcess.Start("flock", path + ".fence", "sh", "-c", "echo locked; cat"))
         {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        using (Process writer = Process.Start(start)!)
-        {
-            Assert.Equal("locked", await writer.StandardOutput.ReadLineAsync());
+            Assert.Equal("locked", await writer.LineAsync());
             using CancellationTokenSource cancelled = new(TimeSpan.FromMilliseconds(50));
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => WriteAsync("never", 8, cancelled.Token));
             next = WriteAsync("new", 9);
             Assert.Equal("old", await File.ReadAllTextAsync(path));
             Assert.False(next.IsCompleted);
-            writer.StandardInput.Close();
-            await writer.WaitForExitAsync();
+            await writer.EndAsync();
         }
 
         await next;
@@ -160,15 +153,13 @@ public sealed class FencedFileTests : IDisposable
     [Fact]
     public async Task WithoutTheLocksOfNet_WritersStillExcludeEachOther()
     {
-        ProcessStartInfo start = new(Environment.ProcessPath!, ["-noLogo", "-method", "*.SuspendedWriterInAnother*"])
-        {
-            RedirectStandardOutput = true,
-            Environment = { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1" },
-        };
-        using Process tests = Process.Start(start)!;
-        string output = await tests.StandardOutput.ReadToEndAsync();
-        await tests.WaitForExitAsync();
-        Assert.True(tests.ExitCode == 0, output);
+        await using ChildProcess tests = ChildProcess.Start(
+            Environment.ProcessPath!,
+            ["-noLogo", "-method", "*.SuspendedWriterInAnother*"],
+            static start => start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1"
+        );
+        (int code, string output, _) = await tests.EndAsync();
+        Assert.True(code == 0, output);
         Assert.Contains("Total: 1,", output, StringComparison.Ordinal);
     }
 
@@ -189,5 +180,6 @@ public sealed class FencedFileTests : IDisposable
     private Task WriteAsync(string text, long token, CancellationToken stop = default) =>
         FencedFile.WriteAsync(path, (f, s) => f.WriteAsync(Encoding.UTF8.GetBytes(text), s).AsTask(), token, stop);
 
-    private string[] Names() => [.. folder.EnumerateFiles().Select(static f => f.Name).Order(StringComparer.Ordinal)];
+    private string[] Names() =>
+        [.. new DirectoryInfo(folder.Path).EnumerateFiles().Select(static f => f.Name).Order(StringComparer.Ordinal)];
 }

@@ -1,4 +1,3 @@
-using Paxtor.Tests.Node;
 using Paxtor.Tests.Processes;
 
 namespace Paxtor.Tests.Locks;
@@ -41,9 +40,8 @@ public sealed class ForgottenLockTests
         await using TestNode node = await StartAsync();
         await using LockHandle held = await node.Node.Locks.AcquireAsync("k");
         Task<LockHandle> waits = node.Node.Locks.AcquireAsync("k");
-        await LoopbackCluster.UntilAsync(
-            () => node.Log.Lines.Any(l => l.Contains($"Its owner: {held.Pid}.", StringComparison.Ordinal)),
-            "the long wait to be logged"
+        await Wait.UntilAsync(() =>
+            node.Log.Lines.Any(l => l.Contains($"Its owner: {held.Pid}.", StringComparison.Ordinal))
         );
         await held.DisposeAsync();
         await (await waits.WaitAsync(Wait.Limit)).DisposeAsync();
@@ -56,14 +54,11 @@ public sealed class ForgottenLockTests
     private static async Task<LockHandle> AcquireCollectedAsync(ILocks locks, LockKey key)
     {
         Task<LockHandle> next = locks.AcquireAsync(key, Wait.Limit);
-        await LoopbackCluster.UntilAsync(
-            () =>
-            {
-                GC.Collect();
-                return next.IsCompleted;
-            },
-            "the forgotten lock to be released"
-        );
+        await Wait.UntilAsync(() =>
+        {
+            GC.Collect();
+            return next.IsCompleted;
+        });
         return await next;
     }
 

@@ -67,7 +67,8 @@ public class LockGraphTests
     public void Deadlocks_OfRandomQueues_AreThoseOfAPlainSearch()
     {
         int found = 0;
-        for (int seed = 0; seed < 20_000; seed++)
+        int seeds = TestOptions.Scale(2_000, 20_000);
+        for (int seed = 0; seed < seeds; seed++)
         {
             LockQueue[] queues = Make(new Random(seed));
             LockGraph graph = new(queues);
@@ -102,7 +103,7 @@ public class LockGraphTests
             found += graph.Deadlocks.Count;
         }
 
-        Assert.InRange(found, 2_000, 100_000);
+        Assert.InRange(found, seeds / 10, seeds * 5);
     }
 
     [Fact]

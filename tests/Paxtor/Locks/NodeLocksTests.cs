@@ -7,14 +7,12 @@ using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 using Paxtor.Testing.Stores;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Locks;
 
 /// <summary>The public members on real threads, over the real state machine in memory.</summary>
 public sealed class NodeLocksTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);
     private readonly TaskCompletionSource<Exception> fatal = new();
     private SerialLoop loop = null!;
     private LockService service = null!;
@@ -28,7 +26,7 @@ public sealed class NodeLocksTests : IAsyncLifetime
         return OnLoopAsync(() =>
         {
             store = new MemoryStore(loop);
-            SessionOptions options = new();
+            SessionOptions options = new() { TimeToLive = TestOptions.SessionTimeToLive };
             SessionManager sessions = new(
                 store,
                 "n1@test",
@@ -76,7 +74,7 @@ public sealed class NodeLocksTests : IAsyncLifetime
                         })
                     )
             )
-            .WaitAsync(Bound);
+            .WaitAsync(Wait.Limit);
         Assert.Equal(800, counter);
         Assert.Empty(await locks.GetQueueAsync("counter"));
     }
@@ -110,9 +108,11 @@ public sealed class NodeLocksTests : IAsyncLifetime
         source.CancelAfter(20);
         Assert.Equal(
             source.Token,
-            (await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Bound))).CancellationToken
+            (
+                await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.WaitAsync(Wait.Limit))
+            ).CancellationToken
         );
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => trying.WaitAsync(Bound));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => trying.WaitAsync(Wait.Limit));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
             locks.AcquireAsync("free", cancellationToken: source.Token)
         );
@@ -131,7 +131,7 @@ public sealed class NodeLocksTests : IAsyncLifetime
         await owner.DisposeAsync();
         Assert.False(first.IsHeld);
         Assert.Throws<LockLostException>(third.ThrowIfLost);
-        await using (await locks.AcquireAsync("a", Bound))
+        await using (await locks.AcquireAsync("a", Wait.Limit))
             await Assert.ThrowsAsync<ObjectDisposedException>(() => owner.AcquireAsync("a"));
         await second.DisposeAsync();
     }
@@ -167,9 +167,9 @@ public sealed class NodeLocksTests : IAsyncLifetime
         closed = true;
         await OnLoopAsync(service.CloseAsync);
         Assert.True(held.Lost.IsCancellationRequested);
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting.WaitAsync(Bound));
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => locks.AcquireAsync("k").WaitAsync(Bound));
-        await held.DisposeAsync().AsTask().WaitAsync(Bound);
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting.WaitAsync(Wait.Limit));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => locks.AcquireAsync("k").WaitAsync(Wait.Limit));
+        await held.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
         LockLostException error = Assert.Throws<LockLostException>(held.ThrowIfLost);
         Assert.Equal((LockKey)"k", error.Key);
         Assert.Equal(held.Token, error.Token);
@@ -184,9 +184,9 @@ public sealed class NodeLocksTests : IAsyncLifetime
             store.StoreHasQuorum = false;
             return ValueTask.CompletedTask;
         });
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => locks.WhereIsAsync("k").WaitAsync(Bound));
+        await Assert.ThrowsAsync<QuorumUnavailableException>(() => locks.WhereIsAsync("k").WaitAsync(Wait.Limit));
         await Assert.ThrowsAsync<QuorumUnavailableException>(() =>
-            locks.LockAsync("j", new LockOptions { NoQuorum = NoQuorum.Fail }).WaitAsync(Bound)
+            locks.LockAsync("j", new LockOptions { NoQuorum = NoQuorum.Fail }).WaitAsync(Wait.Limit)
         );
         await OnLoopAsync(() =>
         {
@@ -211,10 +211,10 @@ public sealed class NodeLocksTests : IAsyncLifetime
         }
 
         LimitReachedException error = await Assert.ThrowsAsync<LimitReachedException>(() =>
-            locks.GetQueueAsync("k").WaitAsync(Bound)
+            locks.GetQueueAsync("k").WaitAsync(Wait.Limit)
         );
         Assert.Contains("\"k\"", error.Message, StringComparison.Ordinal);
-        Assert.Equal(held.Pid, await locks.WhereIsAsync("k").WaitAsync(Bound));
+        Assert.Equal(held.Pid, await locks.WhereIsAsync("k").WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -250,15 +250,12 @@ public sealed class NodeLocksTests : IAsyncLifetime
         Assert.Same(before, Activity.Current);
         // Spans end on the pool, and the caller does not wait for that.
         Activity[] told = [];
-        await LoopbackCluster.UntilAsync(
-            () =>
-            {
-                lock (spans)
-                    told = [.. spans.Where(static s => "\"observed\"".Equals(s.GetTagItem("paxtor.lock.key")))];
-                return told.Length == 2;
-            },
-            "both spans to end"
-        );
+        await Wait.UntilAsync(() =>
+        {
+            lock (spans)
+                told = [.. spans.Where(static s => "\"observed\"".Equals(s.GetTagItem("paxtor.lock.key")))];
+            return told.Length == 2;
+        });
         Array.Sort(told, static (a, b) => a.StartTimeUtc.CompareTo(b.StartTimeUtc));
         Assert.Equal(["paxtor.lock.acquire", "paxtor.lock.release"], told.Select(static s => s.OperationName));
         Assert.All(told, s => Assert.Equal(handle.Token, s.GetTagItem("paxtor.lock.token")));
@@ -283,7 +280,7 @@ public sealed class NodeLocksTests : IAsyncLifetime
     {
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         loop.Post(static s => LoopTasks.Run(s.loop, RunAsync(s.action, s.done)), (loop, action, done));
-        return new ValueTask(done.Task.WaitAsync(Bound));
+        return new ValueTask(done.Task.WaitAsync(Wait.Limit));
 
         static async ValueTask RunAsync(Func<ValueTask> action, TaskCompletionSource done)
         {

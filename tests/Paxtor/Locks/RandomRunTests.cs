@@ -36,5 +36,7 @@ public class RandomRunTests(ITestOutputHelper output)
 
     /// <summary>More by the environment variable PAXTOR_SEEDS.</summary>
     private static int Seeds =>
-        int.TryParse(Environment.GetEnvironmentVariable("PAXTOR_SEEDS"), out int seeds) ? seeds : 10;
+        int.TryParse(Environment.GetEnvironmentVariable("PAXTOR_SEEDS"), out int seeds)
+            ? seeds
+            : TestOptions.Scale(4, 10);
 }

@@ -11,12 +11,12 @@ public sealed class IdleExitTests
     {
         await using TestNode node = await TestNode.StartAsync();
         Board board = new();
-        ProcessRef name = node.Node.Names.Name("probe", ProcessSpec.For<Probe>(board.Id, ""));
-        IProbe probe = node.Processes.Get<IProbe>(name);
-        const int Count = 20_000;
+        ProcessRef name = node.Node.Names.Name("probe", ProcessSpec.For<Processes.Probe>(board.Id, ""));
+        IProbe probe = node.Processes.Get<IProbe>(name, Deadlines.PatientCalls);
+        int count = TestOptions.Scale(5_000, 20_000);
         Task sending = Task.Run(() =>
         {
-            for (int i = 0; i < Count; i++)
+            for (int i = 0; i < count; i++)
             {
                 probe.Note($"note {i}");
                 Thread.SpinWait(i % 500);
@@ -34,9 +34,9 @@ public sealed class IdleExitTests
         }
 
         await sending;
-        await board.Saw($"note {Count - 1}");
+        await board.Saw($"note {count - 1}");
         Assert.Equal(
-            Enumerable.Range(0, Count).Select(static i => $"note {i}"),
+            Enumerable.Range(0, count).Select(static i => $"note {i}"),
             board.Lines.Where(static l => l.StartsWith("note", StringComparison.Ordinal))
         );
     }

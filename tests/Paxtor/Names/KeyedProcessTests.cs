@@ -12,13 +12,15 @@ public sealed class KeyedProcessTests
     public async Task AllNodes_ReachTheOneProcessOfAKey()
     {
         await using Nodes nodes = await StartAsync(static o => o.Processes.Add<Tally>().Add<Seat>());
-        Assert.Equal(1, await nodes["a"].Names.Get<ITally>("ada").AddAsync(1));
-        Assert.Equal(3, await nodes["b"].Names.Get<ITally>("ada").AddAsync(2));
-        Assert.Equal(1, await nodes["b"].Names.Get<ITally>("eve").AddAsync(1));
+        Assert.Equal(1, await nodes["a"].Names.Get<ITally>("ada", Deadlines.PatientCalls).AddAsync(1));
+        Assert.Equal(3, await nodes["b"].Names.Get<ITally>("ada", Deadlines.PatientCalls).AddAsync(2));
+        Assert.Equal(1, await nodes["b"].Names.Get<ITally>("eve", Deadlines.PatientCalls).AddAsync(1));
         // Another contract of the class is the same process.
-        Assert.Equal(3, await nodes["a"].Names.Get<IReader>("ada").ReadAsync());
+        Assert.Equal(3, await nodes["a"].Names.Get<IReader>("ada", Deadlines.PatientCalls).ReadAsync());
 
-        (string owner, string name, Pid pid) = await nodes["a"].Names.Get<ITally>("ada").WhoAsync();
+        (string owner, string name, Pid pid) = await nodes["a"]
+            .Names.Get<ITally>("ada", Deadlines.PatientCalls)
+            .WhoAsync();
         Assert.Equal(("ada", "(\"tally.v1\", \"ada\")"), (owner, name));
         Assert.Equal(pid, await nodes["b"].Names.LookupAsync<ITally>("ada"));
         Assert.True(await nodes["b"].Names.IsAliveAsync<ITally>("ada"));
@@ -30,10 +32,18 @@ public sealed class KeyedProcessTests
         Assert.Equal(
             4,
             await nodes["a"]
-                .Processes.Get<ITally>(nodes["a"].Names.Name(("tally.v1", "ada"), ProcessSpec.For<Tally>("ada")))
+                .Processes.Get<ITally>(
+                    nodes["a"].Names.Name(("tally.v1", "ada"), ProcessSpec.For<Tally>("ada")),
+                    Deadlines.PatientCalls
+                )
                 .AddAsync(1)
         );
-        Assert.Equal(5, await nodes["a"].Names.Get<ITally>("eve").RelayAsync(nodes["a"].Names.Name<ITally>("ada"), 1));
+        Assert.Equal(
+            5,
+            await nodes["a"]
+                .Names.Get<ITally>("eve", Deadlines.PatientCalls)
+                .RelayAsync(nodes["a"].Names.Name<ITally>("ada"), 1)
+        );
     }
 
     [Fact]
@@ -46,7 +56,7 @@ public sealed class KeyedProcessTests
         await nodes.AddAsync("b", configure: static o => o.Processes.AddClient<ITally>("tally.v1"));
         await nodes.SettleAsync();
         INames names = nodes["b"].Names;
-        ITally ada = names.Get<ITally>("ada");
+        ITally ada = names.Get<ITally>("ada", Deadlines.PatientCalls);
         (string owner, _, Pid first) = await ada.WhoAsync();
         Assert.Equal(("ada", Nodes.NameOf("a")), (owner, first.Node));
         Assert.Equal(NameRestart.Permanent, Assert.Single(await AllAsync(names)).Restart);
@@ -67,12 +77,21 @@ public sealed class KeyedProcessTests
         PaxtorNode node = await nodes.AddAsync("a", configure: static o =>
             o.Processes.Add<Tally>().Add<Seat>().Add<Keyed>()
         );
-        Assert.Equal("hamlet, row 12, seat 7", await node.Names.Get<ISeat>(("hamlet", 12, 7)).DescribeAsync());
-        Assert.Equal("hamlet, row 12, seat 1", await node.Names.Get<ISeat>(("hamlet", 12)).DescribeAsync());
-        Assert.Equal("(\"a\", [1, 2])", await node.Names.Get<IKeyed>(("a", new[] { 1, 2 })).KeyAsync());
+        Assert.Equal(
+            "hamlet, row 12, seat 7",
+            await node.Names.Get<ISeat>(("hamlet", 12, 7), Deadlines.PatientCalls).DescribeAsync()
+        );
+        Assert.Equal(
+            "hamlet, row 12, seat 1",
+            await node.Names.Get<ISeat>(("hamlet", 12), Deadlines.PatientCalls).DescribeAsync()
+        );
+        Assert.Equal(
+            "(\"a\", [1, 2])",
+            await node.Names.Get<IKeyed>(("a", new[] { 1, 2 }), Deadlines.PatientCalls).KeyAsync()
+        );
 
         ContractException error = await Assert.ThrowsAsync<ContractException>(async () =>
-            await node.Names.Get<ITally>(42).AddAsync(1)
+            await node.Names.Get<ITally>(42, Deadlines.PatientCalls).AddAsync(1)
         );
         Assert.Contains(
             "'owner' is the key, 42, which is not of type System.String",
@@ -80,11 +99,11 @@ public sealed class KeyedProcessTests
             StringComparison.Ordinal
         );
         error = await Assert.ThrowsAsync<ContractException>(async () =>
-            await node.Names.Get<ISeat>("hamlet").DescribeAsync()
+            await node.Names.Get<ISeat>("hamlet", Deadlines.PatientCalls).DescribeAsync()
         );
         Assert.Contains("has no part for 'row'", error.Message, StringComparison.Ordinal);
         error = await Assert.ThrowsAsync<ContractException>(async () =>
-            await node.Names.Get<ISeat>(LockKey.Tuple("hamlet", 1, 2, 3)).DescribeAsync()
+            await node.Names.Get<ISeat>(LockKey.Tuple("hamlet", 1, 2, 3), Deadlines.PatientCalls).DescribeAsync()
         );
         Assert.Contains("has 4 parts", error.Message, StringComparison.Ordinal);
     }
@@ -118,12 +137,18 @@ public sealed class KeyedProcessTests
         builder.Services.AddProcess<Tally>().AddProcess<Tally>(cluster: "eu");
         using IHost host = builder.Build();
         // Before the start, too.
-        ITally here = host.Services.GetRequiredService<INames>().Get<ITally>("ada");
-        ITally europe = host.Services.GetRequiredKeyedService<INames>("eu").Get<ITally>("ada");
+        ITally here = host.Services.GetRequiredService<INames>().Get<ITally>("ada", Deadlines.PatientCalls);
+        ITally europe = host.Services.GetRequiredKeyedService<INames>("eu").Get<ITally>("ada", Deadlines.PatientCalls);
         await host.StartAsync();
         Assert.Equal(1, await here.AddAsync(1));
         Assert.Equal(2, await europe.AddAsync(2));
-        Assert.Equal(2, await host.Services.GetRequiredService<PaxtorNode>().Names.Get<ITally>("ada").AddAsync(1));
+        Assert.Equal(
+            2,
+            await host
+                .Services.GetRequiredService<PaxtorNode>()
+                .Names.Get<ITally>("ada", Deadlines.PatientCalls)
+                .AddAsync(1)
+        );
         await host.StopAsync();
     }
 

@@ -26,17 +26,14 @@ public sealed class OrderlyRestartTests
         int answered = 0;
         using CancellationTokenSource ending = new();
         Task[] callers = [.. Enumerable.Range(0, Callers).Select(i => Task.Run(() => CallAsync(i)))];
-        await LoopbackCluster.UntilAsync(() => Volatile.Read(ref answered) > 500, "calls are answered");
+        await Wait.UntilAsync(() => Volatile.Read(ref answered) > 500);
         for (int i = 0; i < 2; i++)
         {
             await cluster.StopAsync(i);
             await StartAsync(cluster, i);
             await HealthyAsync(client);
             int before = Volatile.Read(ref answered);
-            await LoopbackCluster.UntilAsync(
-                () => Volatile.Read(ref answered) > before + 200 || !errors.IsEmpty,
-                "calls are answered after a restart"
-            );
+            await Wait.UntilAsync(() => Volatile.Read(ref answered) > before + 200 || !errors.IsEmpty);
         }
 
         await ending.CancelAsync();
@@ -65,21 +62,15 @@ public sealed class OrderlyRestartTests
         }
     }
 
-    private static async Task StartAsync(LoopbackCluster cluster, int index)
-    {
-        PaxtorOptions options = cluster.Options(index);
-        options.Processes.Add<Counter>();
-        cluster.Nodes[index] = await PaxtorNode.StartAsync(options, cluster.Log);
-    }
+    private static Task StartAsync(LoopbackCluster cluster, int index) => cluster.StartAsync(index, static options =>
+        {
+            options.StopTimeout = TestOptions.RequestTimeout;
+            options.Processes.Add<Counter>();
+        });
 
     /// <summary>All voters work together, so that the next may leave.</summary>
-    private static async Task HealthyAsync(PaxtorNode client)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(60));
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (
-            (await client.GetVotersAsync(limit.Token)).Any(static v => v is not { IsReached: true, HasQuorum: true })
-        )
-            await timer.WaitForNextTickAsync(limit.Token);
-    }
+    private static Task HealthyAsync(PaxtorNode client) =>
+        Wait.UntilAsync(async () =>
+            (await client.GetVotersAsync()).All(static v => v is { IsReached: true, HasQuorum: true })
+        );
 }

@@ -1,5 +1,4 @@
 using Paxtor.Names;
-using Paxtor.Tests.Node;
 using Paxtor.Tests.Processes;
 using Paxtor.Tests.Processes.Remoting;
 
@@ -21,7 +20,7 @@ public sealed class PermanentNameTests
             first,
             await nodes["b"].Names.Permanent.EnsureStartedAsync("cart", ProcessSpec.For<Counter>(board.Id, ""))
         );
-        await nodes["a"].Processes.Get<ICounter>(first.Value).ExitAsync(null);
+        await nodes["a"].Processes.Get<ICounter>(first.Value, Deadlines.PatientCalls).ExitAsync(null);
         await Started(2);
         Pid? second = await UntilOtherAsync(nodes["a"], "cart", first);
         nodes["a"].Processes.Exit(second!.Value, ExitReason.Killed);
@@ -34,7 +33,7 @@ public sealed class PermanentNameTests
     [Fact]
     public async Task ItsNodeIsKilled_ItRunsOnAnother()
     {
-        await using Nodes nodes = await TemporaryNameTests.ThreeAsync();
+        await using Nodes nodes = await TemporaryNameTests.ThreeAsync(Deadlines.Expiring);
         Pid first = await nodes["a"]
             .Names.Permanent.WhereIsAsync("cart", ProcessSpec.For<Counter>(board.Id, ""), TemporaryNameTests.On("c"));
         await nodes.KillAsync("c");
@@ -67,7 +66,7 @@ public sealed class PermanentNameTests
                 ProcessSpec.For<Counter>(board.Id, "traps"),
                 new NameOptions { Restart = NameRestart.Permanent }
             );
-        Pid pid = await nodes["a"].Processes.Get<ICounter>(name).SelfAsync();
+        Pid pid = await nodes["a"].Processes.Get<ICounter>(name, Deadlines.PatientCalls).SelfAsync();
         Assert.True(await nodes["b"].Names.RemoveAsync("cart").WaitAsync(Wait.Limit));
         Assert.Null(await nodes["a"].Names.LookupAsync("cart"));
         Assert.False(await nodes["a"].Processes.IsAliveAsync(pid));
@@ -77,7 +76,10 @@ public sealed class PermanentNameTests
         Assert.Equal(
             1,
             await nodes["a"]
-                .Processes.Get<ICounter>(nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "")))
+                .Processes.Get<ICounter>(
+                    nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "")),
+                    Deadlines.PatientCalls
+                )
                 .AddAsync(1)
         );
     }
@@ -86,16 +88,14 @@ public sealed class PermanentNameTests
     public async Task StartFails_EnsureStartedAnswersNothing_AndItIsTriedAgainUntilItRuns()
     {
         await using Nodes nodes = await TemporaryNameTests.ThreeAsync();
-        board.Break("fails", 5);
+        board.Break("fails", int.MaxValue);
         Assert.Null(
             await nodes["a"].Names.Permanent.EnsureStartedAsync("cart", ProcessSpec.For<Counter>(board.Id, "fails"))
         );
         NameService[] services = [.. new[] { "a", "b", "c" }.Select(n => nodes[n].NameService)];
-        await LoopbackCluster.UntilAsync(
-            () => services.All(static s => s.Permanents.Failing.Count > 0),
-            "no node says that the name fails"
-        );
+        await Wait.UntilAsync(() => services.All(static s => s.Permanents.Failing.Count > 0));
         Assert.Contains("cart", services[0].Permanents.Failing[0], StringComparison.Ordinal);
+        board.Break("fails", 0);
         await board.Saw("started \"cart\"");
     }
 
@@ -118,7 +118,7 @@ public sealed class PermanentNameTests
     [Fact]
     public async Task ManyNames_OfAKilledNode_AllComeBack()
     {
-        await using Nodes nodes = await TemporaryNameTests.ThreeAsync();
+        await using Nodes nodes = await TemporaryNameTests.ThreeAsync(Deadlines.Expiring);
         const int Count = 300;
         await Task.WhenAll(
                 Enumerable
@@ -144,19 +144,8 @@ public sealed class PermanentNameTests
     private Task Started(int times) =>
         board.Saw(l => l.Count(static x => x == "started \"cart\"") == times, $"started {times} times");
 
-    internal static async Task<Pid?> UntilOtherAsync(PaxtorNode node, LockKey key, Pid? than)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        using CancellationTokenSource limit = new(Wait.Limit);
-        Pid? pid = await node.Names.LookupAsync(key);
-        while (pid is null || pid == than)
-        {
-            await timer.WaitForNextTickAsync(limit.Token);
-            pid = await node.Names.LookupAsync(key);
-        }
-
-        return pid;
-    }
+    internal static Task<Pid?> UntilOtherAsync(PaxtorNode node, LockKey key, Pid? than) =>
+        Wait.ForAsync(async () => await node.Names.LookupAsync(key), pid => pid is not null && pid != than);
 
     private static async Task<NameInfo> SingleAsync(IAsyncEnumerable<NameInfo> names)
     {

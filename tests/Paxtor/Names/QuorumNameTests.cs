@@ -32,14 +32,14 @@ public sealed class QuorumNameTests : NameConformance
 public sealed class DurableQuorumNameTests : NameConformance
 {
     private readonly int port = OwnPorts.Take();
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-names-").FullName;
+    private readonly TempFolder folder = new();
 
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
     protected override void Configure(PaxtorOptions options, string name) =>
-        QuorumNameTests.Configure(options, name, port, folder);
+        QuorumNameTests.Configure(options, name, port, folder.Path);
 }

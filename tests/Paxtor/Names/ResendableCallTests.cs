@@ -21,7 +21,8 @@ public sealed class ResendableCallTests
         await using Nodes nodes = await TemporaryNameTests.ThreeAsync();
         PaxtorNode node = nodes[caller];
         ICounter cart = node.Processes.Get<ICounter>(
-            node.Names.Name("cart", ProcessSpec.For<Counter>(board.Id, ""), options: TemporaryNameTests.On("a"))
+            node.Names.Name("cart", ProcessSpec.For<Counter>(board.Id, ""), options: TemporaryNameTests.On("a")),
+            Deadlines.PatientCalls
         );
         Assert.Equal(1, await cart.AddAsync(1));
         Pid first = await cart.SelfAsync();
@@ -32,9 +33,7 @@ public sealed class ResendableCallTests
         Task<ExitReason> ended = node.Processes.WaitForExitAsync(first);
         node.Processes.Exit(first, ExitReason.Shutdown);
         // Behind the calls on the same connection: once it has come, so have they.
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        while (await nodes["a"].Processes.IsAliveAsync(first))
-            await timer.WaitForNextTickAsync();
+        await Wait.UntilAsync(async () => !await nodes["a"].Processes.IsAliveAsync(first));
         board.Open("gate");
 
         await held.WaitAsync(Wait.Limit);
@@ -58,8 +57,8 @@ public sealed class ResendableCallTests
             ProcessSpec.For<Counter>(board.Id, "stops slowly"),
             options: TemporaryNameTests.On("a")
         );
-        IHasty cart = node.Processes.Get<IHasty>(name);
-        ICounter counter = node.Processes.Get<ICounter>(name);
+        IHasty cart = node.Processes.Get<IHasty>(name, Deadlines.PatientCalls);
+        ICounter counter = node.Processes.Get<ICounter>(name, Deadlines.PatientCalls);
         await counter.AddAsync(1);
         await counter.ExitAsync(null);
         await board.Saw("stop \"cart\": normal");
@@ -67,9 +66,7 @@ public sealed class ResendableCallTests
         Task<int> waiting = cart.AddAsync(1, source.Token).AsTask();
         Assert.False(waiting.IsCompleted);
         await source.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
-            await waiting.WaitAsync(Wait.Limit)
-        );
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await waiting.WaitAsync(Wait.Limit));
 
         board.Open("stop");
         Assert.Equal(1, await counter.AddAsync(1));
@@ -87,7 +84,7 @@ public sealed class ResendableCallTests
             ProcessSpec.For<Counter>(board.Id, "stops slowly"),
             options: TemporaryNameTests.On("a")
         );
-        ICounter cart = node.Processes.Get<ICounter>(name),
+        ICounter cart = node.Processes.Get<ICounter>(name, Deadlines.PatientCalls),
             hasty = node.Processes.Get<ICounter>(name, new CallOptions { Timeout = TimeSpan.FromSeconds(3) });
         await cart.AddAsync(1);
         await cart.ExitAsync(null);

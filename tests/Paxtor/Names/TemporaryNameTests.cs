@@ -1,4 +1,3 @@
-using Paxtor.Tests.Node;
 using Paxtor.Tests.Processes;
 using Paxtor.Tests.Processes.Remoting;
 
@@ -21,10 +20,10 @@ public sealed class TemporaryNameTests
         Assert.Null(await nodes["a"].Names.LookupAsync("cart"));
         Assert.False(await nodes["b"].Names.IsAliveAsync("cart"));
 
-        Assert.Equal(1, await nodes["b"].Processes.Get<ICounter>(names[1]).AddAsync(1));
-        Assert.Equal(3, await nodes["c"].Processes.Get<ICounter>(names[2]).AddAsync(2));
-        Assert.Equal(6, await nodes["a"].Processes.Get<ICounter>(names[0]).AddAsync(3));
-        Pid pid = await nodes["a"].Processes.Get<ICounter>(names[0]).SelfAsync();
+        Assert.Equal(1, await nodes["b"].Processes.Get<ICounter>(names[1], Deadlines.PatientCalls).AddAsync(1));
+        Assert.Equal(3, await nodes["c"].Processes.Get<ICounter>(names[2], Deadlines.PatientCalls).AddAsync(2));
+        Assert.Equal(6, await nodes["a"].Processes.Get<ICounter>(names[0], Deadlines.PatientCalls).AddAsync(3));
+        Pid pid = await nodes["a"].Processes.Get<ICounter>(names[0], Deadlines.PatientCalls).SelfAsync();
         foreach (string node in new[] { "a", "b", "c" })
         {
             Assert.Equal(pid, await nodes[node].Names.LookupAsync("cart"));
@@ -38,10 +37,10 @@ public sealed class TemporaryNameTests
     [Fact]
     public async Task Node_IsKilled_TheNextCallStartsItElsewhere_WithAHigherToken()
     {
-        await using Nodes nodes = await ThreeAsync();
+        await using Nodes nodes = await ThreeAsync(Deadlines.Expiring);
         NameOptions onC = new() { Placement = Prefer("c") };
         ProcessRef name = nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, ""), options: onC);
-        ICounter cart = nodes["a"].Processes.Get<ICounter>(name);
+        ICounter cart = nodes["a"].Processes.Get<ICounter>(name, Deadlines.PatientCalls);
         long token = await cart.TokenAsync();
         Pid first = await cart.SelfAsync();
         Assert.Equal(Nodes.NameOf("c"), first.Node);
@@ -53,11 +52,11 @@ public sealed class TemporaryNameTests
         Exception early = await Assert.ThrowsAnyAsync<Exception>(async () => await hasty.AddAsync(1));
         Assert.True(early is PaxtorException or TimeoutException, early.ToString());
         ProcessRef anywhere = nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, ""));
-        ICounter again = nodes["a"].Processes.Get<ICounter>(anywhere);
+        ICounter again = nodes["a"].Processes.Get<ICounter>(anywhere, Deadlines.PatientCalls);
         Pid second = await RetryAsync(again.SelfAsync);
         Assert.NotEqual(first, second);
         Assert.True(await again.TokenAsync() > token);
-        Assert.Equal(1, await nodes["b"].Processes.Get<ICounter>(anywhere).AddAsync(1));
+        Assert.Equal(1, await nodes["b"].Processes.Get<ICounter>(anywhere, Deadlines.PatientCalls).AddAsync(1));
     }
 
     [Fact]
@@ -70,7 +69,7 @@ public sealed class TemporaryNameTests
                 ProcessSpec.For<Counter>(board.Id, ""),
                 options: new NameOptions { Placement = Prefer("c") }
             );
-        ICounter cart = nodes["a"].Processes.Get<ICounter>(name);
+        ICounter cart = nodes["a"].Processes.Get<ICounter>(name, Deadlines.PatientCalls);
         Pid first = await cart.SelfAsync();
         Assert.Equal(Nodes.NameOf("c"), first.Node);
         Task stop = nodes["c"].DisposeAsync().AsTask();
@@ -98,7 +97,8 @@ public sealed class TemporaryNameTests
         await using Nodes nodes = await ThreeAsync();
         ICounter cart = nodes["a"]
             .Processes.Get<ICounter>(
-                nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "locks"), options: On("b"))
+                nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "locks"), options: On("b")),
+                Deadlines.PatientCalls
             );
         Assert.Equal(1, await cart.AddAsync(1));
         long token = await cart.TokenAsync();
@@ -146,7 +146,10 @@ public sealed class TemporaryNameTests
                     PaxtorNode node = nodes[names[i % 3]];
                     return Task.Run(() =>
                         node
-                            .Processes.Get<ICounter>(node.Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "")))
+                            .Processes.Get<ICounter>(
+                                node.Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "")),
+                                Deadlines.PatientCalls
+                            )
                             .AddAsync(1)
                             .AsTask()
                     );
@@ -162,10 +165,19 @@ public sealed class TemporaryNameTests
     {
         await using Nodes nodes = await ThreeAsync();
         ProcessSpec spec = ProcessSpec.For<Counter>(board.Id, "waits");
-        Task<int> first = nodes["a"].Processes.Get<ICounter>(nodes["a"].Names.Name("cart", spec)).AddAsync(1).AsTask();
+        Task<int> first = nodes["a"]
+            .Processes.Get<ICounter>(nodes["a"].Names.Name("cart", spec), Deadlines.PatientCalls)
+            .AddAsync(1)
+            .AsTask();
         await board.Saw("start \"cart\"");
-        Task<int> second = nodes["b"].Processes.Get<ICounter>(nodes["b"].Names.Name("cart", spec)).AddAsync(1).AsTask();
-        Task<int> third = nodes["c"].Processes.Get<ICounter>(nodes["c"].Names.Name("cart", spec)).AddAsync(1).AsTask();
+        Task<int> second = nodes["b"]
+            .Processes.Get<ICounter>(nodes["b"].Names.Name("cart", spec), Deadlines.PatientCalls)
+            .AddAsync(1)
+            .AsTask();
+        Task<int> third = nodes["c"]
+            .Processes.Get<ICounter>(nodes["c"].Names.Name("cart", spec), Deadlines.PatientCalls)
+            .AddAsync(1)
+            .AsTask();
         board.Open("start");
         int[] sums = await Task.WhenAll(first, second, third).WaitAsync(Wait.Limit);
         Assert.Equal([1, 2, 3], sums.Order());
@@ -179,7 +191,8 @@ public sealed class TemporaryNameTests
         board.Break("fails", 1);
         ICounter cart = nodes["a"]
             .Processes.Get<ICounter>(
-                nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "fails"), options: On("b"))
+                nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "fails"), options: On("b")),
+                Deadlines.PatientCalls
             );
         ProcessStartException error = await Assert.ThrowsAsync<ProcessStartException>(async () =>
             await cart.AddAsync(1)
@@ -213,7 +226,8 @@ public sealed class TemporaryNameTests
         await using Nodes nodes = await ThreeAsync();
         ICounter cart = nodes["a"]
             .Processes.Get<ICounter>(
-                nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, ""), options: On("b"))
+                nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, ""), options: On("b")),
+                Deadlines.PatientCalls
             );
         cart.Note("hello");
         await board.Saw("hello");
@@ -262,10 +276,12 @@ public sealed class TemporaryNameTests
         Pid pid = await nodes["b"].Processes.StartAsync(ProcessSpec.For<Counter>(board.Id, "locks"));
         ProcessRef holder = nodes["a"].Locks.Via("of the counter");
         Assert.Equal(pid, await nodes["a"].Processes.WhereIsAsync(holder));
-        Assert.Equal(pid, await nodes["a"].Processes.Get<ICounter>(holder).SelfAsync());
+        Assert.Equal(pid, await nodes["a"].Processes.Get<ICounter>(holder, Deadlines.PatientCalls).SelfAsync());
         Assert.Null(await nodes["a"].Processes.WhereIsAsync(nodes["a"].Locks.Via("of nobody")));
         await Assert.ThrowsAsync<ProcessNotFoundException>(async () =>
-            await nodes["a"].Processes.Get<ICounter>(nodes["a"].Locks.Via("of nobody")).SelfAsync()
+            await nodes["a"]
+                .Processes.Get<ICounter>(nodes["a"].Locks.Via("of nobody"), Deadlines.PatientCalls)
+                .SelfAsync()
         );
     }
 
@@ -276,8 +292,8 @@ public sealed class TemporaryNameTests
         ProcessRef name = nodes["a"].Names.Name("cart", ProcessSpec.For<Counter>(board.Id, "waits"), options: On("b"));
         const int Count = 200;
         for (int i = 0; i < Count; i++)
-            nodes["a"].Processes.Get<ICounter>(name).Note($"line {i}");
-        Task<int> call = nodes["a"].Processes.Get<ICounter>(name).AddAsync(1).AsTask();
+            nodes["a"].Processes.Get<ICounter>(name, Deadlines.PatientCalls).Note($"line {i}");
+        Task<int> call = nodes["a"].Processes.Get<ICounter>(name, Deadlines.PatientCalls).AddAsync(1).AsTask();
         await board.Saw("start \"cart\"");
         board.Open("start");
         await call.WaitAsync(Wait.Limit);
@@ -294,7 +310,8 @@ public sealed class TemporaryNameTests
         await using Nodes nodes = await ThreeAsync();
         ICounter relay = nodes["a"]
             .Processes.Get<ICounter>(
-                nodes["a"].Names.Name("relay", ProcessSpec.For<Counter>(board.Id, ""), options: On("c"))
+                nodes["a"].Names.Name("relay", ProcessSpec.For<Counter>(board.Id, ""), options: On("c")),
+                Deadlines.PatientCalls
             );
         ProcessRef cart = nodes["a"]
             .Names.Name(
@@ -306,16 +323,17 @@ public sealed class TemporaryNameTests
                 }
             );
         Assert.Equal(2, await relay.RelayAsync(cart, 2));
-        Pid pid = await nodes["a"].Processes.Get<ICounter>(cart).SelfAsync();
+        Pid pid = await nodes["a"].Processes.Get<ICounter>(cart, Deadlines.PatientCalls).SelfAsync();
         Assert.Equal(pid, await relay.ResolveAsync(new Errand("find", cart)));
         Assert.Equal(5, await relay.RelayAsync(cart, 3));
         Assert.Equal(1, board.Lines.Count(static l => l == "started \"cart\""));
     }
 
-    internal static async Task<Nodes> ThreeAsync()
+    /// <param name="changeC">Changes the settings of node c, the one that tests kill.</param>
+    internal static async Task<Nodes> ThreeAsync(Action<PaxtorOptions>? changeC = null)
     {
         Nodes nodes = await Nodes.StartAsync(Declare);
-        await nodes.AddAsync("c", configure: Declare);
+        await nodes.AddAsync("c", configure: Declare + changeC);
         await nodes.SettleAsync();
         return nodes;
     }
@@ -332,25 +350,11 @@ public sealed class TemporaryNameTests
     /// Calls again, as an application would, while the node that had the process is dead and its session is still
     /// valid.
     /// </summary>
-    internal static async Task<T> RetryAsync<T>(Func<ValueTask<T>> call)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        while (true)
-        {
-            try
-            {
-                return await call();
-            }
-            catch (PaxtorException e)
-                when (e is NodeUnreachableException or CallInterruptedException or ProcessNotFoundException
-                    && !limit.IsCancellationRequested
-                )
-            {
-                await timer.WaitForNextTickAsync();
-            }
-        }
-    }
+    private static Task<T> RetryAsync<T>(Func<ValueTask<T>> call) =>
+        Wait.RetryAsync(
+            () => call().AsTask(),
+            static e => e is NodeUnreachableException or CallInterruptedException or ProcessNotFoundException
+        );
 
     private static async Task<int> CountAsync(IAsyncEnumerable<NameInfo> names)
     {

@@ -23,9 +23,8 @@ public sealed class AccessTests
 
     private static async Task<LoopbackCluster> StartAsync()
     {
-        LoopbackCluster cluster = new() { Secret = Secret.Reveal(), RequestTimeout = TestOptions.RequestTimeout };
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        LoopbackCluster cluster = new() { Secret = Secret.Reveal() };
+        await cluster.StartAsync();
         return cluster;
     }
 
@@ -44,9 +43,8 @@ public sealed class AccessTests
         Assert.Equal(held.Pid, await viewer.Locks.WhereIsAsync("story"));
         Assert.Equal("\"story\"", Assert.Single(await viewer.ListLocksAsync().ToListAsync()).Key.ToString());
         Assert.Equal(named, Assert.Single(await viewer.Names.ListAsync().ToListAsync()).Pid);
-        await LoopbackCluster.UntilAsync(
-            () => viewer.GetVotersAsync().Result.All(static v => v is { IsReached: true, HasQuorum: true }),
-            "the viewer to see all voters"
+        await Wait.UntilAsync(async () =>
+            (await viewer.GetVotersAsync()).All(static v => v is { IsReached: true, HasQuorum: true })
         );
         Assert.False(viewer.Status.SessionValid);
 
@@ -155,10 +153,7 @@ public sealed class AccessTests
             );
 
         // The process is started by the other node, whose credential allows all keys.
-        await LoopbackCluster.UntilAsync(
-            () => limited.Processes.Members.Any(m => m.Name == host.Name),
-            "the host to be known"
-        );
+        await Wait.UntilAsync(() => limited.Processes.Members.Any(m => m.Name == host.Name));
         Assert.Equal(
             host.Name,
             (await PidAsync(limited, limited.Names.Name("orders/writer", ProcessSpec.For<Idle>()))).Node
@@ -211,10 +206,7 @@ public sealed class AccessTests
 
         PaxtorNode limited = await cluster.ClientAsync(Of(AccessRole.Member, "orders/"), Host);
         PaxtorNode host = await cluster.ClientAsync(Of(AccessRole.Member), Host);
-        await LoopbackCluster.UntilAsync(
-            () => host.Processes.Members.Any(m => m.Name == limited.Name),
-            "the limited node to be known"
-        );
+        await Wait.UntilAsync(() => host.Processes.Members.Any(m => m.Name == limited.Name));
         for (int i = 0; i < 8; i++)
             Assert.Equal(
                 host.Name,
@@ -279,10 +271,7 @@ public sealed class AccessTests
         Assert.Single(cluster.Log.Lines, l => l.Contains("(operator, from ") && l.Contains(") raised the token base"));
 
         // Two voters are a quorum while the third one still writes its files.
-        await LoopbackCluster.UntilAsync(
-            () => cluster.Log.Lines.Count(l => l.Contains("formed the cluster")) >= 3,
-            "all voters to form the cluster"
-        );
+        await Wait.UntilAsync(() => cluster.Log.Lines.Count(l => l.Contains("formed the cluster")) >= 3);
         Assert.Equal(3, cluster.Log.Lines.Count(l => l.Contains("formed the cluster")));
 
         await cluster.StopAsync(2);
@@ -308,7 +297,7 @@ public sealed class AccessTests
 
     private static async Task<T> OnStoreAsync<T>(PaxtorNode node, Func<ICoordinationStore, ValueTask<T>> action)
     {
-        await LoopbackCluster.UntilAsync(() => node.Status.HasQuorum, "a quorum to be reached");
+        await Wait.UntilAsync(() => node.Status.HasQuorum);
         ICoordinationStore store = node.LockService!.Store;
         TaskCompletionSource<T> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         store.Loop.Post(
@@ -336,7 +325,7 @@ public sealed class AccessTests
 
     /// <summary>Calls the process, and so has it started.</summary>
     private static Task<Pid> PidAsync(PaxtorNode node, ProcessRef process) =>
-        node.Processes.Get<IIdle>(process).WhoAsync().AsTask();
+        node.Processes.Get<IIdle>(process, Deadlines.PatientCalls).WhoAsync().AsTask();
 
     [ProcessContract]
     internal interface IIdle

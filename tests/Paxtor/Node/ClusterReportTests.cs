@@ -9,13 +9,13 @@ namespace Paxtor.Tests.Node;
 public sealed class ClusterReportTests : IDisposable
 {
     private static readonly ClusterSecret Secret = ClusterSecret.New();
-    private readonly CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
+    private readonly CancellationTokenSource limit = new(Wait.Limit);
 
     [Fact]
     public async Task Report_HasWhatHappenedBefore_AlsoAfterTheLeaderIsGone()
     {
         await using LoopbackCluster cluster = await StartAsync();
-        PaxtorNode lost = await cluster.ClientAsync();
+        PaxtorNode lost = await cluster.ClientAsync(change: Deadlines.Expiring);
         await using LockHandle held = await lost.Locks.AcquireAsync("story", cancellationToken: limit.Token);
         await lost.KillAsync();
         PaxtorNode viewer = await cluster.ClientAsync(Of(AccessRole.Viewer));
@@ -33,7 +33,7 @@ public sealed class ClusterReportTests : IDisposable
         Assert.All(report.Sessions.Values, left => Assert.InRange(left, TimeSpan.Zero, cluster.SessionTimeToLive));
         Assert.Equal(report.Events.Select(static e => e.At).Order(), report.Events.Select(static e => e.At));
 
-        await LoopbackCluster.UntilAsync(() => first.Status.Leader is not null, "a leader");
+        await Wait.UntilAsync(() => first.Status.Leader is not null);
         string leader = first.Status.Leader!;
         await cluster.KillAsync(cluster.LeaderIndex(leader));
         ClusterEvent election = await EventAsync(viewer, e =>
@@ -60,6 +60,9 @@ public sealed class ClusterReportTests : IDisposable
         Assert.DoesNotContain(cluster.Log.Lines, static l => l.Contains("eve was here"));
 
         // An action that nobody can look up later must not be made.
+        member = await cluster.ClientAsync(Of(AccessRole.Member, "orders/"), Deadlines.Hasty);
+        viewer = await cluster.ClientAsync(Of(AccessRole.Viewer), Deadlines.Hasty);
+        await Wait.UntilAsync(() => member.Status.HasQuorum && viewer.Status.HasQuorum);
         await cluster.KillAsync(0);
         await cluster.KillAsync(1);
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => member.RecordAsync("too late", limit.Token));
@@ -92,24 +95,15 @@ public sealed class ClusterReportTests : IDisposable
 
     private static async Task<LoopbackCluster> StartAsync()
     {
-        LoopbackCluster cluster = new() { Secret = Secret.Reveal(), RequestTimeout = TimeSpan.FromSeconds(15) };
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
-        await LoopbackCluster.UntilAsync(() => cluster.Nodes.All(static n => n!.Status.SessionValid), "three sessions");
+        LoopbackCluster cluster = new() { Secret = Secret.Reveal() };
+        await cluster.StartAsync();
+        await Wait.UntilAsync(() => cluster.Nodes.All(static n => n!.Status.SessionValid));
         return cluster;
     }
 
     private async Task<ClusterEvent> EventAsync(PaxtorNode node, Func<ClusterEvent, bool> isWanted) =>
         (await ReportAsync(node, r => r.Events.Any(isWanted))).Events.First(isWanted);
 
-    private async Task<ClusterReport> ReportAsync(PaxtorNode node, Func<ClusterReport, bool> isWanted)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
-        while (true)
-        {
-            await timer.WaitForNextTickAsync(limit.Token);
-            if (await node.GetReportAsync(limit.Token) is var report && isWanted(report))
-                return report;
-        }
-    }
+    private Task<ClusterReport> ReportAsync(PaxtorNode node, Func<ClusterReport, bool> isWanted) =>
+        Wait.ForAsync(() => node.GetReportAsync(limit.Token), isWanted);
 }

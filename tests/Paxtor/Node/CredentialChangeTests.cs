@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -13,8 +14,8 @@ namespace Paxtor.Tests.Node;
 [UnsupportedOSPlatform("windows")]
 public sealed class CredentialChangeTests : IAsyncLifetime
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-credentials-").FullName;
-    private readonly LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
+    private readonly TempFolder folder = new();
+    private readonly LoopbackCluster cluster = new();
     private readonly CancellationTokenSource working = new();
     private readonly List<Task<int>> load = [];
     private readonly List<PaxtorNode> nodes = [];
@@ -28,7 +29,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
     {
         await cluster.DisposeAsync();
         working.Dispose();
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
     [Fact]
@@ -113,7 +114,7 @@ public sealed class CredentialChangeTests : IAsyncLifetime
         return names;
     }
 
-    private string PathOf(string name, string file) => Path.Combine(folder, $"{name}.{file}");
+    private string PathOf(string name, string file) => folder[$"{name}.{file}"];
 
     /// <summary>Writes a file in place, as an editor may.</summary>
     private void Write(string name, string file, string text)
@@ -153,7 +154,8 @@ public sealed class CredentialChangeTests : IAsyncLifetime
     private async Task<int> WorkAsync(PaxtorNode node)
     {
         int taken = 0;
-        while (!working.IsCancellationRequested)
+        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(TestOptions.Scale(10, 1)));
+        while (!working.IsCancellationRequested && await pace.WaitForNextTickAsync())
         {
             await using LockHandle handle = await node.Locks.AcquireAsync($"work {taken % 3}");
             taken++;
@@ -191,19 +193,20 @@ public sealed class CredentialChangeTests : IAsyncLifetime
     private Task UntilLoggedAsync(string part) =>
         UntilAsync(() => Task.FromResult(cluster.Log.Lines.Any(l => l.Contains(part, StringComparison.Ordinal))));
 
-    private async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!await condition())
-        {
-            if (load.Find(static l => l.IsFaulted) is { } failed)
-                await failed;
-            if (limit.IsCancellationRequested)
-                Assert.Fail("It did not come about. Log:\n" + string.Join('\n', cluster.Log.Lines));
-            await timer.WaitForNextTickAsync();
-        }
-    }
+    /// <summary>Waits for a condition, and fails as soon as the load does.</summary>
+    private Task UntilAsync(
+        Func<Task<bool>> condition,
+        [CallerArgumentExpression(nameof(condition))] string what = ""
+    ) =>
+        Wait.UntilAsync(
+            async () =>
+            {
+                if (load.Find(static l => l.IsFaulted) is { } failed)
+                    await failed;
+                return await condition();
+            },
+            what
+        );
 
     private static X509Certificate2 Authority()
     {

@@ -7,24 +7,14 @@ namespace Paxtor.Tests.Node;
 /// </summary>
 internal sealed class LoopbackCluster : IAsyncDisposable
 {
-    /// <summary>
-    /// The <see cref="RequestTimeout"/> for tests that read the store. A read fails at its time-out, and the default is
-    /// shorter than an election or a stall on a busy machine.
-    /// </summary>
-    public static readonly TimeSpan PatientRequests = TimeSpan.FromSeconds(30);
-
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-node-tests-").FullName;
+    private readonly TempFolder folder = new();
     private readonly List<PaxtorNode> clients = [];
 
     public LoopbackCluster() => Voters = [.. OwnPorts.Take(3).Select(static (p, i) => $"n{i + 1}@127.0.0.1:{p}")];
 
     public string[] Voters { get; }
 
-    /// <summary>Short enough for tests that wait for the end of one that nobody ended.</summary>
-    public TimeSpan SessionTimeToLive { get; init; } = TimeSpan.FromSeconds(8);
-
-    /// <summary>The time-out of a request to the quorum.</summary>
-    public TimeSpan RequestTimeout { get; init; } = new PaxtorOptions().RequestTimeout;
+    public TimeSpan SessionTimeToLive { get; init; } = TestOptions.SessionTimeToLive;
 
     /// <summary>The secret of the nodes; null for none.</summary>
     public string? Secret { get; init; }
@@ -35,7 +25,7 @@ internal sealed class LoopbackCluster : IAsyncDisposable
 
     public TestLog Log { get; } = new();
 
-    public string DirectoryOf(int index) => Path.Combine(folder, $"n{index + 1}");
+    public string DirectoryOf(int index) => folder[$"n{index + 1}"];
 
     public PaxtorOptions Options(int? voter)
     {
@@ -49,14 +39,26 @@ internal sealed class LoopbackCluster : IAsyncDisposable
             // The machine that runs this may be slow.
             ElectionTimeout = TimeSpan.FromSeconds(1),
             SessionTimeToLive = SessionTimeToLive,
-            RequestTimeout = RequestTimeout,
+            RequestTimeout = TestOptions.RequestTimeout,
         };
         foreach (string name in Voters)
             options.Quorum.Add(name);
         return options;
     }
 
-    public async Task StartAsync(int index) => Nodes[index] = await PaxtorNode.StartAsync(Options(index), Log);
+    public async Task StartAsync(int index, Action<PaxtorOptions>? change = null)
+    {
+        PaxtorOptions options = Options(index);
+        change?.Invoke(options);
+        Nodes[index] = await PaxtorNode.StartAsync(options, Log);
+    }
+
+    /// <summary>Starts the three voters.</summary>
+    public async Task StartAsync()
+    {
+        for (int i = 0; i < Nodes.Length; i++)
+            await StartAsync(i);
+    }
 
     /// <param name="secret">Its credential; null for that of the nodes.</param>
     /// <param name="change">Changes its settings.</param>
@@ -85,24 +87,6 @@ internal sealed class LoopbackCluster : IAsyncDisposable
     public int LeaderIndex(string name) =>
         Array.FindIndex(Voters, v => v.StartsWith(name + ":", StringComparison.Ordinal));
 
-    /// <summary>Waits until a condition on the nodes' states holds.</summary>
-    public static async Task UntilAsync(Func<bool> condition, string what)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(60));
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!condition())
-        {
-            try
-            {
-                await timer.WaitForNextTickAsync(limit.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                Assert.Fail($"It did not come about: {what}");
-            }
-        }
-    }
-
     public async ValueTask DisposeAsync()
     {
         foreach (PaxtorNode client in clients)
@@ -113,7 +97,7 @@ internal sealed class LoopbackCluster : IAsyncDisposable
                 await node.KillAsync();
         }
 
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
         Assert.Empty(Fatal);
     }
 }

@@ -10,15 +10,8 @@ public sealed class NodeCommandsTests
 
     private static async Task<LoopbackCluster> StartAsync()
     {
-        // No session expires while a busy machine runs a test.
-        LoopbackCluster cluster = new()
-        {
-            Secret = Secret.Reveal(),
-            SessionTimeToLive = Wait.Limit,
-            RequestTimeout = TestOptions.RequestTimeout,
-        };
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        LoopbackCluster cluster = new() { Secret = Secret.Reveal() };
+        await cluster.StartAsync();
         return cluster;
     }
 
@@ -27,12 +20,10 @@ public sealed class NodeCommandsTests
     {
         PaxtorNode client = await cluster.ClientAsync();
         Remoting remoting = (Remoting)client.ProcessRuntime.Remoting!;
-        await LoopbackCluster.UntilAsync(
-            () =>
-                cluster.Nodes.All(n =>
-                    client.Members.Any(m => m.Name == n!.Name) && remoting.LinkOf(n!.Name) is { Epoch: not 0 }
-                ),
-            "the voters to be known and connected"
+        await Wait.UntilAsync(() =>
+            cluster.Nodes.All(n =>
+                client.Members.Any(m => m.Name == n!.Name) && remoting.LinkOf(n!.Name) is { Epoch: not 0 }
+            )
         );
         return client;
     }
@@ -117,10 +108,7 @@ public sealed class NodeCommandsTests
         foreach (PaxtorNode node in (PaxtorNode[])[operators, cluster.Nodes[0]!, cluster.Nodes[1]!])
         {
             Remoting remoting = (Remoting)node.ProcessRuntime.Remoting!;
-            await LoopbackCluster.UntilAsync(
-                () => remoting.LinkOf(name) is null or { Epoch: 0 },
-                "the end of the connection"
-            );
+            await Wait.UntilAsync(() => remoting.LinkOf(name) is null or { Epoch: 0 });
         }
 
         NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() =>
@@ -144,7 +132,7 @@ public sealed class NodeCommandsTests
         PaxtorNode old = cluster.Nodes[1]!;
         await using LockHandle held = await old.Locks.AcquireAsync("k", Wait.Limit);
         Remoting remoting = (Remoting)operators.ProcessRuntime.Remoting!;
-        await LoopbackCluster.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 }, "the connection");
+        await Wait.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 });
         remoting.LinkOf(old.Name)!.Version = 1;
         ContractException error = await Assert.ThrowsAsync<ContractException>(() =>
             operators.ReleaseLockAsync("k", held.Token)
@@ -163,7 +151,7 @@ public sealed class NodeCommandsTests
         foreach (PaxtorNode? voter in cluster.Nodes)
         {
             Remoting remoting = (Remoting)voter!.ProcessRuntime.Remoting!;
-            await LoopbackCluster.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 }, "the connection");
+            await Wait.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 });
             remoting.LinkOf(old.Name)!.Version = 1;
         }
 

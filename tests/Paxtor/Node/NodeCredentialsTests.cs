@@ -13,13 +13,13 @@ public sealed class NodeCredentialsTests : IDisposable
     private static readonly string First = ClusterSecret.New().Reveal();
     private static readonly string Second = ClusterSecret.New().Reveal();
 
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-secrets-").FullName;
+    private readonly TempFolder folder = new();
     private readonly List<TransportSecurity> used = [];
     private readonly TestLog log = new();
 
-    private string SecretFile => Path.Combine(folder, "paxtor.secret");
+    private string SecretFile => folder["paxtor.secret"];
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Fact]
     public void Change_IsUsed_OnceTwoReadsAgree()
@@ -68,7 +68,7 @@ public sealed class NodeCredentialsTests : IDisposable
         Settle(credentials);
         Settle(credentials);
         Assert.Contains("Run: chmod", credentials.ProblemAt(DateTimeOffset.UtcNow), StringComparison.Ordinal);
-        Assert.Equal(2, log.Lines.Count);
+        Assert.Equal(2, log.Entries.Count);
         Assert.All(log.Lines, static l => Assert.Contains("what it had read before", l, StringComparison.Ordinal));
         Assert.Empty(used);
         File.SetUnixFileMode(SecretFile, UnixFileMode.UserRead);

@@ -201,23 +201,19 @@ public sealed class NodeSettingsTests
     [Fact]
     public void Read_SecretOfAFile_AllowsOtherMachines()
     {
-        string file = Path.GetTempFileName();
-        try
+        using TempFolder folder = new();
+        string file = folder["secret"];
+        File.WriteAllText(file, ClusterSecret.New().Reveal() + "\n");
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(file, UnixFileMode.UserRead);
+        NodeSettings settings = Read("n1@10.0.0.1", "n1@10.0.0.1:4701, n2@10.0.0.2:4701, n3@10.0.0.3:4701", o =>
         {
-            File.WriteAllText(file, ClusterSecret.New().Reveal() + "\n");
-            NodeSettings settings = Read("n1@10.0.0.1", "n1@10.0.0.1:4701, n2@10.0.0.2:4701, n3@10.0.0.3:4701", o =>
-            {
-                o.SecretFile = file;
-                o.DataDirectory = "/data";
-                o.Listen = "0.0.0.0:4701";
-            });
-            Assert.False(settings.Security.IsNone);
-            settings.Security.Dispose();
-        }
-        finally
-        {
-            File.Delete(file);
-        }
+            o.SecretFile = file;
+            o.DataDirectory = "/data";
+            o.Listen = "0.0.0.0:4701";
+        });
+        Assert.False(settings.Security.IsNone);
+        settings.Security.Dispose();
     }
 
     [Fact]

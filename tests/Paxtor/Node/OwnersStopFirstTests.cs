@@ -66,7 +66,7 @@ public sealed class OwnersStopFirstTests
         PaxtorNode node = await SingleAsync(static o =>
         {
             o.StopTimeout = TimeSpan.FromMilliseconds(1);
-            o.SessionMargin = Wait.Limit;
+            o.SessionMargin = TimeSpan.FromMinutes(1);
         });
         StubbornWork work = await BeginWorkAsync(node, isNamed: true, heedsLoss: true);
         await node.DisposeAsync();
@@ -80,7 +80,8 @@ public sealed class OwnersStopFirstTests
     [Fact]
     public async Task Dispose_HandleIsNotDisposed_KeepsTheLockAndDoesNotEndTheProgram()
     {
-        await using LoopbackCluster cluster = await ClusterAsync();
+        await using LoopbackCluster cluster = new();
+        await cluster.StartAsync();
         PaxtorNode owner = await cluster.ClientAsync();
         LockHandle held = (await owner.Locks.LockAsync("k", FailFast)).Handle!;
         await owner.DisposeAsync();
@@ -93,7 +94,8 @@ public sealed class OwnersStopFirstTests
     [Fact]
     public async Task Dispose_HandleIsNeverDisposedAndTheProgramGoesOn_EndsItBeforeTheNextOwner()
     {
-        await using LoopbackCluster cluster = await ClusterAsync();
+        await using LoopbackCluster cluster = new();
+        await cluster.StartAsync();
         PaxtorNode owner = await cluster.ClientAsync(change: o =>
         {
             o.SessionTimeToLive = TimeSpan.FromSeconds(10);
@@ -170,24 +172,12 @@ public sealed class OwnersStopFirstTests
         {
             Quorum = { "single" },
             Durability = DurabilityMode.Memory,
-            SessionTimeToLive = Wait.Limit * 2,
+            SessionTimeToLive = TimeSpan.FromMinutes(2),
             RequestTimeout = TestOptions.RequestTimeout,
             OnFatal = fatal.SetResult,
         };
         options.Processes.Add<Stubborn>();
         change?.Invoke(options);
         return PaxtorNode.StartAsync(options);
-    }
-
-    private static async Task<LoopbackCluster> ClusterAsync()
-    {
-        LoopbackCluster cluster = new()
-        {
-            SessionTimeToLive = Wait.Limit * 2,
-            RequestTimeout = TestOptions.RequestTimeout,
-        };
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
-        return cluster;
     }
 }

@@ -40,9 +40,8 @@ public sealed class PaxtorNodeStartTests
     public async Task Start_DirectoryOfAnotherNode_IsRefused()
     {
         await using LoopbackCluster cluster = new();
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
-        await LoopbackCluster.UntilAsync(() => cluster.Nodes[0]!.Status.HasQuorum, "the cluster to form");
+        await cluster.StartAsync();
+        await Wait.UntilAsync(() => cluster.Nodes[0]!.Status.HasQuorum);
         await cluster.StopAsync(0);
         await cluster.StopAsync(1);
         PaxtorOptions options = cluster.Options(0);
@@ -90,17 +89,15 @@ public sealed class PaxtorNodeStartTests
     public async Task NoQuorum_NodeThatReachesNoVoter_LogsTheirEndpoints()
     {
         await using LoopbackCluster cluster = new() { SessionTimeToLive = TimeSpan.FromSeconds(2) };
-        await cluster.ClientAsync();
+        await cluster.ClientAsync(change: Deadlines.Hasty);
         string voter = cluster.Voters[0];
         string endpoint = voter[(voter.IndexOf('@') + 1)..];
-        await LoopbackCluster.UntilAsync(
-            () =>
-                cluster.Log.Lines.Any(line =>
-                    line.StartsWith("Warning", StringComparison.Ordinal)
-                    && line.Contains("Paxtor:Quorum", StringComparison.Ordinal)
-                    && line.Contains(endpoint, StringComparison.Ordinal)
-                ),
-            "a warning with the endpoints of the voters"
+        await Wait.UntilAsync(() =>
+            cluster.Log.Lines.Any(line =>
+                line.StartsWith("Warning", StringComparison.Ordinal)
+                && line.Contains("Paxtor:Quorum", StringComparison.Ordinal)
+                && line.Contains(endpoint, StringComparison.Ordinal)
+            )
         );
     }
 
@@ -108,7 +105,7 @@ public sealed class PaxtorNodeStartTests
     public async Task NoQuorum_Client_AnswersSoon()
     {
         await using LoopbackCluster cluster = new();
-        PaxtorNode client = await cluster.ClientAsync();
+        PaxtorNode client = await cluster.ClientAsync(change: Deadlines.Hasty);
         // That it is two seconds at most is held in virtual time.
         LockResult answer = await client
             .Locks.LockAsync("a", new LockOptions { NoQuorum = NoQuorum.Return })
@@ -123,7 +120,7 @@ public sealed class PaxtorNodeStartTests
     {
         await using LoopbackCluster cluster = new();
         for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+            await cluster.StartAsync(i, i == 1 ? Deadlines.Expiring : null);
         PaxtorNode node = cluster.Nodes[1]!;
         LockHandle held = await node.Locks.AcquireAsync("a", Wait.Limit);
         TaskCompletionSource lost = new();

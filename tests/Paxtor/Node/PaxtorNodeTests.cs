@@ -7,7 +7,7 @@ public sealed class PaxtorNodeTests
     [Fact]
     public async Task Nodes_LockContendKillTheLeaderRestartAll_TokensOnlyGrow()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
+        await using LoopbackCluster cluster = new();
         PaxtorNode client = await cluster.ClientAsync();
         Task<LockHandle> early = client.Locks.AcquireAsync("story", Wait.Limit);
         for (int i = 2; i >= 0; i--)
@@ -22,10 +22,7 @@ public sealed class PaxtorNodeTests
             await cluster.Nodes[0]!.Locks.LockAsync("story", new LockOptions { Block = false })
         );
         Task<LockHandle> second = cluster.Nodes[0]!.Locks.AcquireAsync("story", Wait.Limit);
-        await LoopbackCluster.UntilAsync(
-            () => client.Locks.GetQueueAsync("story").Result.Count == 2,
-            "the second to queue"
-        );
+        await Wait.UntilAsync(async () => (await client.Locks.GetQueueAsync("story")).Count == 2);
         Assert.False(second.IsCompleted);
         await first.DisposeAsync();
         LockHandle held = await second;
@@ -34,7 +31,7 @@ public sealed class PaxtorNodeTests
         await held.DisposeAsync();
 
         // The leader dies.
-        await LoopbackCluster.UntilAsync(() => client.Status.Leader is not null, "a leader to be known");
+        await Wait.UntilAsync(() => client.Status.Leader is not null);
         int leader = cluster.LeaderIndex(client.Status.Leader!);
         await cluster.KillAsync(leader);
         LockHandle third = await client.Locks.AcquireAsync("story", Wait.Limit);
@@ -49,8 +46,7 @@ public sealed class PaxtorNodeTests
                 await cluster.KillAsync(i);
         }
 
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        await cluster.StartAsync();
         LockHandle fourth = await client.Locks.AcquireAsync("story", Wait.Limit);
         Assert.True(fourth.Token > token);
         await fourth.DisposeAsync();
@@ -59,25 +55,15 @@ public sealed class PaxtorNodeTests
     [Fact]
     public async Task Dispose_OwnerAndLeader_OthersGoOnAtOnce()
     {
-        await using LoopbackCluster cluster = new()
-        {
-            SessionTimeToLive = TimeSpan.FromMinutes(2),
-            RequestTimeout = TestOptions.RequestTimeout,
-        };
+        await using LoopbackCluster cluster = new() { SessionTimeToLive = TimeSpan.FromMinutes(2) };
         for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
-        await LoopbackCluster.UntilAsync(
-            () => Array.Exists(cluster.Nodes, static n => n!.Status.Role == "leader"),
-            "a leader"
-        );
+            await cluster.StartAsync(i, static o => o.StopTimeout = TestOptions.RequestTimeout);
+        await Wait.UntilAsync(() => Array.Exists(cluster.Nodes, static n => n!.Status.Role == "leader"));
         int leader = Array.FindIndex(cluster.Nodes, static n => n!.Status.Role == "leader");
         int other = (leader + 1) % 3;
         LockHandle held = await cluster.Nodes[leader]!.Locks.AcquireAsync("a", Wait.Limit);
         Task<LockHandle> waiting = cluster.Nodes[other]!.Locks.AcquireAsync("a", Wait.Limit);
-        await LoopbackCluster.UntilAsync(
-            () => cluster.Nodes[other]!.Locks.GetQueueAsync("a").Result.Count == 2,
-            "the other to queue"
-        );
+        await Wait.UntilAsync(async () => (await cluster.Nodes[other]!.Locks.GetQueueAsync("a")).Count == 2);
         long begun = TimeProvider.System.GetTimestamp();
         ILocks gone = cluster.Nodes[leader]!.Locks;
         await cluster.StopAsync(leader);
@@ -96,9 +82,8 @@ public sealed class PaxtorNodeTests
     [Fact]
     public async Task Dispose_OwnerWithoutQuorum_IsBounded()
     {
-        await using LoopbackCluster cluster = new() { SessionTimeToLive = TimeSpan.FromMinutes(2) };
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        await using LoopbackCluster cluster = new() { SessionTimeToLive = Wait.Limit * 2 };
+        await cluster.StartAsync();
         PaxtorOptions options = cluster.Options(null);
         options.StopTimeout = TimeSpan.FromSeconds(1);
         PaxtorNode client = await PaxtorNode.StartAsync(options, cluster.Log);
@@ -120,39 +105,32 @@ public sealed class PaxtorNodeTests
     [InlineData(DurabilityMode.Memory)]
     public async Task Single_LocksAndReleases(DurabilityMode durability)
     {
-        string folder = Directory.CreateTempSubdirectory("paxtor-node-tests-").FullName;
+        using TempFolder folder = new();
         TestLog log = new();
         PaxtorOptions options = new()
         {
             Name = "one@here",
             Durability = durability,
-            DataDirectory = durability == DurabilityMode.Disk ? folder : null,
+            DataDirectory = durability == DurabilityMode.Disk ? folder.Path : null,
         };
         options.Quorum.Add("single");
-        try
+        await using (PaxtorNode node = await PaxtorNode.StartAsync(options.Patient(), log))
         {
-            await using (PaxtorNode node = await PaxtorNode.StartAsync(options, log))
+            long last = 0;
+            for (int i = 0; i < 20; i++)
             {
-                long last = 0;
-                for (int i = 0; i < 20; i++)
-                {
-                    await using LockHandle handle = await node.Locks.AcquireAsync("a", Wait.Limit);
-                    Assert.True(handle.Token > last);
-                    last = handle.Token;
-                }
-
-                Assert.Equal("leader", node.Status.Role);
-                Assert.Equal("one@here", node.Status.Leader);
-                Assert.True(node.Status.HasQuorum);
-                Assert.True(node.Status.SessionValid);
-                Assert.NotNull(node.Status.SessionId);
-                await LoopbackCluster.UntilAsync(() => node.Status.Revision > 20, "the revision to be known");
-                Assert.Null(node.Status.Problem);
+                await using LockHandle handle = await node.Locks.AcquireAsync("a", Wait.Limit);
+                Assert.True(handle.Token > last);
+                last = handle.Token;
             }
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
+
+            Assert.Equal("leader", node.Status.Role);
+            Assert.Equal("one@here", node.Status.Leader);
+            Assert.True(node.Status.HasQuorum);
+            Assert.True(node.Status.SessionValid);
+            Assert.NotNull(node.Status.SessionId);
+            await Wait.UntilAsync(() => node.Status.Revision > 20);
+            Assert.Null(node.Status.Problem);
         }
 
         Assert.Equal(
@@ -176,6 +154,7 @@ public sealed class PaxtorNodeTests
 
         await using LockHandle held = await nodes[1].Locks.AcquireAsync("a", Wait.Limit);
         PaxtorOptions stranger = cluster.Options(null);
+        Deadlines.Hasty(stranger);
         stranger.Secret = ClusterSecret.New().Reveal();
         await using PaxtorNode outside = await PaxtorNode.StartAsync(stranger);
         Assert.Equal(

@@ -3,17 +3,12 @@ namespace Paxtor.Tests.Node;
 /// <summary>Changes of the voters of real nodes, as an operator makes them.</summary>
 public sealed class PaxtorQuorumTests : IDisposable
 {
-    private static readonly TimeSpan LockTimeout = TimeSpan.FromMinutes(1);
-
-    /// <summary>Enough for an election on a busy machine.</summary>
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
-
-    private readonly CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
+    private readonly CancellationTokenSource limit = new(Wait.Limit);
 
     [Fact]
     public async Task Get_AnyNode_TellsTheMembers()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = RequestTimeout };
+        await using LoopbackCluster cluster = new();
         await StartAsync(cluster);
         PaxtorNode client = await cluster.ClientAsync();
         QuorumStatus status = await client.Quorum.GetAsync(limit.Token);
@@ -34,10 +29,10 @@ public sealed class PaxtorQuorumTests : IDisposable
     [Fact]
     public async Task Replace_VoterThatLostItsDisk_VotesAgain()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = RequestTimeout };
+        await using LoopbackCluster cluster = new();
         await StartAsync(cluster);
         PaxtorNode node = cluster.Nodes[0]!;
-        LockHandle held = await node.Locks.AcquireAsync("kept", LockTimeout);
+        LockHandle held = await node.Locks.AcquireAsync("kept", Wait.Limit);
         string old = (await node.Quorum.GetAsync(limit.Token)).Members[1].Id;
 
         QuorumChangeException refused = await Assert.ThrowsAsync<QuorumChangeException>(() =>
@@ -57,14 +52,14 @@ public sealed class PaxtorQuorumTests : IDisposable
 
         // The new one counts: the two that are left are a majority.
         await cluster.KillAsync(2);
-        await using LockHandle next = await node.Locks.AcquireAsync("next", LockTimeout);
+        await using LockHandle next = await node.Locks.AcquireAsync("next", Wait.Limit);
         Assert.True(next.Token > held.Token);
     }
 
     [Fact]
     public async Task Set_FiveVotersAndThreeAgain_WhileTwoAreDead()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = RequestTimeout };
+        await using LoopbackCluster cluster = new();
         await StartAsync(cluster);
         PaxtorNode node = cluster.Nodes[0]!;
         PaxtorNode[] added = [await WillingAsync(cluster, 4), await WillingAsync(cluster, 5)];
@@ -81,13 +76,13 @@ public sealed class PaxtorQuorumTests : IDisposable
         QuorumStatus three = await node.Quorum.SetVotersAsync(["n1", "n2", "n3"], limit.Token);
         Assert.Equal((3, 1), (three.Members.Count, three.Spare));
         await cluster.KillAsync(2);
-        await using LockHandle held = await node.Locks.AcquireAsync("two of three", LockTimeout);
+        await using LockHandle held = await node.Locks.AcquireAsync("two of three", Wait.Limit);
     }
 
     [Fact]
     public async Task Replace_TheLeader_ByAnotherNode_AlsoIfTheCallerLeaves()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = RequestTimeout };
+        await using LoopbackCluster cluster = new();
         await StartAsync(cluster);
         PaxtorNode node = cluster.Nodes[0]!;
         PaxtorNode added = await WillingAsync(cluster, 4);
@@ -106,13 +101,13 @@ public sealed class PaxtorQuorumTests : IDisposable
         Assert.Equal(3, status.Members.Count);
         Assert.Contains(status.Members, m => m.Name == added.Name);
         Assert.DoesNotContain(status.Members, m => m.Name == leader);
-        await using LockHandle held = await other.Locks.AcquireAsync("after the change", LockTimeout);
+        await using LockHandle held = await other.Locks.AcquireAsync("after the change", Wait.Limit);
     }
 
     [Fact]
     public async Task SetPolicy_IsKept_AndSwitchedOff()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = RequestTimeout };
+        await using LoopbackCluster cluster = new();
         await StartAsync(cluster);
         PaxtorNode node = cluster.Nodes[0]!;
         QuorumPolicy policy = new(ReadmitAfter: TimeSpan.FromMinutes(5), ReplaceAfter: TimeSpan.FromHours(1));
@@ -125,7 +120,7 @@ public sealed class PaxtorQuorumTests : IDisposable
     private static async Task StartAsync(LoopbackCluster cluster)
     {
         await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1), cluster.StartAsync(2));
-        await using LockHandle held = await cluster.Nodes[0]!.Locks.AcquireAsync("there is a quorum", LockTimeout);
+        await using LockHandle held = await cluster.Nodes[0]!.Locks.AcquireAsync("there is a quorum", Wait.Limit);
     }
 
     /// <summary>Starts a node that has an empty data directory, and is none of the voters in its settings.</summary>
@@ -143,17 +138,8 @@ public sealed class PaxtorQuorumTests : IDisposable
     private Task<QuorumStatus> UntilWillingAsync(PaxtorNode node, string name) =>
         UntilAsync(node, status => status.Willing.Any(w => w.Name == name));
 
-    private async Task<QuorumStatus> UntilAsync(PaxtorNode node, Func<QuorumStatus, bool> condition)
-    {
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        while (true)
-        {
-            QuorumStatus status = await node.Quorum.GetAsync(limit.Token);
-            if (condition(status))
-                return status;
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
+    private Task<QuorumStatus> UntilAsync(PaxtorNode node, Func<QuorumStatus, bool> condition) =>
+        Wait.ForAsync(() => node.Quorum.GetAsync(limit.Token), condition);
 
     public void Dispose() => limit.Dispose();
 }

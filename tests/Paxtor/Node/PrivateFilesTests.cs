@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.Versioning;
 using Paxtor.Node;
 using Paxtor.Transport;
@@ -13,15 +12,15 @@ public sealed class PrivateFilesTests : IDisposable
 {
     private const UnixFileMode Others = (UnixFileMode)0b000_111_111;
     private const UnixFileMode Usual = (UnixFileMode)0b111_101_101;
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-private-").FullName;
+    private readonly TempFolder folder = new();
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Fact]
     public async Task DataDirectoryAndBackup_AreForTheirOwner()
     {
-        string data = Path.Combine(folder, "data"),
-            backup = Path.Combine(folder, "backup");
+        string data = folder["data"],
+            backup = folder["backup"];
         // Put there to read along.
         File.WriteAllText(backup + ".tmp", "");
         await using (PaxtorNode node = await StartAsync(data, new TestLog()))
@@ -38,13 +37,13 @@ public sealed class PrivateFilesTests : IDisposable
     [Fact]
     public async Task DataDirectoryThatIsOpen_IsNarrowed_AndThatIsLogged()
     {
-        File.SetUnixFileMode(folder, Usual);
+        File.SetUnixFileMode(folder.Path, Usual);
         TestLog log = new();
-        await (await StartAsync(folder, log)).DisposeAsync();
-        Assert.Equal((UnixFileMode)0b111_000_000, File.GetUnixFileMode(folder));
+        await (await StartAsync(folder.Path, log)).DisposeAsync();
+        Assert.Equal((UnixFileMode)0b111_000_000, File.GetUnixFileMode(folder.Path));
         Assert.Contains(log.Lines, l =>
             l.StartsWith("Warning", StringComparison.Ordinal)
-            && l.Contains(folder, StringComparison.Ordinal)
+            && l.Contains(folder.Path, StringComparison.Ordinal)
             && l.Contains("0755", StringComparison.Ordinal)
         );
     }
@@ -52,14 +51,14 @@ public sealed class PrivateFilesTests : IDisposable
     [Fact]
     public async Task DataDirectoryThatHoldsOthers_KeepsItsMode_AndThatIsLogged()
     {
-        File.SetUnixFileMode(folder, Usual);
-        Directory.CreateDirectory(Path.Combine(folder, "of another program"));
+        File.SetUnixFileMode(folder.Path, Usual);
+        Directory.CreateDirectory(folder["of another program"]);
         TestLog log = new();
-        await (await StartAsync(folder, log)).DisposeAsync();
-        Assert.Equal(Usual, File.GetUnixFileMode(folder));
+        await (await StartAsync(folder.Path, log)).DisposeAsync();
+        Assert.Equal(Usual, File.GetUnixFileMode(folder.Path));
         Assert.Contains(log.Lines, l =>
             l.StartsWith("Warning", StringComparison.Ordinal)
-            && l.Contains(folder, StringComparison.Ordinal)
+            && l.Contains(folder.Path, StringComparison.Ordinal)
             && l.Contains("0755", StringComparison.Ordinal)
         );
     }
@@ -75,15 +74,15 @@ public sealed class PrivateFilesTests : IDisposable
     [InlineData(true, 0b110_100_000, null)]
     [InlineData(true, 0b110_110_000, "chmod 640")]
     [InlineData(true, 0b110_100_100, "defaultMode: 0440")]
-    public void SecretFile_ThatOthersCanRead_IsRefusedWithTheRemedy(bool isOfRoot, int mode, string? remedy)
+    public async Task SecretFile_ThatOthersCanRead_IsRefusedWithTheRemedy(bool isOfRoot, int mode, string? remedy)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess || !isOfRoot, "Only root can make a file of root's.");
-        string file = Path.Combine(folder, "secret"),
-            link = Path.Combine(folder, "link");
+        string file = folder["secret"],
+            link = folder["link"];
         File.WriteAllText(file, ClusterSecret.New().Reveal());
         File.SetUnixFileMode(file, (UnixFileMode)mode);
         if (Environment.IsPrivilegedProcess && !isOfRoot)
-            Run("chown", "12345", file);
+            Assert.Equal(0, (await ChildProcess.RunAsync("chown", "12345", file)).Code);
         // Kubernetes mounts links to files.
         File.CreateSymbolicLink(link, file);
         PaxtorOptions options = new()
@@ -107,11 +106,4 @@ public sealed class PrivateFilesTests : IDisposable
 
     private static Task<PaxtorNode> StartAsync(string data, TestLog log) =>
         PaxtorNode.StartAsync(new PaxtorOptions { Quorum = { PaxtorOptions.SingleQuorum }, DataDirectory = data }, log);
-
-    private static void Run(string program, params string[] arguments)
-    {
-        using Process process = Process.Start(program, arguments);
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
-    }
 }

@@ -7,25 +7,21 @@ namespace Paxtor.Tests.Node;
 /// <summary>Real nodes that run, or have run, with the quorum <c>single</c> among three voters.</summary>
 public sealed class SingleNodeSettingsTests
 {
-    private static readonly TimeSpan LockTimeout = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task KeptDirectories_AreUnhealthyWithTheRemedy_WhichWorks()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
+        await using LoopbackCluster cluster = new();
         for (int i = 0; i < 3; i++)
         {
             await StartSingleAsync(cluster, i);
             await cluster.StopAsync(i);
         }
 
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        await cluster.StartAsync();
         PaxtorNode client = await cluster.ClientAsync();
         PaxtorNode[] all = [.. cluster.Nodes.OfType<PaxtorNode>(), client];
-        await LoopbackCluster.UntilAsync(
-            () => all.All(static n => n.Status.Problem?.Contains("Two clusters", StringComparison.Ordinal) == true),
-            "every node to name the problem"
+        await Wait.UntilAsync(() =>
+            all.All(static n => n.Status.Problem?.Contains("Two clusters", StringComparison.Ordinal) == true)
         );
         foreach (PaxtorNode node in all)
         {
@@ -46,7 +42,7 @@ public sealed class SingleNodeSettingsTests
             await cluster.StartAsync(i);
         }
 
-        await using LockHandle held = await client.Locks.AcquireAsync("k", LockTimeout);
+        await using LockHandle held = await client.Locks.AcquireAsync("k", Wait.Limit);
         await GrowAsync(cluster.Nodes[0]!);
         Assert.True(held.IsHeld);
     }
@@ -58,25 +54,21 @@ public sealed class SingleNodeSettingsTests
         await using LoopbackCluster cluster = new() { SessionTimeToLive = TimeSpan.FromMinutes(10) };
         await StartSingleAsync(cluster, 0);
         await cluster.StopAsync(0);
-        for (int i = 0; i < 3; i++)
-            await cluster.StartAsync(i);
+        await cluster.StartAsync();
         PaxtorNode client = await cluster.ClientAsync(change: static o => o.StopTimeout = TimeSpan.FromSeconds(1));
-        LockHandle own = await cluster.Nodes[0]!.Locks.AcquireAsync("own", LockTimeout);
-        LockHandle remote = await client.Locks.AcquireAsync("remote", LockTimeout);
+        LockHandle own = await cluster.Nodes[0]!.Locks.AcquireAsync("own", Wait.Limit);
+        LockHandle remote = await client.Locks.AcquireAsync("remote", Wait.Limit);
 
         await cluster.KillAsync(1);
         Directory.Delete(cluster.DirectoryOf(1), recursive: true);
         await StartSingleAsync(cluster, 1);
-        await LoopbackCluster.UntilAsync(
-            () => own.Lost.IsCancellationRequested && remote.Lost.IsCancellationRequested,
-            "the loss of both locks"
-        );
+        await Wait.UntilAsync(() => own.Lost.IsCancellationRequested && remote.Lost.IsCancellationRequested);
     }
 
     [Fact]
     public async Task Single_Grows_OnlyAfterFoundIsFalse()
     {
-        await using LoopbackCluster cluster = new() { RequestTimeout = TestOptions.RequestTimeout };
+        await using LoopbackCluster cluster = new();
         await StartSingleAsync(cluster, 0);
         await cluster.StartAsync(1);
         await cluster.StartAsync(2);
@@ -96,10 +88,8 @@ public sealed class SingleNodeSettingsTests
 
     private static async Task GrowAsync(PaxtorNode voter)
     {
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        while ((await voter.Quorum.GetAsync(limit.Token)).Willing.Count < 2)
-            await timer.WaitForNextTickAsync(limit.Token);
+        using CancellationTokenSource limit = new(Wait.Limit);
+        await Wait.UntilAsync(async () => (await voter.Quorum.GetAsync(limit.Token)).Willing.Count >= 2);
         QuorumStatus status = await voter.Quorum.SetVotersAsync(["n1", "n2", "n3"], limit.Token);
         Assert.Equal(3, status.Members.Count(static m => m.IsVoter));
     }
@@ -112,6 +102,6 @@ public sealed class SingleNodeSettingsTests
         options.Listen = cluster.Voters[index].Split('@')[1];
         options.Found = mayFound;
         PaxtorNode node = cluster.Nodes[index] = await PaxtorNode.StartAsync(options, cluster.Log);
-        await LoopbackCluster.UntilAsync(() => node.Status.HasQuorum, "a cluster of one");
+        await Wait.UntilAsync(() => node.Status.HasQuorum);
     }
 }

@@ -30,7 +30,7 @@ public sealed class StoreBackupTests
                 backup = await StoreBackup.ReadAsync(store);
                 await saving;
             })
-            .WaitAsync(TimeSpan.FromSeconds(60));
+            .WaitAsync(Wait.Limit);
 
         StoreStateMachine restored = new(new StoreStateMachineOptions());
         restored.Restore(InitialStateFromBackup.Rebase(backup!.Encode()));

@@ -28,22 +28,22 @@ public sealed class VoterMoveTests
         long last = held.Token;
         Task takes = Task.Run(async () =>
         {
-            while (!moved.IsCancellationRequested)
+            using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(TestOptions.Scale(10, 1)));
+            while (!moved.IsCancellationRequested && await pace.WaitForNextTickAsync())
             {
                 await using LockHandle taken = await client.Locks.AcquireAsync("taken");
                 Assert.True(taken.Token > last, $"{taken.Token} came after {last}.");
                 last = taken.Token;
             }
         });
-        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(2));
+        using CancellationTokenSource limit = new(Wait.Limit);
         PaxtorQuorum quorum = cluster.Nodes[0]!.Quorum;
-        while ((await quorum.GetAsync(limit.Token)).Willing.Count < added.Length)
-            await Task.Yield();
+        await Wait.UntilAsync(async () => (await quorum.GetAsync(limit.Token)).Willing.Count >= added.Length);
         await quorum.SetVotersAsync(["m1", "m2", "m3"], limit.Token);
         for (int i = 0; i < 3; i++)
             await cluster.StopAsync(i);
         long before = last;
-        await LoopbackCluster.UntilAsync(() => Volatile.Read(ref last) > before + 1, "locks of the new voters");
+        await Wait.UntilAsync(() => Volatile.Read(ref last) > before + 1);
         await moved.CancelAsync();
         await takes;
         Assert.False(held.Lost.IsCancellationRequested);

@@ -2,7 +2,6 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Sessions;
 using Paxtor.Tests.Fakes;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Sessions;
 

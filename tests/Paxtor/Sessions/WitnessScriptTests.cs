@@ -165,7 +165,7 @@ public sealed class WitnessScriptTests
             """;
 
         private readonly Connection commands = new();
-        private readonly ChildProcess process;
+        private readonly Paxtor.Sessions.ChildProcess process;
 
         public Node(int timeToLive, params string[] shell)
             : this(timeToLive, [], "", shell) { }
@@ -177,7 +177,7 @@ public sealed class WitnessScriptTests
         public Node(int timeToLive, string[] below, string command, params string[] shell)
         {
             using StreamReader script = new(typeof(SessionWitness).Assembly.GetManifestResourceStream("witness.sh")!);
-            process = ChildProcess.Start(
+            process = Paxtor.Sessions.ChildProcess.Start(
                 [.. below, "sh", "-c", Script, "node", script.ReadToEnd(), $"{timeToLive}", Mark, command, .. shell],
                 [First.Other.SafeHandle, Second.Other.SafeHandle, commands.Other.SafeHandle]
             );
@@ -254,14 +254,14 @@ public sealed class WitnessScriptTests
         {
             using MemoryStream all = new();
             using NetworkStream stream = new(own);
-            await stream.CopyToAsync(all, TestContext.Current.CancellationToken).WaitAsync(TimeSpan.FromMinutes(3));
+            await stream.CopyToAsync(all, TestContext.Current.CancellationToken).WaitAsync(Wait.Limit);
             return all.ToArray();
         }
 
         public async Task<string> HearAsync()
         {
             byte[] heard = new byte[100];
-            int length = await own.ReceiveAsync(heard).WaitAsync(TimeSpan.FromMinutes(3));
+            int length = await own.ReceiveAsync(heard).WaitAsync(Wait.Limit);
             return Encoding.ASCII.GetString(heard, 0, length);
         }
 

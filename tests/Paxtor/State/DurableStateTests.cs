@@ -9,21 +9,21 @@ public sealed class DurableStateTests
     public async Task State_IsThere_WhenTheProcessStartsAgain()
     {
         await using Nodes nodes = await Nodes.StartAsync(static o => o.Processes.Add<Ledger>());
-        ILedger ledger = nodes["b"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["b"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         Assert.Equal(1, await ledger.AddAsync("first"));
         Assert.Equal(2, await ledger.AddAsync("second"));
         Pid before = await ledger.SelfAsync();
         await ledger.ExitAsync();
         Assert.Equal(["first", "second"], await ledger.ReadAsync());
         Assert.NotEqual(before, await ledger.SelfAsync());
-        Assert.Equal(1, await nodes["a"].Names.Get<ILedger>("eve").AddAsync("other"));
+        Assert.Equal(1, await nodes["a"].Names.Get<ILedger>("eve", Deadlines.PatientCalls).AddAsync("other"));
     }
 
     [Fact]
     public async Task Deleted_IsGone_AndANewStateCanFollow()
     {
         await using Nodes nodes = await Nodes.StartAsync(static o => o.Processes.Add<Ledger>());
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await ledger.AddAsync("first");
         await ledger.DeleteAsync();
         Assert.Empty(await ledger.ReadAsync());
@@ -38,7 +38,7 @@ public sealed class DurableStateTests
     public async Task HandlerThatThrows_KeepsWhatItHasSaved()
     {
         await using Nodes nodes = await Nodes.StartAsync(static o => o.Processes.Add<Ledger>());
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await Assert.ThrowsAsync<CallFaultedException>(async () => await ledger.AddAndThrowAsync("one"));
         Assert.Equal(["one"], await ledger.ReadAsync());
     }
@@ -47,7 +47,7 @@ public sealed class DurableStateTests
     public async Task SaveThatWouldUndoAnother_IsRefused()
     {
         await using Nodes nodes = await Nodes.StartAsync(static o => o.Processes.Add<Ledger>());
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
             await ledger.AddTwiceAsync("one")
         );
@@ -66,7 +66,7 @@ public sealed class DurableStateTests
         await using Nodes nodes = await Nodes.StartAsync(static o =>
             o.Processes.Add<Ledger>(static n => n.MaxStateBytes = 100)
         );
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await ledger.AddAsync("small");
         CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
             await ledger.AddAsync(new string('x', 100))

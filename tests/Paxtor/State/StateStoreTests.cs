@@ -14,7 +14,7 @@ public sealed class StateStoreTests
     {
         MemoryStateStore store = new();
         await using Nodes nodes = await StartAsync(store, store);
-        ILedger ledger = nodes["b"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["b"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         string large = new('x', 2_000_000);
         await ledger.AddAsync(large);
         await ledger.ExitAsync();
@@ -45,7 +45,7 @@ public sealed class StateStoreTests
     {
         MemoryStateStore store = new();
         await using Nodes nodes = await StartAsync(store, store);
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         int answers = 0;
         store.AfterSave = () =>
         {
@@ -72,7 +72,7 @@ public sealed class StateStoreTests
     {
         MemoryStateStore store = new();
         await using Nodes nodes = await StartAsync(store, store);
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await ledger.AddAsync("one");
         Pid before = await ledger.SelfAsync();
         store.BeforeSave = static () => throw new StateStoreException("the disk is full");
@@ -95,7 +95,7 @@ public sealed class StateStoreTests
     {
         MemoryStateStore store = new();
         await using Nodes nodes = await StartAsync(store, store);
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await ledger.AddAsync("one");
         const long greater = 1L << 41;
         await store.OpenAsync(Ada, greater);
@@ -115,7 +115,7 @@ public sealed class StateStoreTests
         MemoryStateStore store = new();
         string on = "a";
         await using Nodes nodes = await StartAsync(null, store, () => on);
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada");
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await ledger.AddAsync("small");
         await ledger.ExitAsync();
         on = "b";
@@ -132,10 +132,11 @@ public sealed class StateStoreTests
     {
         MemoryStateStore store = new();
         await using Nodes nodes = await StartAsync(store, store);
-        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", new CallOptions { Timeout = TimeSpan.FromSeconds(2) });
+        ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await ledger.AddAsync("one");
         await ledger.ExitAsync();
         store.Id = "other";
+        ledger = nodes["a"].Names.Get<ILedger>("ada", new CallOptions { Timeout = TimeSpan.FromSeconds(5) });
         ProcessException error = await Assert.ThrowsAnyAsync<ProcessException>(async () => await ledger.ReadAsync());
         Assert.Contains("are in the state store 'memory', but", error.Message, StringComparison.Ordinal);
         Assert.Contains("in 'other': set the same NameOptions.StateStore", error.Message, StringComparison.Ordinal);

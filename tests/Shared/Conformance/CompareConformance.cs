@@ -23,7 +23,7 @@ public abstract class CompareConformance : StoreConformance
         OnLoop(async () =>
         {
             LeaseId lease = NewLease();
-            await Store.GrantLeaseAsync(lease, TimeSpan.FromSeconds(60));
+            await Store.GrantLeaseAsync(lease, Lasting);
             await Put("a", "1", lease);
             await Put("a", "2", lease);
             KeyValue item = (await Get("a"))!;

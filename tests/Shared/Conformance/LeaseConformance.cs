@@ -6,10 +6,13 @@ namespace Paxtor.Tests.Conformance;
 /// <summary>Tests leases: grant, renewal, revocation, expiry, and the keys that are attached to them.</summary>
 public abstract class LeaseConformance : StoreConformance
 {
+    /// <summary>The time to live of a lease that must expire, but not during a stall of a busy machine.</summary>
+    private TimeSpan Expiring => Harness.ShortestLease + TimeSpan.FromSeconds(5);
+
     private async Task<LeaseId> Grant(TimeSpan? timeToLive = null)
     {
         LeaseId lease = NewLease();
-        await Store.GrantLeaseAsync(lease, timeToLive ?? TimeSpan.FromSeconds(60));
+        await Store.GrantLeaseAsync(lease, timeToLive ?? Lasting);
         return lease;
     }
 
@@ -30,7 +33,7 @@ public abstract class LeaseConformance : StoreConformance
     public Task Grant_Repeated_SaysThatTheLeaseExists() =>
         OnLoop(async () =>
         {
-            LeaseId lease = await Grant();
+            LeaseId lease = await Grant(TimeSpan.FromSeconds(60));
             LeaseExistsException error = await Fails<LeaseExistsException>(async () =>
                 await Store.GrantLeaseAsync(lease, TimeSpan.FromSeconds(60))
             );
@@ -164,7 +167,7 @@ public abstract class LeaseConformance : StoreConformance
         {
             LeaseId lease = NewLease();
             long asked = Store.Loop.Time.GetTimestamp();
-            TimeSpan granted = await Store.GrantLeaseAsync(lease, Harness.ShortestLease * 2);
+            TimeSpan granted = await Store.GrantLeaseAsync(lease, Expiring);
             long revision = await Put("a", "1", lease);
             await Put("b", "1", lease);
             WatchRecorder watch = Watch(Prefix(), revision + 2);
@@ -181,13 +184,13 @@ public abstract class LeaseConformance : StoreConformance
         OnLoop(async () =>
         {
             LeaseId lease = NewLease();
-            TimeSpan granted = await Store.GrantLeaseAsync(lease, Harness.ShortestLease * 3);
+            TimeSpan granted = await Store.GrantLeaseAsync(lease, Expiring);
             long revision = await Put("a", "1", lease);
             WatchRecorder watch = Watch(Prefix(), revision + 1);
             long renewed = 0;
-            for (int i = 0; i < 2; i++)
+            for (int i = 0; i < 4; i++)
             {
-                await Elapse(granted / 2);
+                await Elapse(granted / 8);
                 renewed = Store.Loop.Time.GetTimestamp();
                 Assert.Equal(granted, await Store.KeepAliveAsync(lease));
             }

@@ -17,17 +17,23 @@ public abstract class QuorumConformance : StoreConformance
         WithQuorumLost(async () =>
         {
             LeaseId lease = NewLease();
-            await Store.GrantLeaseAsync(lease, TimeSpan.FromSeconds(60));
+            await Store.GrantLeaseAsync(lease, Lasting);
             await Put("kept", "1", lease);
             long before = await Revision();
             await Harness.SetQuorumAsync(false);
             Assert.False(Store.HasQuorum);
             LeaseId refused = NewLease();
-            await Fails<NoQuorumException>(async () => await Put("a"));
-            await Fails<NoQuorumException>(async () => await Get("a"));
-            await Fails<NoQuorumException>(async () => await Store.GrantLeaseAsync(refused, TimeSpan.FromSeconds(60)));
-            await Fails<NoQuorumException>(async () => await Store.RevokeLeaseAsync(lease));
-            await Fails<NoQuorumException>(async () => await Store.KeepAliveAsync(lease));
+            // Together, because each may take the whole request time-out.
+            Task[] requests =
+            [
+                Fails<NoQuorumException>(async () => await Put("a")),
+                Fails<NoQuorumException>(async () => await Get("a")),
+                Fails<NoQuorumException>(async () => await Store.GrantLeaseAsync(refused, Lasting)),
+                Fails<NoQuorumException>(async () => await Store.RevokeLeaseAsync(lease)),
+                Fails<NoQuorumException>(async () => await Store.KeepAliveAsync(lease)),
+            ];
+            foreach (Task request in requests)
+                await request;
             await Harness.SetQuorumAsync(true);
             Assert.True(Store.HasQuorum);
             Assert.Equal(before, await Revision());

@@ -10,6 +10,11 @@ namespace Paxtor.Tests.Conformance;
 /// </summary>
 public abstract class StoreConformance
 {
+    /// <summary>
+    /// The time to live of leases with keys. If one expired during a later test, it would change the revision there.
+    /// </summary>
+    protected static readonly TimeSpan Lasting = TimeSpan.FromMinutes(30);
+
     private static int prefixes;
 
     private readonly string prefix = $"conformance/{Environment.ProcessId}/{Interlocked.Increment(ref prefixes)}/";

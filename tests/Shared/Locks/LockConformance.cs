@@ -22,8 +22,8 @@ public abstract class LockConformance : IAsyncLifetime
 
     public virtual async ValueTask InitializeAsync()
     {
-        nodes.Add(await StartAsync("a", TimeSpan.FromSeconds(30)));
-        nodes.Add(await StartAsync("b", TimeSpan.FromSeconds(30)));
+        nodes.Add(await StartAsync("a"));
+        nodes.Add(await StartAsync("b"));
     }
 
     public virtual async ValueTask DisposeAsync()
@@ -103,7 +103,11 @@ public abstract class LockConformance : IAsyncLifetime
     public async Task Try_InALoop_GivesEachCallerAPlaceInASemaphore()
     {
         int owners = 0;
-        await Task.WhenAll(Enumerable.Range(0, 500).Select(i => Task.Run(() => LoopAsync(i % 2 == 0 ? A : B))))
+        await Task.WhenAll(
+                Enumerable
+                    .Range(0, TestOptions.Scale(100, 500))
+                    .Select(i => Task.Run(() => LoopAsync(i % 2 == 0 ? A : B)))
+            )
             .WaitAsync(Wait.Limit);
 
         async Task LoopAsync(ILocks locks)
@@ -239,7 +243,7 @@ public abstract class LockConformance : IAsyncLifetime
         await (await B.AcquireAsync("k", Shared).WaitAsync(Wait.Limit)).DisposeAsync();
 
         Task upgrade = upgradeable.UpgradeAsync();
-        await UntilAsync(async () =>
+        await Wait.UntilAsync(async () =>
         {
             LockHandle? early = await B.TryAcquireAsync("k", Shared);
             if (early is not null)
@@ -400,7 +404,7 @@ public abstract class LockConformance : IAsyncLifetime
     [Fact]
     public async Task NodeDies_ItsLocksAreFree_InEachMode()
     {
-        PaxtorNode dies = await StartAsync("c", TimeSpan.FromSeconds(6));
+        PaxtorNode dies = await StartAsync("c", Deadlines.Expiring);
         Dictionary<LockKey, LockHandle> held = [];
         foreach (LockMode mode in Modes)
             held.Add(mode.ToString(), await dies.Locks.AcquireAsync(mode.ToString(), mode));
@@ -427,7 +431,7 @@ public abstract class LockConformance : IAsyncLifetime
     [Fact]
     public async Task RandomRequests_GiveTheHistoryOfALock()
     {
-        for (int round = 0; round < 8; round++)
+        for (int round = 0; round < TestOptions.Scale(3, 8); round++)
         {
             LockKey[] keys = [(round, 1), (round, 2)];
             LockHistories histories = new();
@@ -445,18 +449,10 @@ public abstract class LockConformance : IAsyncLifetime
     /// <param name="name">The node: a, b or c. a starts first.</param>
     protected abstract void Configure(PaxtorOptions options, string name);
 
-    private async Task<PaxtorNode> StartAsync(string name, TimeSpan timeToLive)
+    private async Task<PaxtorNode> StartAsync(string name, Action<PaxtorOptions>? change = null)
     {
-        PaxtorOptions options = new()
-        {
-            Name = $"{name}@127.0.0.1",
-            Listen = "127.0.0.1:0",
-            SessionTimeToLive = timeToLive,
-            SessionMargin = timeToLive / 3,
-
-            // A read fails at its time-out, and the default is shorter than a stall on a busy machine.
-            RequestTimeout = TimeSpan.FromSeconds(30),
-        };
+        PaxtorOptions options = new PaxtorOptions { Name = $"{name}@127.0.0.1", Listen = "127.0.0.1:0" }.Patient();
+        change?.Invoke(options);
         Configure(options, name);
         return await PaxtorNode.StartAsync(options);
     }
@@ -474,7 +470,7 @@ public abstract class LockConformance : IAsyncLifetime
         long last = await LastAsync();
         CancellationTokenSource cancel = new();
         Task<LockHandle> request = locks.AcquireAsync(key, mode, cancellationToken: cancel.Token);
-        await UntilAsync(async () => await LastAsync() > last);
+        await Wait.UntilAsync(async () => await LastAsync() > last);
         return (request, cancel);
 
         async Task<long> LastAsync() => (await A.GetQueueAsync(key)).Select(static e => e.Token).LastOrDefault();
@@ -490,7 +486,7 @@ public abstract class LockConformance : IAsyncLifetime
         foreach (int number in granted)
             Assert.True((await requests[number].WaitAsync(Wait.Limit)).IsHeld);
         IEnumerable<long> owners = granted.Select(n => requests[n].Result.Token);
-        await UntilAsync(async () =>
+        await Wait.UntilAsync(async () =>
             (await A.GetQueueAsync(released.Key))
                 .Where(static e => e.IsHolder)
                 .Select(static e => e.Token)
@@ -505,14 +501,6 @@ public abstract class LockConformance : IAsyncLifetime
     private async Task CountAsync(int count, params LockKey[] keys)
     {
         foreach (LockKey key in keys)
-            await UntilAsync(async () => (await A.GetQueueAsync(key)).Count == count);
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        while (!await holds())
-            await timer.WaitForNextTickAsync(limit.Token);
+            await Wait.UntilAsync(async () => (await A.GetQueueAsync(key)).Count == count);
     }
 }

@@ -12,28 +12,7 @@ public abstract class NameConformance : IAsyncLifetime
     public virtual async ValueTask InitializeAsync()
     {
         foreach (string name in new[] { "a", "b", "c" })
-        {
-            PaxtorOptions options = new()
-            {
-                Name = $"{name}@127.0.0.1",
-                Listen = "127.0.0.1:0",
-                SessionTimeToLive = TimeSpan.FromSeconds(8),
-                SessionMargin = TimeSpan.FromSeconds(3),
-
-                // A read fails at its time-out, and the default is shorter than a stall on a busy machine.
-                RequestTimeout = TimeSpan.FromSeconds(30),
-            };
-            options.Processes.Add<Clerk>().Add<Another>().Add<Diary>();
-            Configure(options, name);
-            nodes[name] = await PaxtorNode.StartAsync(options);
-        }
-
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (
-            nodes.Values.Any(n => n.Processes.Members.Count(m => nodes.Values.Any(o => o.Name == m.Name)) < nodes.Count)
-        )
-            await timer.WaitForNextTickAsync(limit.Token);
+            await JoinAsync(name);
     }
 
     public virtual async ValueTask DisposeAsync()
@@ -109,7 +88,7 @@ public abstract class NameConformance : IAsyncLifetime
     {
         Pid? first = await nodes["a"].Names.Permanent.EnsureStartedAsync("k", Spec, On("b"));
         Assert.Equal(first, await nodes["c"].Names.Permanent.EnsureStartedAsync("k", Spec));
-        await nodes["a"].Processes.Get<IClerk>(first!.Value).ExitAsync();
+        await nodes["a"].Processes.Get<IClerk>(first!.Value, Deadlines.PatientCalls).ExitAsync();
         await desk.BeganAsync("k", 2);
         nodes["a"].Processes.Exit(desk.Tenancies[1].Pid, ExitReason.Killed);
         await desk.BeganAsync("k", 3);
@@ -151,7 +130,7 @@ public abstract class NameConformance : IAsyncLifetime
         Pid permanent = await nodes["a"].Names.Permanent.WhereIsAsync("p", Spec, On("c"));
         Pid unused = await nodes["a"].Names.Temporary.WhereIsAsync("u", Spec, On("c"));
         await Get("a", "ended", on: "c").ExitAsync();
-        await UntilAsync(async () => await nodes["a"].Names.LookupAsync("ended") is null);
+        await Wait.UntilAsync(async () => await nodes["a"].Names.LookupAsync("ended") is null);
         Task leave = LeaveAsync("c");
         Task watched = WatchAsync("u", unused);
         ClerkState second = first;
@@ -182,6 +161,7 @@ public abstract class NameConformance : IAsyncLifetime
     [Fact]
     public async Task NodeIsKilled_PermanentOnesComeBack_TemporaryOnesByTheNextUse()
     {
+        await ShortenSessionAsync("c");
         ClerkState first = await Get("a", "t", on: "c").AddAsync(1);
         await nodes["a"].Names.Permanent.WhereIsAsync("p", Spec, On("c"));
         Task handled = Get("a", "t").HoldAsync().AsTask();
@@ -215,7 +195,7 @@ public abstract class NameConformance : IAsyncLifetime
         await desk.UntilAsync(static t => t[0].IsHolding, "a call under way");
         Task<ClerkState>[] waiting = [.. Enumerable.Range(0, 8).Select(_ => clerk.AddAsync(1).AsTask())];
         nodes["c"].Processes.Exit(first.Self, ExitReason.Killed);
-        await UntilAsync(async () => !await nodes["b"].Processes.IsAliveAsync(first.Self).AsTask());
+        await Wait.UntilAsync(async () => !await nodes["b"].Processes.IsAliveAsync(first.Self).AsTask());
         Assert.False(handled.IsCompleted);
         desk.Open();
         await handled.WaitAsync(Wait.Limit);
@@ -233,6 +213,8 @@ public abstract class NameConformance : IAsyncLifetime
     [Fact]
     public async Task NodeIsKilled_TheStateIsThereOnAnotherOne()
     {
+        await ShortenSessionAsync("c");
+
         // One of many is on that node.
         string[] keys = [.. Enumerable.Range(0, 20).Select(static i => $"diary {i}")];
         Dictionary<string, Pid> first = [];
@@ -256,11 +238,11 @@ public abstract class NameConformance : IAsyncLifetime
     [Fact]
     public async Task Reminder_WakesANameWithoutAProcess()
     {
-        IDiary diary = nodes["a"].Names.Get<IDiary>("d");
+        IDiary diary = nodes["a"].Names.Get<IDiary>("d", Deadlines.PatientCalls);
         await diary.RemindAsync(TimeSpan.FromSeconds(1));
         // Only looks, because a call would start the process.
-        await UntilAsync(async () => await nodes["b"].Names.LookupAsync<IDiary>("d") is not null);
-        await UntilAsync(async () => (await diary.ReadAsync()).SequenceEqual(["write"]));
+        await Wait.UntilAsync(async () => await nodes["b"].Names.LookupAsync<IDiary>("d") is not null);
+        await Wait.UntilAsync(async () => (await diary.ReadAsync()).SequenceEqual(["write"]));
     }
 
     private static NameOptions On(string? node) =>
@@ -282,14 +264,6 @@ public abstract class NameConformance : IAsyncLifetime
         }
     }
 
-    private static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!await holds())
-            await timer.WaitForNextTickAsync(limit.Token);
-    }
-
     /// <summary>
     /// Returns a proxy. Its time-out is long enough for a busy machine, unless the test is about the time-out.
     /// </summary>
@@ -299,6 +273,33 @@ public abstract class NameConformance : IAsyncLifetime
                 nodes[from].Names.Name(key, Spec, options: On(on)),
                 options ?? new CallOptions { Timeout = Wait.Limit }
             );
+
+    /// <summary>Starts a node, and waits until all nodes know each other.</summary>
+    private async Task JoinAsync(string name, Action<PaxtorOptions>? change = null)
+    {
+        PaxtorOptions options = new PaxtorOptions
+        {
+            Name = $"{name}@127.0.0.1",
+            Listen = "127.0.0.1:0",
+            SessionMargin = TimeSpan.FromSeconds(10),
+            StopTimeout = TestOptions.RequestTimeout,
+        }.Patient();
+        options.Processes.Add<Clerk>().Add<Another>().Add<Diary>();
+        change?.Invoke(options);
+        Configure(options, name);
+        PaxtorNode added = nodes[name] = await PaxtorNode.StartAsync(options);
+        await Wait.UntilAsync(() => nodes.Values.All(n => Knows(n, added) && Knows(added, n)));
+
+        static bool Knows(PaxtorNode node, PaxtorNode other) =>
+            node.Processes.Members.Any(m => m.Name == other.Name && m.Incarnation == other.ProcessRuntime.Incarnation);
+    }
+
+    /// <summary>Restarts a node that the test will kill, with a session that expires soon.</summary>
+    private async Task ShortenSessionAsync(string name)
+    {
+        await LeaveAsync(name);
+        await JoinAsync(name, Deadlines.Expiring);
+    }
 
     private async Task LeaveAsync(string name)
     {

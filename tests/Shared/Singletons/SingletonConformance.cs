@@ -50,9 +50,9 @@ public abstract class SingletonConformance : IAsyncDisposable
         Stage.Act act = await stage.ActAsync(1);
         IHost second = await StartAsync("b");
         ILocks locks = second.Services.GetRequiredService<ILocks>();
-        await WaitForQueueAsync(locks, 2);
+        await Wait.UntilAsync(async () => (await locks.GetQueueAsync("stage")).Count >= 2);
         Task stop = first.StopAsync();
-        await told.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        await told.Task.WaitAsync(Wait.Limit);
         Assert.Single(stage.Acts);
         Assert.Equal(act.Tenure.Pid, await locks.WhereIsAsync("stage"));
         long finished = TimeProvider.System.GetTimestamp();
@@ -79,7 +79,7 @@ public abstract class SingletonConformance : IAsyncDisposable
         IHost first = await StartAsync("a");
         await stage.ActAsync(1);
         IHost second = await StartAsync("b");
-        await Stage.UntilAsync(() => stage.Acts[^1].Node.StartsWith("b@", StringComparison.Ordinal), "a tenure on b");
+        await Wait.UntilAsync(() => stage.Acts[^1].Node.StartsWith("b@", StringComparison.Ordinal));
         HealthReport failing = await HealthAsync(first),
             fine = await HealthAsync(second);
         Assert.Equal((HealthStatus.Degraded, HealthStatus.Healthy), (failing.Status, fine.Status));
@@ -126,11 +126,11 @@ public abstract class SingletonConformance : IAsyncDisposable
         {
             CountingStage counts = new();
             IHost first = await StartAsync("a", schedule, counts);
-            await Stage.UntilAsync(() => counts.Saved.Count >= 2, "two saves on a");
+            await Wait.UntilAsync(() => counts.Saved.Count >= 2);
             IHost second = await StartAsync("b", schedule, counts);
             await first.StopAsync();
             int before = counts.Saved.Count;
-            await Stage.UntilAsync(() => counts.Saved.Count >= before + 2, "two saves on b");
+            await Wait.UntilAsync(() => counts.Saved.Count >= before + 2);
             await second.StopAsync();
             int[] saved = [.. counts.Saved];
             Assert.Equal(Enumerable.Range(1, saved.Length), saved);
@@ -159,12 +159,9 @@ public abstract class SingletonConformance : IAsyncDisposable
         builder.AddPaxtor(o =>
         {
             o.Name = $"{name}@127.0.0.1";
-            // All nodes leave in order. The test is not about sessions that end.
-            o.SessionTimeToLive = TimeSpan.FromSeconds(60);
             o.SessionMargin = TimeSpan.FromSeconds(10);
-            // A read fails at its time-out, and the default is shorter than a stall on a busy machine.
-            o.RequestTimeout = TimeSpan.FromSeconds(30);
-            Configure(o);
+            o.StopTimeout = TestOptions.RequestTimeout;
+            Configure(o.Patient());
         });
         builder.Services.AddSingleton(stage);
         if (counts is not null)
@@ -183,14 +180,6 @@ public abstract class SingletonConformance : IAsyncDisposable
         hosts.Add(host);
         await host.StartAsync();
         return host;
-    }
-
-    private static async Task WaitForQueueAsync(ILocks locks, int count)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(60));
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        while ((await locks.GetQueueAsync("stage", limit.Token)).Count < count)
-            await timer.WaitForNextTickAsync(limit.Token);
     }
 
     private static Task<HealthReport> HealthAsync(IHost host) =>

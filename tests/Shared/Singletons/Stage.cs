@@ -63,25 +63,8 @@ internal sealed class Stage
     /// <summary>Waits until this number of tenures has begun.</summary>
     public async Task<Act> ActAsync(int number)
     {
-        await UntilAsync(() => Acts.Count >= number, $"tenure {number}");
+        await Wait.UntilAsync(() => Acts.Count >= number, $"tenure {number}");
         return Acts[number - 1];
-    }
-
-    public static async Task UntilAsync(Func<bool> condition, string what)
-    {
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(60));
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        while (!condition())
-        {
-            try
-            {
-                await timer.WaitForNextTickAsync(limit.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                Assert.Fail($"It did not come about: {what}");
-            }
-        }
     }
 
     /// <summary>One tenure.</summary>

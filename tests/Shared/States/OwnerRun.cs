@@ -83,22 +83,14 @@ public sealed class OwnerRun(IStateStore store, LockKey name)
         }
     }
 
-    private async Task<T> RepeatAsync<T>(Func<ValueTask<T>> request)
-    {
-        using PeriodicTimer pause = new(TimeSpan.FromMilliseconds(20));
-        while (true)
-        {
-            try
-            {
-                return await request();
-            }
-            catch (Exception)
+    private Task<T> RepeatAsync<T>(Func<ValueTask<T>> request) =>
+        Wait.RetryAsync(
+            () => request().AsTask(),
+            _ =>
             {
                 lock (gate)
                     Errors++;
+                return true;
             }
-
-            await pause.WaitForNextTickAsync();
-        }
-    }
+        );
 }

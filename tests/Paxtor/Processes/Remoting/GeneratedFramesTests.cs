@@ -13,6 +13,8 @@ namespace Paxtor.Tests.Processes.Remoting;
 /// </summary>
 public sealed class GeneratedFramesTests
 {
+    private static readonly int RandomFrames = TestOptions.Scale(20_000, 200_000);
+
     [Fact]
     public void Hello_ReadsAsGeneratedAndBack()
     {
@@ -334,6 +336,8 @@ public sealed class GeneratedFramesTests
 /// <summary>Bytes from the network give a frame or a <see cref="WireFormatException"/>, never anything else.</summary>
 public sealed class HostileFramesTests
 {
+    private static readonly int RandomFrames = TestOptions.Scale(20_000, 200_000);
+
     [Fact]
     public void Frames_Truncated_AreReadOrRefused()
     {
@@ -350,7 +354,7 @@ public sealed class HostileFramesTests
         Random random = new(1);
         byte[][] all = [.. Samples.All()];
         int refused = 0;
-        for (int i = 0; i < 200_000; i++)
+        for (int i = 0; i < RandomFrames; i++)
         {
             byte[] frame = [.. all[random.Next(all.Length)]];
             for (int flips = random.Next(1, 4); flips > 0 && frame.Length > 1; flips--)
@@ -358,7 +362,7 @@ public sealed class HostileFramesTests
             refused += Try(frame);
         }
 
-        Assert.InRange(refused, 1, 199_999);
+        Assert.InRange(refused, 1, RandomFrames - 1);
     }
 
     [Fact]
@@ -366,7 +370,7 @@ public sealed class HostileFramesTests
     {
         Random random = new(2);
         byte[] kinds = [.. Samples.All().Select(static f => f[0]).Distinct()];
-        for (int i = 0; i < 200_000; i++)
+        for (int i = 0; i < RandomFrames; i++)
         {
             byte[] frame = new byte[random.Next(1, 60)];
             random.NextBytes(frame);

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Paxtor.Processes;
 using Paxtor.Testing;
 using Paxtor.Tests.Names;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Processes.Remoting;
 
@@ -173,10 +172,7 @@ public sealed class LeftoverTests
 
         // This one comes after them.
         Assert.Equal(2_001, await counter.AddAsync(1, CancellationToken.None));
-        await LoopbackCluster.UntilAsync(
-            () => remoting.Requests.Count < 1_000,
-            "requests that were answered are still there"
-        );
+        await Wait.UntilAsync(() => remoting.Requests.Count < 1_000);
     }
 
     private static void Drop(in ValueTask<int> call) => Assert.False(call.IsCanceled);

@@ -1,5 +1,4 @@
 using Paxtor.Processes;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Processes.Remoting;
 
@@ -28,7 +27,7 @@ public sealed class MailboxFlowControlTests
         await held.WaitAsync(Wait.Limit);
         Assert.Equal(Messages, await sink.CountAsync());
         // The node polls for room now and then, and may notify the sender after the reply.
-        await LoopbackCluster.UntilAsync(() => !IsBusy(nodes, pid), "the sender is never told that there is room");
+        await Wait.UntilAsync(() => !IsBusy(nodes, pid));
     }
 
     [Fact]
@@ -42,7 +41,7 @@ public sealed class MailboxFlowControlTests
         // A message to a process that has ended does nothing.
         await pump.WaitAsync(Wait.Limit);
         await Task.WhenAny(held).WaitAsync(Wait.Limit);
-        await LoopbackCluster.UntilAsync(() => !IsBusy(nodes, pid), "the sender still waits for one that is gone");
+        await Wait.UntilAsync(() => !IsBusy(nodes, pid));
     }
 
     [Fact]
@@ -76,7 +75,7 @@ public sealed class MailboxFlowControlTests
             for (int i = 0; i < Messages; i++)
                 await sink.PutAsync(i);
         });
-        await LoopbackCluster.UntilAsync(() => IsBusy(nodes, pid), "the sender was never told to wait");
+        await Wait.UntilAsync(() => IsBusy(nodes, pid));
         return (pid, sink, held, pump);
     }
 

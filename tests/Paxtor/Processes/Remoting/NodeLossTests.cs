@@ -179,14 +179,11 @@ public sealed class NodeLossTests
         (_, IProbe probe) = await nodes.ProbeAsync("c", "b", board);
         Assert.Equal(1, await probe.AddAsync(1));
         Paxtor.Processes.Remoting remoting = (Paxtor.Processes.Remoting)nodes["b"].ProcessRuntime.Remoting!;
-        await Node.LoopbackCluster.UntilAsync(
-            () =>
-            {
-                remoting.Loop.Post(static r => r.CloseIdle(), remoting);
-                return remoting.LinkOf(Nodes.NameOf("c")) is null or { Epoch: 0 };
-            },
-            "the idle connection is not closed"
-        );
+        await Wait.UntilAsync(() =>
+        {
+            remoting.Loop.Post(static r => r.CloseIdle(), remoting);
+            return remoting.LinkOf(Nodes.NameOf("c")) is null or { Epoch: 0 };
+        });
         Assert.Equal(3, await probe.AddAsync(2));
     }
 

@@ -1,5 +1,4 @@
 using Paxtor.Processes;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Processes.Remoting;
 
@@ -45,7 +44,7 @@ internal sealed class Nodes : IAsyncDisposable
                 name == "a" ? $"localhost:{port}"
                 : listens ? "localhost:0"
                 : null,
-            SessionTimeToLive = TimeSpan.FromSeconds(8),
+
             OnFatal = e =>
             {
                 lock (fatal)
@@ -54,20 +53,19 @@ internal sealed class Nodes : IAsyncDisposable
         };
         options.Quorum.Add(name == "a" ? PaxtorOptions.SingleQuorum : $"a@localhost:{port}");
         options.Processes.Add<Probe>().Add<Watcher>().Add<Body>().Add<Streamer>();
+        options.Patient();
         configure?.Invoke(options);
         return nodes[name] = await PaxtorNode.StartAsync(options, Log);
     }
 
     /// <summary>Ends once every node knows every other.</summary>
     public Task SettleAsync() =>
-        LoopbackCluster.UntilAsync(
-            () =>
-                nodes.Values.All(n =>
-                    nodes.Values.All(m =>
-                        n.Processes.Members.Any(x => x.Name == m.Name && x.Incarnation == m.ProcessRuntime.Incarnation)
-                    )
-                ),
-            "a node is not known to all others"
+        Wait.UntilAsync(() =>
+            nodes.Values.All(n =>
+                nodes.Values.All(m =>
+                    n.Processes.Members.Any(x => x.Name == m.Name && x.Incarnation == m.ProcessRuntime.Incarnation)
+                )
+            )
         );
 
     public async Task KillAsync(string name)
@@ -89,22 +87,20 @@ internal sealed class Nodes : IAsyncDisposable
         Pid pid = await this[from]
             .Processes.StartAsync(
                 ProcessSpec.For<Probe>(board.Id, tag),
-                (options ?? new StartOptions()) with
+                (options ?? new StartOptions { Timeout = Wait.Limit }) with
                 {
                     Node = NameOf(on),
                 }
             )
             .WaitAsync(Wait.Limit);
-        return (pid, this[from].Processes.Get<IProbe>(pid, call));
+        return (pid, this[from].Processes.Get<IProbe>(pid, call ?? Deadlines.PatientCalls));
     }
 
     /// <summary>Starts a process on a node that writes what it is told.</summary>
     public async Task<(Pid Pid, IWatcher Watcher)> WatcherAsync(string on, Board board, bool traps = true)
     {
-        Pid pid = await this[on]
-            .Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, traps))
-            .WaitAsync(Wait.Limit);
-        return (pid, this[on].Processes.Get<IWatcher>(pid));
+        Pid pid = await this[on].Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, traps)).WaitAsync(Wait.Limit);
+        return (pid, this[on].Processes.Get<IWatcher>(pid, Deadlines.PatientCalls));
     }
 
     public async ValueTask DisposeAsync()

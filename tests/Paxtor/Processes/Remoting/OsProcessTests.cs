@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Paxtor.Workers;
 
 namespace Paxtor.Tests.Processes.Remoting;
@@ -8,12 +7,6 @@ namespace Paxtor.Tests.Processes.Remoting;
 /// </summary>
 public sealed class OsProcessTests
 {
-    /// <summary>
-    /// The connection is given up after 6 s of silence, looked at each second; the rest is for a slow machine. Less
-    /// than the time-outs of the calls.
-    /// </summary>
-    private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
-
     private readonly Board board = new();
 
     [Theory]
@@ -23,75 +16,67 @@ public sealed class OsProcessTests
     {
         await using Nodes nodes = new();
         await nodes.AddAsync("a");
-        using Process worker = await StartAsync(nodes);
-        try
+        await using ChildProcess worker = await StartAsync(nodes);
+        Pid far = (await nodes.A.WhereIsAsync(ProcessRef.Named("peer", Nodes.NameOf("w"))))!.Value;
+        IPeer peer = nodes.A.Get<IPeer>(far, new CallOptions { Timeout = TimeSpan.FromMinutes(2) });
+        Assert.Equal(worker.Id, await peer.OsProcessAsync());
+        (_, IWatcher watcher) = await nodes.WatcherAsync("a", board);
+        await watcher.LinkAsync(far);
+        await watcher.MonitorAsync(far);
+        await watcher.MonitorAsync(ProcessRef.Named("peer", Nodes.NameOf("w")));
+        Task<ExitReason> waiting = nodes.A.WaitForExitAsync(far);
+        Pid hanging = await nodes.A.StartAsync(ProcessSpec.For<Peer>(), new StartOptions { Node = Nodes.NameOf("w") });
+        Task call = nodes
+            .A.Get<IPeer>(hanging, new CallOptions { Timeout = TimeSpan.FromMinutes(2) })
+            .HangAsync(CancellationToken.None);
+        long ticks = 0;
+        Task stream = Task.Run(async () =>
         {
-            Pid far = (await nodes.A.WhereIsAsync(ProcessRef.Named("peer", Nodes.NameOf("w"))))!.Value;
-            IPeer peer = nodes.A.Get<IPeer>(far, new CallOptions { Timeout = TimeSpan.FromMinutes(2) });
-            Assert.Equal(worker.Id, await peer.OsProcessAsync());
-            (_, IWatcher watcher) = await nodes.WatcherAsync("a", board);
-            await watcher.LinkAsync(far);
-            await watcher.MonitorAsync(far);
-            await watcher.MonitorAsync(ProcessRef.Named("peer", Nodes.NameOf("w")));
-            Task<ExitReason> waiting = nodes.A.WaitForExitAsync(far);
-            Pid hanging = await nodes.A.StartAsync(
-                ProcessSpec.For<Peer>(),
-                new StartOptions { Node = Nodes.NameOf("w") }
-            );
-            Task call = nodes
-                .A.Get<IPeer>(hanging, new CallOptions { Timeout = TimeSpan.FromMinutes(2) })
-                .HangAsync(CancellationToken.None);
-            long ticks = 0;
-            Task stream = Task.Run(async () =>
-            {
-                await foreach (int tick in peer.TickAsync())
-                    Assert.Equal(Interlocked.Increment(ref ticks) - 1, tick);
-            });
-            Task load = Task.Run(() => AddUntilItEndsAsync(peer));
-            await Node.LoopbackCluster.UntilAsync(() => Interlocked.Read(ref ticks) > 1_000, "the stream does not run");
-            Signals.Send(worker.Id, signal);
+            await foreach (int tick in peer.TickAsync())
+                Assert.Equal(Interlocked.Increment(ref ticks) - 1, tick);
+        });
+        Task load = Task.Run(() => AddUntilItEndsAsync(peer));
+        await Wait.UntilAsync(() => Interlocked.Read(ref ticks) > 1_000);
+        worker.Signal(signal);
 
-            CallInterruptedException unknown = await Assert.ThrowsAsync<CallInterruptedException>(() =>
-                call.WaitAsync(Bound)
-            );
-            Assert.Equal((hanging, ExitReason.NoConnection), (unknown.Pid, unknown.Reason));
-            await Assert.ThrowsAsync<CallInterruptedException>(() => stream.WaitAsync(Bound));
-            await load.WaitAsync(Bound);
-            Assert.Equal(ExitReason.NoConnection, await waiting.WaitAsync(Bound));
-            await board.Saw(
-                l =>
-                    l.Count(x => x.StartsWith("down of", StringComparison.Ordinal)) == 2
-                    && l.Contains($"exit of {far.Number}: no connection"),
-                "the monitors and the link"
-            );
+        CallInterruptedException unknown = await Assert.ThrowsAsync<CallInterruptedException>(() =>
+            call.WaitAsync(Wait.Limit)
+        );
+        Assert.Equal((hanging, ExitReason.NoConnection), (unknown.Pid, unknown.Reason));
+        await Assert.ThrowsAsync<CallInterruptedException>(() => stream.WaitAsync(Wait.Limit));
+        await load.WaitAsync(Wait.Limit);
+        Assert.Equal(ExitReason.NoConnection, await waiting.WaitAsync(Wait.Limit));
+        await board.Saw(
+            l =>
+                l.Count(x => x.StartsWith("down of", StringComparison.Ordinal)) == 2
+                && l.Contains($"exit of {far.Number}: no connection"),
+            "the monitors and the link"
+        );
 
-            if (signal == Signals.SIGSTOP)
-            {
-                // It goes on and is connected again: the handler of the lost call was cancelled, and the linked process
-                // ended with its link.
-                Signals.Send(worker.Id, Signals.SIGCONT);
-                IPeer again = nodes.A.Get<IPeer>(hanging);
-                await UntilAnsweredAsync(again);
-                Assert.Equal(worker.Id, await again.OsProcessAsync());
-                await Assert.ThrowsAsync<ProcessNotFoundException>(async () => await peer.AddAsync(1));
-            }
-            else
-            {
-                NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(async () =>
-                    await peer.AddAsync(1)
-                );
-                Assert.Contains(Nodes.NameOf("w"), error.Message, StringComparison.Ordinal);
-            }
-
-            await watcher.SelfAsync();
-            Assert.Equal(2, board.Lines.Count(static x => x.StartsWith("down of", StringComparison.Ordinal)));
-            Assert.Equal(1, board.Lines.Count(static x => x.StartsWith("exit of", StringComparison.Ordinal)));
-        }
-        finally
+        if (signal == Signals.SIGSTOP)
         {
-            Signals.TrySend(worker.Id, Signals.SIGKILL);
-            await worker.WaitForExitAsync();
+            // It goes on and is connected again: the handler of the lost call was cancelled, and the linked process
+            // ended with its link.
+            worker.Signal(Signals.SIGCONT);
+            IPeer again = nodes.A.Get<IPeer>(hanging);
+            await Wait.RetryAsync(
+                () => again.AddAsync(1).AsTask(),
+                static e => e is NodeUnreachableException or CallInterruptedException
+            );
+            Assert.Equal(worker.Id, await again.OsProcessAsync());
+            await Assert.ThrowsAsync<ProcessNotFoundException>(async () => await peer.AddAsync(1));
         }
+        else
+        {
+            NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(async () =>
+                await peer.AddAsync(1)
+            );
+            Assert.Contains(Nodes.NameOf("w"), error.Message, StringComparison.Ordinal);
+        }
+
+        await watcher.SelfAsync();
+        Assert.Equal(2, board.Lines.Count(static x => x.StartsWith("down of", StringComparison.Ordinal)));
+        Assert.Equal(1, board.Lines.Count(static x => x.StartsWith("exit of", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -99,29 +84,21 @@ public sealed class OsProcessTests
     {
         await using Nodes nodes = new();
         await nodes.AddAsync("a");
-        using Process worker = await StartAsync(nodes);
-        try
-        {
-            IPeer peer = nodes.A.Get<IPeer>(
-                ProcessRef.Named("peer", Nodes.NameOf("w")),
-                new CallOptions { Timeout = TimeSpan.FromSeconds(60) }
-            );
-            Assert.Equal(1, await peer.AddAsync(1));
-            Signals.Send(worker.Id, Signals.SIGSTOP);
-            Task<int>[] calls = [.. Enumerable.Range(0, 1_000).Select(_ => peer.AddAsync(1).AsTask())];
-            IPeer hasty = nodes.A.Get<IPeer>(
-                ProcessRef.Named("peer", Nodes.NameOf("w")),
-                new CallOptions { Timeout = TimeSpan.FromMilliseconds(300) }
-            );
-            await Assert.ThrowsAsync<TimeoutException>(async () => await hasty.AddAsync(0));
-            Signals.Send(worker.Id, Signals.SIGCONT);
-            Assert.Equal(Enumerable.Range(2, 1_000), await Task.WhenAll(calls).WaitAsync(Wait.Limit));
-        }
-        finally
-        {
-            Signals.TrySend(worker.Id, Signals.SIGKILL);
-            await worker.WaitForExitAsync();
-        }
+        await using ChildProcess worker = await StartAsync(nodes);
+        IPeer peer = nodes.A.Get<IPeer>(
+            ProcessRef.Named("peer", Nodes.NameOf("w")),
+            new CallOptions { Timeout = TimeSpan.FromSeconds(60) }
+        );
+        Assert.Equal(1, await peer.AddAsync(1));
+        worker.Signal(Signals.SIGSTOP);
+        Task<int>[] calls = [.. Enumerable.Range(0, 1_000).Select(_ => peer.AddAsync(1).AsTask())];
+        IPeer hasty = nodes.A.Get<IPeer>(
+            ProcessRef.Named("peer", Nodes.NameOf("w")),
+            new CallOptions { Timeout = TimeSpan.FromMilliseconds(300) }
+        );
+        await Assert.ThrowsAsync<TimeoutException>(async () => await hasty.AddAsync(0));
+        worker.Signal(Signals.SIGCONT);
+        Assert.Equal(Enumerable.Range(2, 1_000), await Task.WhenAll(calls).WaitAsync(Wait.Limit));
     }
 
     /// <summary>
@@ -142,40 +119,11 @@ public sealed class OsProcessTests
         }
     }
 
-    private static async Task UntilAnsweredAsync(IPeer peer)
+    private static async Task<ChildProcess> StartAsync(Nodes nodes)
     {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
-        while (await timer.WaitForNextTickAsync(limit.Token))
-        {
-            try
-            {
-                await peer.AddAsync(1);
-                return;
-            }
-            catch (Exception e) when (e is NodeUnreachableException or CallInterruptedException)
-            {
-                // Not there again yet.
-            }
-        }
-    }
-
-    private static async Task<Process> StartAsync(Nodes nodes)
-    {
-        ProcessStartInfo info = new(
-            Path.Combine(AppContext.BaseDirectory, "PeerWorker"),
-            [Nodes.NameOf("w"), nodes.Voter]
-        )
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        Process worker = Process.Start(info)!;
-        Assert.Equal("READY", await worker.StandardOutput.ReadLineAsync().WaitAsync(Wait.Limit));
-        await Node.LoopbackCluster.UntilAsync(
-            () => nodes.A.Members.Any(static m => m.Name == Nodes.NameOf("w")),
-            "the worker is no member"
-        );
+        ChildProcess worker = ChildProcess.Start("PeerWorker", Nodes.NameOf("w"), nodes.Voter);
+        Assert.Equal("READY", await worker.LineAsync());
+        await Wait.UntilAsync(() => nodes.A.Members.Any(static m => m.Name == Nodes.NameOf("w")));
         return worker;
     }
 }

@@ -102,7 +102,7 @@ public sealed class RemoteStreamTests
     {
         await using Nodes nodes = await Nodes.StartAsync();
         Pid pid = await nodes.A.StartAsync(ProcessSpec.For<Streamer>(board.Id));
-        Task reading = ReadAsync(nodes.B.Get<IStreamer>(pid));
+        Task reading = ReadAsync(nodes.B.Get<IStreamer>(pid, Deadlines.PatientCalls));
         await board.Saw("listens");
         await nodes.KillAsync("b");
         await board.Saw("events let go");
@@ -120,6 +120,6 @@ public sealed class RemoteStreamTests
         Pid pid = await nodes
             .A.StartAsync(ProcessSpec.For<Streamer>(board.Id), new StartOptions { Node = Nodes.NameOf("b") })
             .WaitAsync(Wait.Limit);
-        return (pid, nodes.A.Get<IStreamer>(pid));
+        return (pid, nodes.A.Get<IStreamer>(pid, Deadlines.PatientCalls));
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Processes.Remoting;
 
@@ -32,7 +31,7 @@ public sealed class RemoteTraceTests
         request.Stop();
 
         // The reply may come before the other node has closed its span.
-        await LoopbackCluster.UntilAsync(() => ended.Count >= 2, "the spans of the other node do not end");
+        await Wait.UntilAsync(() => ended.Count >= 2);
         Assert.All(ended, a => Assert.Equal((ActivityKind.Server, request.SpanId), (a.Kind, a.ParentSpanId)));
         Activity echo = Assert.Single(ended, static a => a.OperationName.Contains("Echo", StringComparison.Ordinal));
         Activity failed = Assert.Single(ended, static a => a.OperationName.Contains("Throw", StringComparison.Ordinal));

@@ -1,5 +1,4 @@
 using Paxtor.Processes;
-using Paxtor.Tests.Node;
 
 namespace Paxtor.Tests.Processes;
 
@@ -39,6 +38,7 @@ internal sealed class TestNode : IAsyncDisposable
         };
         options.Quorum.Add(PaxtorOptions.SingleQuorum);
         options.Processes.Add<Probe>().Add<Watcher>().Add<Body>().Add<Streamer>().Add<Stress>().Add<Worker>();
+        options.Patient();
         configure?.Invoke(options);
         TestLog log = new();
         return new TestNode(await PaxtorNode.StartAsync(options, log), log, fatal);
@@ -52,15 +52,17 @@ internal sealed class TestNode : IAsyncDisposable
         CallOptions? call = null
     )
     {
-        Pid pid = await Processes.StartAsync(ProcessSpec.For<Probe>(board.Id, tag), options).WaitAsync(Wait.Limit);
-        return (pid, Processes.Get<IProbe>(pid, call));
+        Pid pid = await Processes
+            .StartAsync(ProcessSpec.For<Probe>(board.Id, tag), options ?? new StartOptions { Timeout = Wait.Limit })
+            .WaitAsync(Wait.Limit);
+        return (pid, Processes.Get<IProbe>(pid, call ?? Deadlines.PatientCalls));
     }
 
     /// <summary>Starts a process that traps exits and handles monitors.</summary>
     public async Task<(Pid Pid, IWatcher Watcher)> WatcherAsync(Board board, bool traps = true)
     {
         Pid pid = await Processes.StartAsync(ProcessSpec.For<Watcher>(board.Id, traps)).WaitAsync(Wait.Limit);
-        return (pid, Processes.Get<IWatcher>(pid));
+        return (pid, Processes.Get<IWatcher>(pid, Deadlines.PatientCalls));
     }
 
     public async Task<ExitReason> EndOf(Pid pid) => await Processes.WaitForExitAsync(pid).WaitAsync(Wait.Limit);

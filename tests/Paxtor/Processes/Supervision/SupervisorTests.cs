@@ -59,7 +59,7 @@ public sealed class SupervisorTests
             kit.Board.Lines
         );
         // The supervisor has ended; a child's last step may come after it told the supervisor of its end.
-        await Node.LoopbackCluster.UntilAsync(() => kit.Node.Runtime.Table.Count == 0, "a process is left");
+        await Wait.UntilAsync(() => kit.Node.Runtime.Table.Count == 0);
     }
 
     [Fact]
@@ -67,7 +67,12 @@ public sealed class SupervisorTests
     {
         Board board = new();
         await using SupervisorKit kit = await SupervisorKit.StartAsync(
-            new SupervisorSpec { MaxRestarts = 5, Children = [SupervisorKit.WorkerOf(board, "a")] },
+            new SupervisorSpec
+            {
+                MaxRestarts = 5,
+                Within = Wait.Limit,
+                Children = [SupervisorKit.WorkerOf(board, "a")],
+            },
             board: board
         );
         board.Break("a", 2);
