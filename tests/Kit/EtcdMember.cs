@@ -66,6 +66,8 @@ public sealed class EtcdMember(
             "--enable-v2=false",
             .. more,
         ];
+        // With more threads, a member spends much of its processor time looking for work.
+        start.Environment["GOMAXPROCS"] = "1";
         foreach (string argument in arguments)
             start.ArgumentList.Add(argument);
         process = Process.Start(start) ?? throw new InvalidOperationException("etcd was not started.");
