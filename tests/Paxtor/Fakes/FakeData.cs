@@ -12,24 +12,21 @@ internal sealed class FakeData(Simulation simulation)
 {
     private readonly StoreOracle store = new();
     private readonly Dictionary<LeaseId, (TimeSpan TimeToLive, TimeSpan End)> leases = [];
-    private int published;
+    private long published = 1;
 
     public long Revision => store.Revision;
 
     /// <summary>Changes up to here are not kept.</summary>
     public long Compacted { get; set; }
 
-    public Action<long, WatchEvent[]>? Changed { get; set; }
+    public Action? Changed { get; set; }
 
     public IEnumerable<KeyValue> All => store.Keys.Values;
 
     public IEnumerable<LeaseId> Leases => leases.Keys.OrderBy(static l => l.Value);
 
-    public IEnumerable<(long Revision, WatchEvent[] Events)> HistoryFrom(long revision) =>
-        store
-            .Events.Where(e => e.Item.ModRevision >= revision)
-            .GroupBy(static e => e.Item.ModRevision)
-            .Select(static events => (events.Key, events.ToArray()));
+    /// <summary>All changes, in the order of their revisions.</summary>
+    public List<WatchEvent> History => store.Events;
 
     public KeyValue[] In(KeyRange range) => store.InRange(range);
 
@@ -71,10 +68,9 @@ internal sealed class FakeData(Simulation simulation)
 
     private void Publish()
     {
-        if (published == store.Events.Count)
+        if (published == Revision)
             return;
-        WatchEvent[] events = [.. store.Events[published..]];
-        published = store.Events.Count;
-        Changed?.Invoke(Revision, events);
+        published = Revision;
+        Changed?.Invoke();
     }
 }

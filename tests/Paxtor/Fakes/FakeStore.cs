@@ -201,9 +201,11 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
         private readonly FakeStore store;
         private readonly WatchRequest request;
         private readonly IWatchObserver observer;
-        private readonly Action<long, WatchEvent[]> changed;
         private readonly bool isRefused;
         private long next;
+
+        /// <summary>The history before this index has nothing left to tell. Bursts open thousands of watches.</summary>
+        private int passed;
         private bool underWay;
         private bool disposed;
 
@@ -214,14 +216,13 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
             this.observer = observer;
             next = request.FromRevision;
             isRefused = store.RefusesWatches;
-            changed = (_, _) => Pump();
-            store.Data.Changed += changed;
+            store.Data.Changed += Pump;
         }
 
         public void Dispose()
         {
             disposed = true;
-            store.Data.Changed -= changed;
+            store.Data.Changed -= Pump;
             store.watches.Remove(this);
         }
 
@@ -236,21 +237,24 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
                 return;
             }
 
-            var batches = store
-                .Data.HistoryFrom(next)
-                .Select(h =>
-                    (h.Revision, Events: h.Events.Where(e => request.Range.Contains(e.Item.Key.Span)).ToArray())
-                )
-                .Where(static h => h.Events.Length > 0)
-                .ToArray();
-            if (batches.Length == 0)
+            List<WatchEvent> history = store.Data.History;
+            while (passed < history.Count && !IsUntold(history[passed]))
+                passed++;
+            if (passed == history.Count)
                 return;
-            (long revision, WatchEvent[] events) = batches[0];
+            long revision = history[passed].Item.ModRevision;
+            WatchEvent[] events =
+            [
+                .. history.Skip(passed).TakeWhile(e => e.Item.ModRevision == revision).Where(IsUntold),
+            ];
             underWay = true;
             store.Simulation.After(store.Delay(), () =>
                 store.Loop.Post(static s => s.Watch.Tell(s.revision, s.events), (Watch: this, revision, events))
             );
         }
+
+        private bool IsUntold(WatchEvent change) =>
+            change.Item.ModRevision >= next && request.Range.Contains(change.Item.Key.Span);
 
         private void Tell(long revision, WatchEvent[] events)
         {
