@@ -40,6 +40,7 @@ public sealed class WatchesOfOneMember(OneMember cluster) : WatchConformance
 }
 
 [Collection(nameof(OneMember))]
+[Trait("Run", "Long")]
 public sealed class QuorumOfOneMember(OneMember cluster) : QuorumConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() =>
@@ -47,30 +48,35 @@ public sealed class QuorumOfOneMember(OneMember cluster) : QuorumConformance
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class TransactionsOfThreeMembers(ThreeMembers cluster) : TransactionConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class ComparesOfThreeMembers(ThreeMembers cluster) : CompareConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class ReadsOfThreeMembers(ThreeMembers cluster) : ReadConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class LimitsOfThreeMembers(ThreeMembers cluster) : LimitConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class LeasesOfThreeMembers(ThreeMembers cluster) : LeaseConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);

@@ -37,6 +37,7 @@ public sealed class DifferentialTests(DifferentialTests.Etcd etcd) : IClassFixtu
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task ADifference_IsFoundAndMadeSmall()
     {
         await using StoreHost host = new();

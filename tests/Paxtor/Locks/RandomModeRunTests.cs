@@ -34,5 +34,7 @@ public class RandomModeRunTests(ITestOutputHelper output)
 
     /// <summary>More by the environment variable PAXTOR_SEEDS.</summary>
     private static int Seeds =>
-        int.TryParse(Environment.GetEnvironmentVariable("PAXTOR_SEEDS"), out int seeds) ? seeds : 5;
+        int.TryParse(Environment.GetEnvironmentVariable("PAXTOR_SEEDS"), out int seeds)
+            ? seeds
+            : TestOptions.Scale(3, 5);
 }

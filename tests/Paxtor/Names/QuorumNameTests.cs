@@ -29,6 +29,7 @@ public sealed class QuorumNameTests : NameConformance
 }
 
 /// <summary>The same with a quorum that keeps its data on disk.</summary>
+[Trait("Run", "Long")]
 public sealed class DurableQuorumNameTests : NameConformance
 {
     private readonly int port = OwnPorts.Take();

@@ -10,8 +10,10 @@ public sealed class PaxtorNodeTests
         await using LoopbackCluster cluster = new();
         PaxtorNode client = await cluster.ClientAsync();
         Task<LockHandle> early = client.Locks.AcquireAsync("story", Wait.Limit);
+
+        // If the first node is killed as the leader, its last release may be lost. Then its session must expire.
         for (int i = 2; i >= 0; i--)
-            await cluster.StartAsync(i);
+            await cluster.StartAsync(i, i == 0 ? Deadlines.Expiring : null);
         LockHandle first = await early;
         Assert.True(first.IsHeld);
         Assert.Equal(client.Name, first.Pid.Node);

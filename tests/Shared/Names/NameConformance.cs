@@ -238,10 +238,14 @@ public abstract class NameConformance : IAsyncLifetime
     [Fact]
     public async Task Reminder_WakesANameWithoutAProcess()
     {
+        // A node looks for due reminders only after its first time to live.
+        await ShortenSessionAsync("c");
         IDiary diary = nodes["a"].Names.Get<IDiary>("d", Deadlines.PatientCalls);
+        Assert.Empty(await diary.ReadAsync());
+        Pid? first = await nodes["b"].Names.LookupAsync<IDiary>("d");
         await diary.RemindAsync(TimeSpan.FromSeconds(1));
         // Only looks, because a call would start the process.
-        await Wait.UntilAsync(async () => await nodes["b"].Names.LookupAsync<IDiary>("d") is not null);
+        await Wait.UntilAsync(async () => await nodes["b"].Names.LookupAsync<IDiary>("d") is { } pid && pid != first);
         await Wait.UntilAsync(async () => (await diary.ReadAsync()).SequenceEqual(["write"]));
     }
 
@@ -294,7 +298,7 @@ public abstract class NameConformance : IAsyncLifetime
             node.Processes.Members.Any(m => m.Name == other.Name && m.Incarnation == other.ProcessRuntime.Incarnation);
     }
 
-    /// <summary>Restarts a node that the test will kill, with a session that expires soon.</summary>
+    /// <summary>Restarts a node with a short time to live.</summary>
     private async Task ShortenSessionAsync(string name)
     {
         await LeaveAsync(name);

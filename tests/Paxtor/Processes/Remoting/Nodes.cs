@@ -44,7 +44,6 @@ internal sealed class Nodes : IAsyncDisposable
                 name == "a" ? $"localhost:{port}"
                 : listens ? "localhost:0"
                 : null,
-
             OnFatal = e =>
             {
                 lock (fatal)
