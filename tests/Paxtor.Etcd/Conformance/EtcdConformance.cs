@@ -40,7 +40,6 @@ public sealed class WatchesOfOneMember(OneMember cluster) : WatchConformance
 }
 
 [Collection(nameof(OneMember))]
-[Trait("Run", "Long")]
 public sealed class QuorumOfOneMember(OneMember cluster) : QuorumConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() =>
@@ -83,12 +82,14 @@ public sealed class LeasesOfThreeMembers(ThreeMembers cluster) : LeaseConformanc
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class WatchesOfThreeMembers(ThreeMembers cluster) : WatchConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class QuorumOfThreeMembers(ThreeMembers cluster) : QuorumConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() =>

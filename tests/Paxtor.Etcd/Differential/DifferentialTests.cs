@@ -15,7 +15,7 @@ public sealed class DifferentialTests(DifferentialTests.Etcd etcd) : IClassFixtu
     [Fact]
     public async Task RandomSteps_AreAnsweredAlikeByBothEngines()
     {
-        int operations = FromEnvironment("PAXTOR_ETCD_OPERATIONS", TestOptions.Scale(StepsOfARun, 1_000));
+        int operations = FromEnvironment("PAXTOR_ETCD_OPERATIONS", TestOptions.Scale(200, 1_000));
         int seed = FromEnvironment("PAXTOR_ETCD_SEED", 1);
         await using StoreHost host = new();
         SideBySide both = new(etcd, host);
