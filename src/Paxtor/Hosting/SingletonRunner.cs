@@ -102,11 +102,22 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
 
     private async Task RunStopAsync(CancellationToken cancellationToken)
     {
+        // The elector must hear of the stop before the service ends, or it would begin another tenure. Its own stop of
+        // the work has no token, so the work gets that first.
+        SingletonElector? begun = Volatile.Read(ref elector);
+        begun?.Loop.Post(
+            static s =>
+            {
+                s.Work.Stop(s.Hurry);
+                s.Elector.Stop();
+            },
+            (Elector: begun, Work: work, Hurry: cancellationToken)
+        );
+
         // Not only through the loop, because it may have ended.
         work.Stop(cancellationToken);
-        if (Volatile.Read(ref elector) is not { } begun)
+        if (begun is null)
             return;
-        begun.Loop.Post(static k => k.Stop(), begun);
         if (await EndsAsync(cancellationToken).ConfigureAwait(false) || Node.Failure?.Error is not null)
             return;
         if (!work.IsRunning)
