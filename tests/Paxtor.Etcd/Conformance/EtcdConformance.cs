@@ -47,42 +47,49 @@ public sealed class QuorumOfOneMember(OneMember cluster) : QuorumConformance
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class TransactionsOfThreeMembers(ThreeMembers cluster) : TransactionConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class ComparesOfThreeMembers(ThreeMembers cluster) : CompareConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class ReadsOfThreeMembers(ThreeMembers cluster) : ReadConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class LimitsOfThreeMembers(ThreeMembers cluster) : LimitConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class LeasesOfThreeMembers(ThreeMembers cluster) : LeaseConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class WatchesOfThreeMembers(ThreeMembers cluster) : WatchConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartAsync(cluster);
 }
 
 [Collection(nameof(ThreeMembers))]
+[Trait("Run", "Long")]
 public sealed class QuorumOfThreeMembers(ThreeMembers cluster) : QuorumConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() =>

@@ -29,17 +29,18 @@ public sealed class QuorumNameTests : NameConformance
 }
 
 /// <summary>The same with a quorum that keeps its data on disk.</summary>
+[Trait("Run", "Long")]
 public sealed class DurableQuorumNameTests : NameConformance
 {
     private readonly int port = OwnPorts.Take();
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-names-").FullName;
+    private readonly TempFolder folder = new();
 
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
     protected override void Configure(PaxtorOptions options, string name) =>
-        QuorumNameTests.Configure(options, name, port, folder);
+        QuorumNameTests.Configure(options, name, port, folder.Path);
 }
