@@ -9,24 +9,25 @@ namespace Paxtor.Cli.Tests.Commands;
 /// </summary>
 public sealed class BackupCommandTests : IDisposable
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-backup-").FullName;
+    private readonly TempFolder folder = new();
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Fact]
     public async Task LostCluster_GoesOnFromABackup_WithGreaterTokens()
     {
         await using Cluster cluster = new();
+        await cluster.UntilHealthyAsync();
         long token = await TokenAsync(cluster);
-        string online = In("online"),
-            stopped = In("stopped");
+        string online = folder["online"],
+            stopped = folder["stopped"];
         await GoesWellAsync("backup", online, "--quorum", cluster.Quorum);
         // What is done after the backup was taken is lost, but for the tokens.
         for (int i = 0; i < 5; i++)
             token = Greater(await TokenAsync(cluster), token);
         await KillAllAsync(cluster);
 
-        await RestoreAsync(cluster, online, In("first"));
+        await RestoreAsync(cluster, online);
         token = Greater(await TokenAsync(cluster), token);
         Assert.InRange(token, WellKnownKeys.TokenBaseStep, 1L << 53); // JavaScript and most readers of JSON round what is greater
 
@@ -38,58 +39,56 @@ public sealed class BackupCommandTests : IDisposable
         await RestoreAsync(
             cluster,
             stopped,
-            In("second"),
             "--above",
             seen.ToString(System.Globalization.CultureInfo.InvariantCulture)
         );
         token = Greater(await TokenAsync(cluster), seen);
 
         // Restored from a backup that knows of tokens above those of this moment.
-        await GoesWellAsync("backup", In("third.backup"), "--quorum", cluster.Quorum);
+        await GoesWellAsync("backup", folder["third.backup"], "--quorum", cluster.Quorum);
         await KillAllAsync(cluster);
-        await RestoreAsync(cluster, In("third.backup"), In("third"));
+        await RestoreAsync(cluster, folder["third.backup"]);
         Greater(await TokenAsync(cluster), token);
     }
 
     [Fact]
     public async Task Misuse_IsAClearError()
     {
-        await using Cluster cluster = new();
-        await TokenAsync(cluster);
-        string backup = In("backup"),
-            voters = cluster.Quorum;
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync(DurabilityMode.Disk);
+        string backup = folder["backup"],
+            voters = quorum.Address;
         await GoesWellAsync("backup", backup, "--quorum", voters);
         await FailsAsync(74, "exists already", "backup", backup, "--quorum", voters);
-        await FailsAsync(74, "in use", "backup", In("b"), "--data", cluster.DataOf(0));
-        await FailsAsync(74, "does not exist", "backup", In("b"), "--data", In("nowhere"));
+        await FailsAsync(74, "in use", "backup", folder["b"], "--data", quorum.DataOf(0));
+        await FailsAsync(74, "does not exist", "backup", folder["b"], "--data", folder["nowhere"]);
         await FailsAsync(
             74,
             "it has no data",
             "backup",
-            In("b"),
+            folder["b"],
             "--data",
-            Directory.CreateDirectory(In("empty")).FullName
+            Directory.CreateDirectory(folder["empty"]).FullName
         );
-        await FailsAsync(74, "is not empty", "restore", backup, "--quorum", voters, "--to", folder);
-        await FailsAsync(74, "Could not find", "restore", In("none"), "--quorum", voters, "--to", In("r"));
-        await FailsAsync(78, "single", "restore", backup, "--quorum", "single", "--to", In("r"));
+        await FailsAsync(74, "is not empty", "restore", backup, "--quorum", voters, "--to", folder.Path);
+        await FailsAsync(74, "Could not find", "restore", folder["none"], "--quorum", voters, "--to", folder["r"]);
+        await FailsAsync(78, "single", "restore", backup, "--quorum", "single", "--to", folder["r"]);
         await FailsAsync(64, "--to", "restore", backup, "--quorum", voters);
 
         byte[] bytes = await File.ReadAllBytesAsync(backup);
-        await File.WriteAllTextAsync(In("text"), "This is no backup at all.");
-        await FailsAsync(74, "not a backup", "restore", In("text"), "--quorum", voters, "--to", In("r"));
-        await File.WriteAllBytesAsync(In("short"), bytes[..^3]);
-        await FailsAsync(74, "damaged", "restore", In("short"), "--quorum", voters, "--to", In("r"));
+        await File.WriteAllTextAsync(folder["text"], "This is no backup at all.");
+        await FailsAsync(74, "not a backup", "restore", folder["text"], "--quorum", voters, "--to", folder["r"]);
+        await File.WriteAllBytesAsync(folder["short"], bytes[..^3]);
+        await FailsAsync(74, "damaged", "restore", folder["short"], "--quorum", voters, "--to", folder["r"]);
         bytes[bytes.Length / 2] ^= 4;
-        await File.WriteAllBytesAsync(In("flipped"), bytes);
-        await FailsAsync(74, "damaged", "restore", In("flipped"), "--quorum", voters, "--to", In("r"));
-        await KillAllAsync(cluster);
-        await FailsAsync(69, "quorum", "backup", In("b"), "--quorum", voters);
-        Assert.False(File.Exists(In("b")));
-        Assert.False(Directory.Exists(In("r")));
+        await File.WriteAllBytesAsync(folder["flipped"], bytes);
+        await FailsAsync(74, "damaged", "restore", folder["flipped"], "--quorum", voters, "--to", folder["r"]);
+        await Task.WhenAll(Enumerable.Range(0, Cluster.Voters).Select(quorum.KillAsync));
+        (int code, _, string errors) = await Cluster.RunWithoutQuorumAsync("backup", folder["b"], "--quorum", voters);
+        Assert.Contains("quorum", errors, StringComparison.Ordinal);
+        Assert.Equal(69, code);
+        Assert.False(File.Exists(folder["b"]));
+        Assert.False(Directory.Exists(folder["r"]));
     }
-
-    private string In(string name) => Path.Combine(folder, name);
 
     private static long Greater(long token, long than)
     {
@@ -110,8 +109,9 @@ public sealed class BackupCommandTests : IDisposable
             await cluster.KillAsync(i);
     }
 
-    private static async Task RestoreAsync(Cluster cluster, string backup, string to, params string[] more)
+    private static async Task RestoreAsync(Cluster cluster, string backup, params string[] more)
     {
+        string to = $"{cluster.DataOf(0)}-{Path.GetFileName(backup)}"; // A move needs the same file system.
         await GoesWellAsync(["restore", backup, "--quorum", cluster.Quorum, "--to", to, .. more]);
         for (int i = 0; i < Cluster.Voters; i++)
         {

@@ -1,5 +1,4 @@
 using System.Text;
-using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -103,6 +102,7 @@ public sealed class CommandTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task DemoOfEtcd_ProvesItsClaims_AndLeavesNothingBehind()
     {
         using DemoFolder folder = new();
@@ -152,18 +152,18 @@ public sealed class CommandTests
     /// <summary>A folder for the temporary files of one demo. Others may run at the same time.</summary>
     private sealed class DemoFolder : IDisposable
     {
-        private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("paxtor-cli-tests-");
+        private readonly TempFolder folder = TempFolder.OnDisk();
 
         public ChildProcess StartDemo(params string[] arguments) =>
             ChildProcess.Start("Paxtor.Cli", ["demo", .. arguments], info =>
             {
-                info.Environment["TMPDIR"] = folder.FullName;
+                info.Environment["TMPDIR"] = folder.Path;
                 info.Environment.Remove("DISPLAY"); // No browser opens.
                 info.Environment.Remove("WAYLAND_DISPLAY");
             });
 
-        public void AssertIsEmpty() => Assert.Empty(folder.GetDirectories());
+        public void AssertIsEmpty() => Assert.Empty(Directory.GetDirectories(folder.Path));
 
-        public void Dispose() => folder.Delete(recursive: true);
+        public void Dispose() => folder.Dispose();
     }
 }

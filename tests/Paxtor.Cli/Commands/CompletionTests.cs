@@ -1,5 +1,3 @@
-using Paxtor.Cli.Tests.Processes;
-
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary>Completion by the shell: what the scripts ask for is answered, and bash's script works in bash.</summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Runtime.InteropServices;
-using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -25,11 +24,10 @@ public sealed class DashboardCommandTests
         Assert.Contains("<title>", await opened.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         // Without a quorum, the page says so.
         using StreamReader feed = new(await http.GetStreamAsync(new Uri(page, "events")));
-        while (await feed.ReadLineAsync().WaitAsync(Wait.Limit) is { } line)
-        {
-            if (line.Contains("\"hasQuorum\":false", StringComparison.Ordinal))
-                break;
-        }
+        await Wait.ForAsync(
+            async () => await feed.ReadLineAsync() ?? throw new EndOfStreamException("The feed has closed."),
+            static line => line.Contains("\"hasQuorum\":false", StringComparison.Ordinal)
+        );
 
         // Open feeds do not delay the end.
         dashboard.Signal(Signals.SIGTERM);
@@ -94,15 +92,15 @@ public sealed class DashboardCommandTests
     [Fact]
     public async Task Open_GivesTheBrowserAKeyForOnce()
     {
-        string folder = Directory.CreateTempSubdirectory("paxtor-browser-").FullName;
-        string opened = Path.Combine(folder, "opened");
+        using TempFolder folder = new();
+        string opened = folder["opened"];
         await File.WriteAllTextAsync(
-            Path.Combine(folder, "xdg-open"),
+            folder["xdg-open"],
             $"#!/bin/sh\necho noise\necho \"$1\" >{opened}.new\nmv {opened}.new {opened}\n"
         );
 #pragma warning disable CA1416 // The tests run on Linux only.
         File.SetUnixFileMode(
-            Path.Combine(folder, "xdg-open"),
+            folder["xdg-open"],
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
         );
 #pragma warning restore CA1416
@@ -116,27 +114,23 @@ public sealed class DashboardCommandTests
             }
         );
         Uri address = await AddressAsync(dashboard);
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer again = new(TimeSpan.FromMilliseconds(20));
-        while (!File.Exists(opened))
-            await again.WaitForNextTickAsync(limit.Token);
+        await Wait.UntilAsync(() => File.Exists(opened));
         Uri once = new((await File.ReadAllTextAsync(opened)).Trim());
         Assert.NotEqual(address, once);
         using HttpClient browser = new();
         Assert.Equal(HttpStatusCode.OK, (await browser.GetAsync(once)).StatusCode);
         using HttpClient spy = new();
         Assert.Equal(HttpStatusCode.Unauthorized, (await spy.GetAsync(once)).StatusCode);
-        Directory.Delete(folder, recursive: true);
     }
 
     [Fact]
     public async Task WithoutAspNetCore_OtherCommandsRun_AndThisOneSaysWhatToInstall()
     {
         // An installation with the runtime alone.
-        string folder = Directory.CreateTempSubdirectory("paxtor-runtime-").FullName;
+        using TempFolder folder = new();
         string runtime = Path.TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory());
         string installed = Path.GetFullPath(Path.Combine(runtime, "..", "..", ".."));
-        string own = Path.Combine(folder, "shared", "Microsoft.NETCore.App", Path.GetFileName(runtime));
+        string own = Path.Combine(folder.Path, "shared", "Microsoft.NETCore.App", Path.GetFileName(runtime));
         Directory.CreateDirectory(own);
         foreach (string file in Directory.GetFiles(runtime))
         {
@@ -148,8 +142,8 @@ public sealed class DashboardCommandTests
                 File.CreateSymbolicLink(Path.Combine(own, name), file);
         }
 
-        Directory.CreateSymbolicLink(Path.Combine(folder, "host"), Path.Combine(installed, "host"));
-        File.Copy(Path.Combine(installed, "dotnet"), Path.Combine(folder, "dotnet"));
+        Directory.CreateSymbolicLink(folder["host"], Path.Combine(installed, "host"));
+        File.Copy(Path.Combine(installed, "dotnet"), folder["dotnet"]);
 
         (int code, string output, string errors) = await RunAsync("secret", "new");
         Assert.Equal((0, string.Empty), (code, errors));
@@ -157,12 +151,11 @@ public sealed class DashboardCommandTests
         (code, output, errors) = await RunAsync("dashboard", "--quorum", NoVoters);
         Assert.Equal((78, string.Empty), (code, output));
         Assert.Contains("aspnetcore-runtime-", errors, StringComparison.Ordinal);
-        Directory.Delete(folder, recursive: true);
 
         async Task<(int Code, string Output, string Errors)> RunAsync(params string[] arguments)
         {
             await using ChildProcess command = ChildProcess.Start("Paxtor.Cli", arguments, info =>
-                info.Environment["DOTNET_ROOT"] = folder
+                info.Environment["DOTNET_ROOT"] = folder.Path
             );
             return await command.EndAsync();
         }

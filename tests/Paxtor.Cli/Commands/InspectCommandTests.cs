@@ -3,17 +3,16 @@ using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Commands;
 
-/// <summary><c>paxtor status</c> and <c>paxtor locks</c> against three real nodes, one of which dies.</summary>
+/// <summary><c>paxtor status</c> and <c>paxtor locks</c> against three voters, some of which crash.</summary>
 public sealed class InspectCommandTests
 {
     [Fact]
     public async Task Status_TellsOfEachVoter_AlsoWhenOneOrTwoAreGone()
     {
-        await using Cluster cluster = new();
-        await using (PaxtorNode client = await PaxtorNode.StartAsync(cluster.ClientOptions("client")))
-            await (await client.Locks.AcquireAsync("any", Wait.Limit)).DisposeAsync();
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
+        await (await quorum.AcquireAsync("any")).DisposeAsync(); // So there is a session.
 
-        (int code, string output, string errors) = await RunAsync("status", cluster, "--json", "--timeout", "60");
+        (int code, string output, string errors) = await RunAsync("status", quorum, "--json", "--timeout", "60");
         Assert.Equal((0, string.Empty), (code, errors));
         JsonElement view = JsonDocument.Parse(output).RootElement;
         string leader = view.GetProperty("leader").GetString()!;
@@ -31,17 +30,17 @@ public sealed class InspectCommandTests
         });
 
         int gone = (Cluster.IndexOf(leader) + 1) % Cluster.Voters;
-        await cluster.KillAsync(gone);
-        (code, output, _) = await RunAsync("status", cluster, "--timeout", "10");
+        await quorum.KillAsync(gone);
+        (code, output, _) = await RunAsync("status", quorum, "--timeout", "10");
         Assert.Equal(0, code);
         Assert.Contains("quorum of 2 of 3 voters; 0 more may fail", output, StringComparison.Ordinal);
         Assert.Contains("not reached", output, StringComparison.Ordinal);
 
-        await cluster.KillAsync((gone + 1) % Cluster.Voters);
-        (code, output, _) = await RunAsync("status", cluster, "--timeout", "10");
+        await quorum.KillAsync((gone + 1) % Cluster.Voters);
+        (code, output, _) = await RunAsync("status", quorum, "--timeout", "10");
         Assert.Equal(69, code);
         Assert.Contains("NO QUORUM: 2 of 3 voters are needed", output, StringComparison.Ordinal);
-        (code, _, errors) = await RunAsync("locks", cluster);
+        (code, _, errors) = await Cluster.RunWithoutQuorumAsync("locks", "--quorum", quorum.Address);
         Assert.Equal(69, code);
         Assert.Contains("paxtor status", errors, StringComparison.Ordinal);
     }
@@ -49,17 +48,16 @@ public sealed class InspectCommandTests
     [Fact]
     public async Task Locks_TellWhoHoldsAndWhoWaits_InOrder()
     {
-        await using Cluster cluster = new();
-        await using PaxtorNode first = await PaxtorNode.StartAsync(cluster.ClientOptions("first"));
-        await using PaxtorNode second = await PaxtorNode.StartAsync(cluster.ClientOptions("second"));
-        await (await first.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
-        Assert.Equal("No lock is held.", await ReadAsync(cluster));
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
+        await using PaxtorNode first = await PaxtorNode.StartAsync(quorum.ClientOptions("first"));
+        await using PaxtorNode second = await PaxtorNode.StartAsync(quorum.ClientOptions("second"));
+        Assert.Equal("No lock is held.", await ReadAsync(quorum));
         await using LockHandle held = await first.Locks.AcquireAsync("report", Wait.Limit);
         await using LockHandle order = await second.Locks.AcquireAsync(("order", 42), Wait.Limit);
         Task<LockHandle> waiting = second.Locks.AcquireAsync("report", Wait.Limit);
         await Queues.UntilAwaitedAsync(first.Locks, "report");
 
-        string output = await ReadAsync(cluster, "--json");
+        string output = await ReadAsync(quorum, "--json");
         JsonElement[] locks = [.. JsonDocument.Parse(output).RootElement.EnumerateArray()];
         Assert.Equal(["\"report\"", "(\"order\", 42)"], locks.Select(static l => l.GetProperty("key").GetString()!));
         Assert.Equal(
@@ -78,14 +76,14 @@ public sealed class InspectCommandTests
         Assert.False(locks[0].GetProperty("waiting")[0].TryGetProperty("ownsSince", out _));
         Assert.Equal(0, locks[1].GetProperty("waiting").GetArrayLength());
 
-        output = await ReadAsync(cluster, "report");
+        output = await ReadAsync(quorum, "report");
         string[] lines = output.Split('\n');
         Assert.Contains("holds", lines[1], StringComparison.Ordinal);
         Assert.Contains("first@127.0.0.1", lines[1], StringComparison.Ordinal);
         Assert.Contains("second@127.0.0.1", lines[2], StringComparison.Ordinal);
-        output = await ReadAsync(cluster, "--value", "(\"order\", 42)");
+        output = await ReadAsync(quorum, "--value", "(\"order\", 42)");
         Assert.Contains("second@127.0.0.1", output, StringComparison.Ordinal);
-        output = await ReadAsync(cluster, "--prefix", "ord");
+        output = await ReadAsync(quorum, "--prefix", "ord");
         Assert.DoesNotContain("report", output, StringComparison.Ordinal);
         Assert.Contains("42", output, StringComparison.Ordinal);
         await held.DisposeAsync();
@@ -95,9 +93,9 @@ public sealed class InspectCommandTests
     [Fact]
     public async Task Locks_Graph_NamesADeadlockWithTheCallsThatMadeIt()
     {
-        await using Cluster cluster = new();
-        await using PaxtorNode first = await PaxtorNode.StartAsync(cluster.ClientOptions("first"));
-        await using PaxtorNode second = await PaxtorNode.StartAsync(cluster.ClientOptions("second"));
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
+        await using PaxtorNode first = await PaxtorNode.StartAsync(quorum.ClientOptions("first"));
+        await using PaxtorNode second = await PaxtorNode.StartAsync(quorum.ClientOptions("second"));
         using CancellationTokenSource stop = new();
         TaskCompletionSource[] have = [new(), new()];
         Task calls = Task.WhenAll(
@@ -105,9 +103,12 @@ public sealed class InspectCommandTests
             TakeBothAsync(second.Locks, "orders", "stock", have[1], have[0].Task, stop.Token)
         );
         await Task.WhenAll(have.Select(static h => h.Task)).WaitAsync(Wait.Limit);
-        string output;
-        do output = await ReadAsync(cluster, "--graph");
-        while (!output.Contains("DEADLOCK", StringComparison.Ordinal));
+        await quorum.UntilAwaitedAsync("stock");
+        await quorum.UntilAwaitedAsync("orders");
+        string output = await Wait.ForAsync(
+            () => ReadAsync(quorum, "--graph"),
+            static graph => graph.Contains("DEADLOCK", StringComparison.Ordinal)
+        );
         Assert.Contains("DEADLOCK: 2 callers wait for each other.", output, StringComparison.Ordinal);
         Assert.Contains("<first@127.0.0.1", output, StringComparison.Ordinal);
         Assert.Contains("<second@127.0.0.1", output, StringComparison.Ordinal);
@@ -116,7 +117,7 @@ public sealed class InspectCommandTests
             output,
             StringComparison.Ordinal
         );
-        JsonElement graph = JsonDocument.Parse(await ReadAsync(cluster, "--graph", "--json")).RootElement;
+        JsonElement graph = JsonDocument.Parse(await ReadAsync(quorum, "--graph", "--json")).RootElement;
         Assert.Equal(2, graph.GetProperty("deadlocks")[0].GetArrayLength());
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => calls.WaitAsync(Wait.Limit));
@@ -125,9 +126,9 @@ public sealed class InspectCommandTests
     [Fact]
     public async Task LocksRelease_TakesTheLockFromItsOwner_OrARequestFromTheQueue()
     {
-        await using Cluster cluster = new();
-        await using PaxtorNode first = await PaxtorNode.StartAsync(cluster.ClientOptions("first"));
-        await using PaxtorNode second = await PaxtorNode.StartAsync(cluster.ClientOptions("second"));
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
+        await using PaxtorNode first = await PaxtorNode.StartAsync(quorum.ClientOptions("first"));
+        await using PaxtorNode second = await PaxtorNode.StartAsync(quorum.ClientOptions("second"));
         await using LockHandle held = await first.Locks.AcquireAsync("report", Wait.Limit);
         Task<LockHandle> waits = second.Locks.AcquireAsync("report");
         IReadOnlyList<LockQueueEntry> queue = await Queues.UntilAwaitedAsync(first.Locks, "report");
@@ -136,7 +137,7 @@ public sealed class InspectCommandTests
             (0, "", $"Removed: {queue[1].Pid} does not wait for \"report\" any more."),
             (code, errors, output)
         );
-        await Assert.ThrowsAsync<LockLostException>(() => waits);
+        await Assert.ThrowsAsync<LockLostException>(() => waits.WaitAsync(Wait.Limit));
 
         (code, output, errors) = await ReleaseAsync("report");
         Assert.Equal((0, "", $"Released: {held.Pid} has lost \"report\"."), (code, errors, output));
@@ -152,7 +153,7 @@ public sealed class InspectCommandTests
         {
             (int exit, string said, string error) = await ChildProcess.RunAsync(
                 "Paxtor.Cli",
-                ["locks", "release", "--quorum", cluster.Quorum, .. arguments]
+                ["locks", "release", "--quorum", quorum.Address, .. arguments]
             );
             return (exit, said.Trim(), error);
         }
@@ -170,6 +171,8 @@ public sealed class InspectCommandTests
                 Listen = $"127.0.0.1:{port}",
                 Quorum = { PaxtorOptions.SingleQuorum },
                 Durability = DurabilityMode.Memory,
+                RequestTimeout = TestOptions.RequestTimeout,
+                SessionTimeToLive = TestOptions.SessionTimeToLive,
             }
         );
         await using LockHandle held = await node.Locks.AcquireAsync("report", Wait.Limit);
@@ -198,16 +201,16 @@ public sealed class InspectCommandTests
         await using LockHandle two = await locks.AcquireAsync(second, cancellationToken: stop);
     }
 
-    private static async Task<string> ReadAsync(Cluster cluster, params string[] arguments)
+    private static async Task<string> ReadAsync(LocalQuorum quorum, params string[] arguments)
     {
-        (int code, string output, string errors) = await RunAsync("locks", cluster, arguments);
+        (int code, string output, string errors) = await RunAsync("locks", quorum, arguments);
         Assert.Equal((0, string.Empty), (code, errors));
         return output.Trim();
     }
 
     private static Task<(int Code, string Output, string Errors)> RunAsync(
         string command,
-        Cluster cluster,
+        LocalQuorum quorum,
         params string[] arguments
-    ) => ChildProcess.RunAsync("Paxtor.Cli", [command, "--quorum", cluster.Quorum, .. arguments]);
+    ) => ChildProcess.RunAsync("Paxtor.Cli", [command, "--quorum", quorum.Address, .. arguments]);
 }

@@ -3,8 +3,8 @@ using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Commands;
 
-/// <summary><c>paxtor lock</c> against three real nodes; they are shared by the tests of the class.</summary>
-public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixture<LockCommandTests.Nodes>
+/// <summary><c>paxtor lock</c> against three voters, which the tests of the class share.</summary>
+public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
 {
     [Fact]
     public async Task Command_FindsItsToken_AndItsExitCodeIsPassedOn()
@@ -27,7 +27,7 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
     [Fact]
     public async Task Command_GetsNoCredential()
     {
-        string[] arguments = ["lock", "credentials", "--quorum", nodes.Cluster.Quorum, "--", "printenv"];
+        string[] arguments = ["lock", "credentials", "--quorum", quorum.Address, "--", "printenv"];
         // Blank is no secret for paxtor, and these nodes have none.
         await using ChildProcess child = ChildProcess.Start("Paxtor.Cli", arguments, static start =>
             (
@@ -79,6 +79,7 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
     {
         await using ChildProcess holder = await HoldAsync("handed-over");
         await using ChildProcess waiter = Start("handed-over", "--", "echo", "mine");
+        await quorum.UntilAwaitedAsync("handed-over");
         (int code, _, _) = await holder.EndAsync();
         Assert.Equal(0, code);
         Assert.Equal("mine", await waiter.LineAsync());
@@ -108,12 +109,14 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
             "--",
             "sh",
             "-c",
-            "trap 'sleep 11; echo told; exit 7' TERM; echo ready; while :; do sleep 0.05; done"
+            "trap 'sleep 11; echo told; cat; exit 7' TERM; echo ready; while :; do sleep 0.05; done"
         );
         Assert.Equal("ready", await run.LineAsync());
         run.Signal(Signals.SIGTERM);
+        Assert.Equal("told", await run.LineAsync());
+        Assert.Equal(75, (await RunAsync("slow-to-end", "--no-wait", "--", "true")).Code);
         (int code, string output, _) = await run.EndAsync();
-        Assert.Equal((7, "told\n"), (code, output));
+        Assert.Equal((7, ""), (code, output));
     }
 
     [Fact]
@@ -123,7 +126,7 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
             "Paxtor.Cli",
             "lock",
             "--quorum",
-            nodes.Cluster.Quorum,
+            quorum.Address,
             "the-key",
             "--",
             "printenv",
@@ -139,7 +142,7 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
         await using ChildProcess run = Start(
             "lost",
             "--session-ttl",
-            "5",
+            "10",
             "--session-margin",
             "2",
             "--",
@@ -150,8 +153,7 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
         int child = int.Parse(await run.LineAsync(), CultureInfo.InvariantCulture);
         int helper = int.Parse(await run.LineAsync(), CultureInfo.InvariantCulture);
         run.Signal(Signals.SIGSTOP);
-        await using (ChildProcess next = Start("lost", "--", "echo", "mine"))
-            Assert.Equal("mine", await next.LineAsync());
+        await (await quorum.AcquireAsync("lost")).DisposeAsync();
         run.Signal(Signals.SIGCONT);
         (int code, _, string errors) = await run.EndAsync();
         Assert.Equal(79, code);
@@ -178,9 +180,9 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
                 "lock",
                 "inherited",
                 "--quorum",
-                nodes.Cluster.Quorum,
+                quorum.Address,
                 "--session-ttl",
-                "5",
+                "10",
                 "--",
                 "sh",
                 "-c",
@@ -192,15 +194,14 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
         {
             Assert.Equal("held", await run.LineAsync());
             run.Signal(Signals.SIGSTOP);
-            await using (ChildProcess next = Start("inherited", "--", "echo", "mine"))
-                Assert.Equal("mine", await next.LineAsync());
+            await (await quorum.AcquireAsync("inherited")).DisposeAsync();
             run.Signal(Signals.SIGCONT);
             Assert.Equal(79, (await run.EndAsync()).Code);
             Assert.StartsWith("sleep", CommandOf(other), StringComparison.Ordinal);
         }
         finally
         {
-            await ChildProcess.RunAsync("kill", $"{other}");
+            Signals.TrySend(other, Signals.SIGTERM);
         }
     }
 
@@ -222,8 +223,9 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
     [Fact]
     public async Task Killed_TheNextOneGetsTheLock()
     {
-        await using ChildProcess holder = await HoldAsync("orphaned", "--session-ttl", "3");
+        await using ChildProcess holder = await HoldAsync("orphaned", "--session-ttl", "10");
         await using ChildProcess waiter = Start("orphaned", "--", "echo", "mine");
+        await quorum.UntilAwaitedAsync("orphaned");
         await holder.KillAsync();
         Assert.Equal("mine", await waiter.LineAsync());
     }
@@ -249,10 +251,18 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
     }
 
     private Task<(int Code, string Output, string Errors)> RunAsync(string key, params string[] arguments) =>
-        ChildProcess.RunAsync("Paxtor.Cli", ["lock", key, "--quorum", nodes.Cluster.Quorum, .. arguments]);
+        ChildProcess.RunAsync("Paxtor.Cli", Lock(key, arguments));
 
     private ChildProcess Start(string key, params string[] arguments) =>
-        ChildProcess.Start("Paxtor.Cli", ["lock", key, "--quorum", nodes.Cluster.Quorum, .. arguments]);
+        ChildProcess.Start("Paxtor.Cli", Lock(key, arguments));
+
+    private string[] Lock(string key, string[] arguments)
+    {
+        string[] session = arguments.Contains("--session-ttl")
+            ? []
+            : ["--session-ttl", $"{TestOptions.SessionTimeToLive.TotalSeconds}"];
+        return ["lock", key, "--quorum", quorum.Address, .. session, .. arguments];
+    }
 
     private static string CommandOf(int process)
     {
@@ -275,13 +285,5 @@ public sealed class LockCommandTests(LockCommandTests.Nodes nodes) : IClassFixtu
         );
         Assert.Equal("held", await holder.LineAsync());
         return holder;
-    }
-
-    /// <summary>The three nodes.</summary>
-    public sealed class Nodes : IAsyncDisposable
-    {
-        internal Cluster Cluster { get; } = new();
-
-        public ValueTask DisposeAsync() => Cluster.DisposeAsync();
     }
 }

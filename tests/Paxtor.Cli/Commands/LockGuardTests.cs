@@ -7,24 +7,20 @@ namespace Paxtor.Cli.Tests.Commands;
 /// <summary>
 /// However <c>paxtor lock</c> or its lock ends, the command's tree is gone before the next owner begins.
 /// </summary>
-public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture<LockCommandTests.Nodes>
+public sealed class LockGuardTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
 {
-    private const int SIGHUP = 1;
-    private const int SIGINT = 2;
-    private const int SIGQUIT = 3;
-
     /// <summary>
     /// A script that ignores signals, and waits for a daemon that neither a group nor a variable leads to.
     /// </summary>
     private const string Hidden = "trap '' HUP INT QUIT TERM; (env -i setsid ./stubborn &); ./step >/dev/null";
 
-    private string Quorum => nodes.Cluster.Quorum;
+    private string Quorum => quorum.Address;
 
     [Theory]
     [InlineData(Signals.SIGTERM)]
-    [InlineData(SIGHUP)]
-    [InlineData(SIGINT)]
-    [InlineData(SIGQUIT)]
+    [InlineData(Signals.SIGHUP)]
+    [InlineData(Signals.SIGINT)]
+    [InlineData(Signals.SIGQUIT)]
     public async Task Signal_EndsAScriptThatWaitsForItsStep(int signal)
     {
         await using LockedJob job = new(
@@ -87,7 +83,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
         await using LockedJob job = new(Quorum, $"exec env -i sh -c \"{Hidden}\"", LockedJob.LongSession);
         await job.ReadyAsync(witnessed: true);
         await AssertNextIsAloneAsync(job, () =>
-            LockedJob.Signal(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, Signals.SIGKILL)
+            Signals.Send(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, Signals.SIGKILL)
         );
     }
 
@@ -111,7 +107,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
             "lock-guard\n",
             await File.ReadAllTextAsync($"/proc/{job.Guard}/comm", TestContext.Current.CancellationToken)
         );
-        await AssertNextIsAloneAsync(job, () => LockedJob.Signal(job.Guard, Signals.SIGKILL));
+        await AssertNextIsAloneAsync(job, () => Signals.Send(job.Guard, Signals.SIGKILL));
         Assert.Equal(137, await job.Wrapper.ExitAsync());
     }
 
@@ -125,9 +121,9 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
         await job.ReadyAsync();
         await AssertNextIsAloneAsync(job, () =>
         {
-            LockedJob.Signal(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, Signals.SIGSTOP);
+            Signals.Send(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, Signals.SIGSTOP);
             if (guardToo)
-                LockedJob.Signal(job.Guard, Signals.SIGSTOP);
+                Signals.Send(job.Guard, Signals.SIGSTOP);
         });
         job.Wrapper.Signal(Signals.SIGCONT);
         Assert.Equal(79, await job.Wrapper.ExitAsync());
@@ -137,13 +133,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
     public async Task Partition()
     {
         await using Cut cut = new();
-        string throughCut = string.Join(
-            ',',
-            Quorum
-                .Split(',')
-                .Select(v => $"{v[..v.LastIndexOf(':')]}:{cut.To(int.Parse(v[(v.LastIndexOf(':') + 1)..], null))}")
-        );
-        await using LockedJob job = new(throughCut, Hidden, LockedJob.ShortSession);
+        await using LockedJob job = new(cut.To(Quorum), Hidden, LockedJob.ShortSession);
         await job.ReadyAsync();
         await AssertNextIsAloneAsync(job, () => cut.Silent = true);
         Assert.Equal(79, await job.Wrapper.ExitAsync());
@@ -220,7 +210,7 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
         await TypeAsync("hello\n", "read hello");
         // No shell could resume this orphaned process group, so the kernel must ignore Ctrl-Z.
         await TypeAsync("\u001a\u0003", "interrupted");
-        LockedJob.Signal(wrapper, Signals.SIGTERM);
+        Signals.Send(wrapper, Signals.SIGTERM);
         Assert.Equal(1, await terminal.ExitAsync());
 
         async Task TypeAsync(string keys, string answer)
@@ -247,19 +237,13 @@ public sealed class LockGuardTests(LockCommandTests.Nodes nodes) : IClassFixture
     /// </summary>
     private async Task AssertNextIsAloneAsync(LockedJob job, Func<Task> fault)
     {
-        await using PaxtorNode next = await PaxtorNode.StartAsync(
-            nodes.Cluster.ClientOptions($"next-{job.Wrapper.Id}")
-        );
         Task<bool> overlaps = OverlapsAsync();
         await fault();
-        Assert.False(
-            await overlaps.WaitAsync(Wait.Limit),
-            "The command runs while the next owner has the lock."
-        );
+        Assert.False(await overlaps.WaitAsync(Wait.Limit), "The command runs while the next owner has the lock.");
 
         async Task<bool> OverlapsAsync()
         {
-            await using LockHandle held = await next.Locks.AcquireAsync(job.Key);
+            await using LockHandle held = await quorum.AcquireAsync(job.Key);
             return job.Runs;
         }
     }

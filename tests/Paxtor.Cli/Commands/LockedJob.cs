@@ -12,10 +12,10 @@ internal sealed class LockedJob : IAsyncDisposable
     /// <summary>A session that outlasts every test.</summary>
     public static readonly string[] LongSession = ["--session-ttl", "3000", "--session-margin", "3"];
 
-    /// <summary>A session that a test can see expire. Half of it is left for a busy machine to kill the tree.</summary>
-    public static readonly string[] ShortSession = ["--session-ttl", "6", "--session-margin", "3"];
+    /// <summary>A session that a test can see expire. The margin is for a busy machine to kill the tree.</summary>
+    public static readonly string[] ShortSession = ["--session-ttl", "12", "--session-margin", "4"];
 
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-test-").FullName;
+    private readonly TempFolder folder = new();
 
     /// <param name="quorum">The voters.</param>
     /// <param name="script">
@@ -49,11 +49,11 @@ internal sealed class LockedJob : IAsyncDisposable
                 "--",
                 "./job",
             ],
-            start => start.WorkingDirectory = folder
+            start => start.WorkingDirectory = folder.Path
         );
     }
 
-    public string Key => Path.GetFileName(folder);
+    public string Key => Path.GetFileName(folder.Path);
 
     /// <summary>The process of <c>paxtor lock</c>, which leads the process group.</summary>
     public ChildProcess Wrapper { get; }
@@ -68,12 +68,7 @@ internal sealed class LockedJob : IAsyncDisposable
         {
             try
             {
-                using FileStream tree = File.Open(
-                    Path.Combine(folder, "tree"),
-                    FileMode.Open,
-                    FileAccess.Read,
-                    FileShare.None
-                );
+                using FileStream tree = File.Open(folder["tree"], FileMode.Open, FileAccess.Read, FileShare.None);
                 return false;
             }
             catch (IOException e) when (e is not FileNotFoundException)
@@ -82,9 +77,6 @@ internal sealed class LockedJob : IAsyncDisposable
             }
         }
     }
-
-    /// <summary>Sends a signal to a process, or to a process group for a negative number.</summary>
-    public static void Signal(int process, int signal) => Signals.Send(process, signal);
 
     /// <summary>Waits until the script has printed "ready", and on request until the node has a witness.</summary>
     public async Task ReadyAsync(bool witnessed = false)
@@ -113,7 +105,7 @@ internal sealed class LockedJob : IAsyncDisposable
         if (!Wrapper.HasExited)
             Signals.TrySend(-Wrapper.Id, Signals.SIGKILL);
         await Wrapper.DisposeAsync();
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 
     private void Write(string name, string script)
@@ -121,7 +113,7 @@ internal sealed class LockedJob : IAsyncDisposable
         // A process that another test starts could inherit a file that is open here. Then it could not be run.
         using System.Diagnostics.Process writer = System.Diagnostics.Process.Start(
             "sh",
-            ["-c", "printf '#!/bin/sh\\n%s\\n' \"$1\" >\"$0\" && chmod +x \"$0\"", Path.Combine(folder, name), script]
+            ["-c", "printf '#!/bin/sh\\n%s\\n' \"$1\" >\"$0\" && chmod +x \"$0\"", folder[name], script]
         );
         writer.WaitForExit();
     }

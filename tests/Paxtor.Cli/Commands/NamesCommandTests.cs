@@ -10,14 +10,14 @@ public sealed class NamesCommandTests
     [Fact]
     public async Task Names_TellWhatRunsWhere_UntilTheQuorumIsGone()
     {
-        await using Cluster cluster = new();
-        PaxtorOptions options = cluster.ClientOptions("host");
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
+        PaxtorOptions options = quorum.ClientOptions("host");
         options.Listen = "127.0.0.1:0";
         options.Processes.Add<Idler>().Add<Beater>().AddClient<INamed>("idler");
         await using PaxtorNode host = await PaxtorNode.StartAsync(options);
         await (await host.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
-        Assert.Equal("There is no name.", await OutputAsync("names", cluster));
-        Assert.Equal("[]", await OutputAsync("names", cluster, "--json"));
+        Assert.Equal("There is no name.", await OutputAsync("names", quorum));
+        Assert.Equal("[]", await OutputAsync("names", quorum, "--json"));
         Pid cart = await host
             .Names.Temporary.WhereIsAsync(("cart", 7), ProcessSpec.For<Idler>())
             .AsTask()
@@ -30,21 +30,16 @@ public sealed class NamesCommandTests
 
         // One restart, so that there is something to tell.
         await host.Processes.Get<INamed>(report).ExitAsync();
-        using (PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20)))
-        {
-            Pid? next = await host.Names.LookupAsync("report");
-            while (next is null || next == report)
-            {
-                await timer.WaitForNextTickAsync();
-                next = await host.Names.LookupAsync("report");
-            }
-
-            report = next.Value;
-        }
+        report = (
+            await Wait.ForAsync(
+                async () => await host.Names.LookupAsync("report"),
+                next => next is not null && next != report
+            )
+        )!.Value;
 
         JsonElement[] names =
         [
-            .. JsonDocument.Parse(await OutputAsync("names", cluster, "--json")).RootElement.EnumerateArray(),
+            .. JsonDocument.Parse(await OutputAsync("names", quorum, "--json")).RootElement.EnumerateArray(),
         ];
         Assert.Equal(["\"report\"", "(\"cart\", 7)"], names.Select(static n => n.GetProperty("key").GetString()!));
         Assert.Equal(
@@ -65,7 +60,7 @@ public sealed class NamesCommandTests
         );
         Assert.Equal((cart.ToString(), false), (Text(names[1], "pid"), names[1].GetProperty("permanent").GetBoolean()));
 
-        string[] lines = (await OutputAsync("names", cluster)).Split('\n');
+        string[] lines = (await OutputAsync("names", quorum)).Split('\n');
         Assert.Equal(
             ["KEY", "PID", "CLASS", "KIND", "TOKEN", "SINCE", "RESTARTS"],
             lines[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)
@@ -74,41 +69,53 @@ public sealed class NamesCommandTests
         Assert.Contains("temporary", lines[2], StringComparison.Ordinal);
         Assert.Contains("host@127.0.0.1", lines[2], StringComparison.Ordinal);
 
-        Assert.Equal(report.ToString(), await OutputAsync("whereis", cluster, "report"));
-        Assert.Equal(cart.ToString(), await OutputAsync("whereis", cluster, "--value", "(\"cart\", 7)"));
+        Assert.Equal(report.ToString(), await OutputAsync("whereis", quorum, "report"));
+        Assert.Equal(cart.ToString(), await OutputAsync("whereis", quorum, "--value", "(\"cart\", 7)"));
         Pid ada = (
             await host.Processes.WhereIsAsync(host.Names.Name<INamed>("ada")).AsTask().WaitAsync(Wait.Limit)
         )!.Value;
-        Assert.Equal(ada.ToString(), await OutputAsync("whereis", cluster, "idler", "ada"));
+        Assert.Equal(ada.ToString(), await OutputAsync("whereis", quorum, "idler", "ada"));
         await Task.WhenAll(
-            RefusedAsync(66, "no process has the name \"nobody\"", "whereis", cluster, "nobody"),
-            RefusedAsync(64, "--value", "whereis", cluster, "--value", "(1,"),
-            RefusedAsync(64, "Give a key", "whereis", cluster),
-            RefusedAsync(66, "no permanent name \"nobody\"", ["names", "remove"], cluster, "nobody"),
-            RefusedAsync(66, "temporary", ["names", "remove"], cluster, "--value", "(\"cart\", 7)"),
-            RefusedAsync(64, "Give a key", ["names", "remove"], cluster)
+            RefusedAsync(66, "no process has the name \"nobody\"", "whereis", quorum, "nobody"),
+            RefusedAsync(64, "--value", "whereis", quorum, "--value", "(1,"),
+            RefusedAsync(64, "Give a key", "whereis", quorum),
+            RefusedAsync(66, "no permanent name \"nobody\"", ["names", "remove"], quorum, "nobody"),
+            RefusedAsync(66, "temporary", ["names", "remove"], quorum, "--value", "(\"cart\", 7)"),
+            RefusedAsync(64, "Give a key", ["names", "remove"], quorum)
         );
-        Assert.Equal("", await OutputAsync(["names", "remove"], cluster, "report"));
+        Assert.Equal("", await OutputAsync(["names", "remove"], quorum, "report"));
         Assert.False(await host.Processes.IsAliveAsync(report));
-        Assert.DoesNotContain("report", await OutputAsync("names", cluster), StringComparison.Ordinal);
+        Assert.DoesNotContain("report", await OutputAsync("names", quorum), StringComparison.Ordinal);
 
-        await cluster.KillAsync(0);
-        await cluster.KillAsync(1);
-        await Task.WhenAll(
-            RefusedAsync(69, "paxtor status", "names", cluster),
-            RefusedAsync(69, "paxtor status", "whereis", cluster, "report"),
-            RefusedAsync(69, "paxtor status", ["names", "remove"], cluster, "report")
-        );
+        await quorum.KillAsync(0);
+        await quorum.KillAsync(1);
+        foreach (
+            string[] command in (string[][])
+                [
+                    ["names"],
+                    ["whereis", "report"],
+                    ["names", "remove", "report"],
+                ]
+        )
+        {
+            (int code, string output, string errors) = await Cluster.RunWithoutQuorumAsync([
+                .. command,
+                "--quorum",
+                quorum.Address,
+            ]);
+            Assert.Equal((69, string.Empty), (code, output));
+            Assert.Contains("paxtor status", errors, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
     public async Task NamesMove_EmptiesANode_AndTake_LetsItHaveNamesAgain()
     {
-        await using Cluster cluster = new();
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
         PaxtorNode[] hosts = new PaxtorNode[2];
         for (int i = 0; i < hosts.Length; i++)
         {
-            PaxtorOptions options = cluster.ClientOptions($"host{i}");
+            PaxtorOptions options = quorum.ClientOptions($"host{i}");
             options.Listen = "127.0.0.1:0";
             options.Processes.Add<Idler>();
             hosts[i] = await PaxtorNode.StartAsync(options);
@@ -116,11 +123,7 @@ public sealed class NamesCommandTests
 
         await using PaxtorNode first = hosts[0];
         await using PaxtorNode second = hosts[1];
-        using (PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20)))
-        {
-            while (!hosts.All(h => hosts.All(o => h.Processes.Members.Any(m => m.Name == o.Name))))
-                await timer.WaitForNextTickAsync();
-        }
+        await Wait.UntilAsync(() => hosts.All(h => hosts.All(o => h.Processes.Members.Any(m => m.Name == o.Name))));
 
         int onFirst = 0;
         for (int i = 0; i < 20; i++)
@@ -134,22 +137,27 @@ public sealed class NamesCommandTests
 
         Assert.StartsWith(
             $"{onFirst} names have moved. host0 takes no new ones",
-            await OutputAsync(["names", "move"], cluster, "host0")
+            await OutputAsync(["names", "move"], quorum, "host0")
         );
         List<NameInfo> names = await second.Names.ListAsync().ToListAsync();
         Assert.DoesNotContain(names, n => n.Pid?.Node == first.Name);
-        Assert.Equal("host0 takes names again.", await OutputAsync(["names", "take"], cluster, "host0"));
-        await RefusedAsync(65, "No node nobody has a session", ["names", "move"], cluster, "nobody");
+        Assert.Equal("host0 takes names again.", await OutputAsync(["names", "take"], quorum, "host0"));
+        int key = 100;
+        await Wait.ForAsync(
+            async () => await first.Names.Temporary.WhereIsAsync(key++, ProcessSpec.For<Idler>()),
+            pid => pid.Node == first.Name
+        );
+        await RefusedAsync(65, "No node nobody has a session", ["names", "move"], quorum, "nobody");
     }
 
     private static string? Text(JsonElement name, string property) => name.GetProperty(property).GetString();
 
-    private static Task<string> OutputAsync(string command, Cluster cluster, params string[] arguments) =>
-        OutputAsync([command], cluster, arguments);
+    private static Task<string> OutputAsync(string command, LocalQuorum quorum, params string[] arguments) =>
+        OutputAsync([command], quorum, arguments);
 
-    private static async Task<string> OutputAsync(string[] command, Cluster cluster, params string[] arguments)
+    private static async Task<string> OutputAsync(string[] command, LocalQuorum quorum, params string[] arguments)
     {
-        (int code, string output, string errors) = await RunAsync(command, cluster, arguments);
+        (int code, string output, string errors) = await RunAsync(command, quorum, arguments);
         Assert.Equal((0, string.Empty), (code, errors));
         return output.Trim();
     }
@@ -158,26 +166,26 @@ public sealed class NamesCommandTests
         int exitCode,
         string says,
         string command,
-        Cluster cluster,
+        LocalQuorum quorum,
         params string[] arguments
-    ) => RefusedAsync(exitCode, says, [command], cluster, arguments);
+    ) => RefusedAsync(exitCode, says, [command], quorum, arguments);
 
     private static async Task RefusedAsync(
         int exitCode,
         string says,
         string[] command,
-        Cluster cluster,
+        LocalQuorum quorum,
         params string[] arguments
     )
     {
-        (int code, string output, string errors) = await RunAsync(command, cluster, arguments);
+        (int code, string output, string errors) = await RunAsync(command, quorum, arguments);
         Assert.Equal((exitCode, string.Empty), (code, code == 64 ? string.Empty : output));
         Assert.Contains(says, output + errors, StringComparison.Ordinal);
     }
 
     private static Task<(int Code, string Output, string Errors)> RunAsync(
         string[] command,
-        Cluster cluster,
+        LocalQuorum quorum,
         string[] arguments
-    ) => ChildProcess.RunAsync("Paxtor.Cli", [.. command, "--quorum", cluster.Quorum, .. arguments]);
+    ) => ChildProcess.RunAsync("Paxtor.Cli", [.. command, "--quorum", quorum.Address, .. arguments]);
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -9,7 +8,7 @@ public sealed class NodeHealthTests
     [Fact]
     public async Task Node_AnswersProbes_UnderAnyHostName()
     {
-        string folder = Directory.CreateTempSubdirectory("paxtor-health-").FullName;
+        using TempFolder folder = new();
         int port = OwnPorts.Take();
         await using (
             ChildProcess node = ChildProcess.Start(
@@ -18,7 +17,7 @@ public sealed class NodeHealthTests
                 "--quorum",
                 "single",
                 "--data",
-                folder,
+                folder.Path,
                 "--health",
                 $"*:{port}"
             )
@@ -33,14 +32,12 @@ public sealed class NodeHealthTests
             node.Signal(Signals.SIGTERM);
             Assert.Equal(0, await node.ExitAsync());
         }
-
-        Directory.Delete(folder, recursive: true);
     }
 
     [Fact]
     public async Task VoterAlone_IsLive_AndNotReady()
     {
-        string folder = Directory.CreateTempSubdirectory("paxtor-health-").FullName;
+        using TempFolder folder = new();
         int[] ports = OwnPorts.Take(4);
         await using (
             ChildProcess.Start(
@@ -51,7 +48,7 @@ public sealed class NodeHealthTests
                 "--quorum",
                 $"n1@127.0.0.1:{ports[0]},n2@127.0.0.1:{ports[1]},n3@127.0.0.1:{ports[2]}",
                 "--data",
-                folder,
+                folder.Path,
                 "--health",
                 $"127.0.0.1:{ports[3]}"
             )
@@ -61,7 +58,5 @@ public sealed class NodeHealthTests
             await Probe.UntilOkAsync(http, "/live");
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/ready")).StatusCode);
         }
-
-        Directory.Delete(folder, recursive: true);
     }
 }

@@ -9,16 +9,12 @@ namespace Paxtor.Cli.Tests.Commands;
 /// <summary><c>paxtor pool</c> by the real program, with real workers.</summary>
 public sealed class PoolCommandTests : IDisposable
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-pools-").FullName;
+    private readonly TempFolder folder = new();
 
     [Fact]
     public async Task Pool_StartsShowsAndStops_AndNothingIsLeft()
     {
-        await File.WriteAllTextAsync(
-            Path.Combine(folder, "hosts"),
-            "localhost 2 workers=2",
-            TestContext.Current.CancellationToken
-        );
+        await File.WriteAllTextAsync(folder["hosts"], "localhost 2 workers=2", TestContext.Current.CancellationToken);
         await using ChildProcess start = Start("pool", "start", "crew", "--hosts", "hosts", "--arg", "--fast");
         await Sample.ReadAsync(start, static l => l.Contains("paxtor pool stop crew", StringComparison.Ordinal));
 
@@ -34,10 +30,14 @@ public sealed class PoolCommandTests : IDisposable
                 .Order(StringComparer.Ordinal)
         );
         // The master takes no jobs, and has no load. A worker reports its own soon after it has joined.
-        JsonElement load;
-        while (!view.GetProperty("members")[1].TryGetProperty("load", out load))
+        await Wait.UntilAsync(async () =>
+        {
+            if (view.GetProperty("members")[1].TryGetProperty("load", out _))
+                return true;
             view = JsonDocument.Parse((await RunAsync("pool", "status", "crew", "--json")).Output).RootElement;
-        Assert.Equal(0, load.GetInt32());
+            return false;
+        });
+        Assert.Equal(0, view.GetProperty("members")[1].GetProperty("load").GetInt32());
 
         (code, output, _) = await RunAsync("pool", "status", "crew");
         Assert.Equal(0, code);
@@ -61,7 +61,7 @@ public sealed class PoolCommandTests : IDisposable
         Assert.Equal(0, (await RunAsync("pool", "stop", "crew")).Code);
         Assert.Empty(Workers());
         Assert.Equal(0, (await start.EndAsync()).Code);
-        Assert.Empty(Directory.GetFileSystemEntries(folder, "*.sock"));
+        Assert.Empty(Directory.GetFileSystemEntries(folder.Path, "*.sock"));
         (code, _, errors) = await RunAsync("pool", "status", "crew");
         Assert.Equal(66, code);
         Assert.Contains("no pool 'crew' runs here", errors, StringComparison.Ordinal);
@@ -73,11 +73,13 @@ public sealed class PoolCommandTests : IDisposable
     {
         await using ChildProcess start = Start("pool", "start", "seen", "--host", "localhost:2");
         await Sample.ReadAsync(start, static l => l.Contains("paxtor pool stop seen", StringComparison.Ordinal));
-        Environment.SetEnvironmentVariable("PAXTOR_POOLS", folder);
+        Environment.SetEnvironmentVariable("PAXTOR_POOLS", folder.Path);
         LocalPools.Watch();
         try
         {
-            IPoolView pool = await FindAsync();
+            IPoolView pool = (
+                await Wait.ForAsync(static () => Task.FromResult(RunningPools.All), static all => all is [_])
+            )[0];
             PoolView view = pool.Read();
             Assert.Equal(("seen", start.Id), (view.Name, view.ProcessId));
             Assert.Equal(["master", "worker"], view.Members.Select(static m => m.Kind));
@@ -94,17 +96,6 @@ public sealed class PoolCommandTests : IDisposable
         {
             RunningPools.Others = null;
             Environment.SetEnvironmentVariable("PAXTOR_POOLS", null);
-        }
-
-        static async Task<IPoolView> FindAsync()
-        {
-            using PeriodicTimer again = new(TimeSpan.FromMilliseconds(50));
-            while (true)
-            {
-                if (RunningPools.All is [var found])
-                    return found;
-                await again.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-            }
         }
     }
 
@@ -138,13 +129,13 @@ public sealed class PoolCommandTests : IDisposable
     [Fact]
     public async Task Attach_AddsANodeOfTheCluster()
     {
-        await using Cluster cluster = new();
-        PaxtorOptions options = cluster.ClientOptions("web").AddPoolMember();
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
+        PaxtorOptions options = quorum.ClientOptions("web").AddPoolMember();
         options.Listen = "127.0.0.1:0";
         await using PaxtorNode web = await PaxtorNode.StartAsync(options);
-        // Only a node with a session can be attached, and the voters need a while to start.
+        // Only a node with a session can be attached.
         await (await web.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
-        await using ChildProcess start = Start(["pool", "start", "--host", "localhost", "--quorum", cluster.Quorum]);
+        await using ChildProcess start = Start(["pool", "start", "--host", "localhost", "--quorum", quorum.Address]);
         await Sample.ReadAsync(start, static l => l.Contains("paxtor pool stop pool", StringComparison.Ordinal));
 
         (int code, string output, string errors) = await RunAsync("pool", "attach", web.Name);
@@ -176,7 +167,7 @@ public sealed class PoolCommandTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such modes.");
 #pragma warning disable CA1416 // It is skipped there.
         File.SetUnixFileMode(
-            folder,
+            folder.Path,
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.OtherExecute
         );
 #pragma warning restore CA1416
@@ -185,7 +176,7 @@ public sealed class PoolCommandTests : IDisposable
         Assert.Contains("chmod 700", errors, StringComparison.Ordinal);
     }
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     /// <summary>The workers that were started by a program of this test: they have its environment.</summary>
     private List<int> Workers()
@@ -216,9 +207,9 @@ public sealed class PoolCommandTests : IDisposable
 
     private ChildProcess Start(params string[] arguments) => ChildProcess.Start("Paxtor.Cli", arguments, info =>
         {
-            info.WorkingDirectory = folder;
-            info.Environment["HOME"] = folder;
-            info.Environment["PAXTOR_POOLS"] = folder;
+            info.WorkingDirectory = folder.Path;
+            info.Environment["HOME"] = folder.Path;
+            info.Environment["PAXTOR_POOLS"] = folder.Path;
         });
 
     private async Task<(int Code, string Output, string Errors)> RunAsync(params string[] arguments)

@@ -1,11 +1,9 @@
-using Paxtor.Cli.Tests.Processes;
-
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary><c>paxtor pool map</c> and <c>run</c> by the real program.</summary>
 public sealed class PoolMapTests : IDisposable
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-map-").FullName;
+    private readonly TempFolder folder = new();
 
     [Theory]
     [InlineData("a\nb c\nd'e\n", "", "echo", "{}", ":::", "a", "b c", "d'e")]
@@ -111,19 +109,16 @@ public sealed class PoolMapTests : IDisposable
             killed.Input.Close();
             Assert.Equal("1", await killed.LineAsync());
             Assert.Equal("2", await killed.LineAsync());
-            await UntilAsync(() => Sleepers() == 2);
+            await Wait.UntilAsync(() => Sleepers() == 2);
             killed.Signal(Signals.SIGKILL);
         }
 
-        await UntilAsync(() => Sleepers() == 0);
-        await File.AppendAllTextAsync(Path.Combine(folder, "log"), "3\t:\t17", TestContext.Current.CancellationToken);
-        await File.WriteAllTextAsync(Path.Combine(folder, "go"), "", TestContext.Current.CancellationToken);
+        await Wait.UntilAsync(() => Sleepers() == 0);
+        await File.AppendAllTextAsync(folder["log"], "3\t:\t17", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(folder["go"], "", TestContext.Current.CancellationToken);
         (int code, string output, string errors) = await RunAsync("6\n5\n4\n3\n2\n1\n", arguments);
         Assert.Equal((0, "6\n5\n4\n3\n", ""), (code, output, errors));
-        Assert.Equal(
-            7,
-            (await File.ReadAllLinesAsync(Path.Combine(folder, "log"), TestContext.Current.CancellationToken)).Length
-        );
+        Assert.Equal(7, (await File.ReadAllLinesAsync(folder["log"], TestContext.Current.CancellationToken)).Length);
     }
 
     [Fact]
@@ -141,7 +136,7 @@ public sealed class PoolMapTests : IDisposable
             "3"
         );
         Assert.Equal("1", await map.LineAsync());
-        await UntilAsync(() => Sleepers() == 2);
+        await Wait.UntilAsync(() => Sleepers() == 2);
         map.Signal(Signals.SIGTERM);
         (int code, _, string errors) = await map.EndAsync();
         Assert.Equal(130, code);
@@ -150,16 +145,16 @@ public sealed class PoolMapTests : IDisposable
             errors,
             StringComparison.Ordinal
         );
-        await UntilAsync(() => Sleepers() == 0);
+        await Wait.UntilAsync(() => Sleepers() == 0);
     }
 
     [Fact]
     public async Task ResumeFailed_RunsOnlyWhatFailed()
     {
         string[] arguments = ["map", "--joblog", "log", "--resume-failed", "echo {}; [ -e {} ]", ":::", "a", "b", "b"];
-        await File.WriteAllTextAsync(Path.Combine(folder, "a"), "", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(folder["a"], "", TestContext.Current.CancellationToken);
         Assert.Equal(1, (await RunAsync("", arguments)).Code);
-        await File.WriteAllTextAsync(Path.Combine(folder, "b"), "", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(folder["b"], "", TestContext.Current.CancellationToken);
         (int code, string output, _) = await RunAsync("", arguments);
         Assert.Equal((0, "b\nb\n"), (code, output));
         Assert.Equal((0, ""), await OutputAsync(arguments));
@@ -168,20 +163,12 @@ public sealed class PoolMapTests : IDisposable
     [Fact]
     public async Task Files_TravelToAWorkerAndBack_AndTheCommandOfALostWorkerRunsAgain()
     {
-        Directory.CreateDirectory(Path.Combine(folder, "in"));
-        await File.WriteAllTextAsync(Path.Combine(folder, "in", "a.txt"), "A", TestContext.Current.CancellationToken);
-        await File.WriteAllTextAsync(Path.Combine(folder, "in", "b.txt"), "B", TestContext.Current.CancellationToken);
-        await File.WriteAllTextAsync(
-            Path.Combine(folder, "tool"),
-            "#!/bin/sh\ncat $1 $1 >$2",
-            TestContext.Current.CancellationToken
-        );
-        Assert.Equal(0, (await ChildProcess.RunAsync("chmod", "+x", Path.Combine(folder, "tool"))).Code);
-        await File.WriteAllTextAsync(
-            Path.Combine(folder, "hosts"),
-            "localhost 2 workers=2",
-            TestContext.Current.CancellationToken
-        );
+        Directory.CreateDirectory(folder["in"]);
+        await File.WriteAllTextAsync(folder["in/a.txt"], "A", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(folder["in/b.txt"], "B", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(folder["tool"], "#!/bin/sh\ncat $1 $1 >$2", TestContext.Current.CancellationToken);
+        Assert.Equal(0, (await ChildProcess.RunAsync("chmod", "+x", folder["tool"])).Code);
+        await File.WriteAllTextAsync(folder["hosts"], "localhost 2 workers=2", TestContext.Current.CancellationToken);
         // The first one kills its worker, the parent of the shell, and runs again on the other.
         string killer =
             $"if [ {{/.}} = a ] && mkdir {folder}/once 2>/dev/null; then kill -9 $PPID; fi; ./tool {{}} {{.}}.out; pwd";
@@ -204,14 +191,8 @@ public sealed class PoolMapTests : IDisposable
             ]
         );
         Assert.True((code, errors) == (0, ""), errors);
-        Assert.Equal(
-            "AA",
-            await File.ReadAllTextAsync(Path.Combine(folder, "in", "a.out"), TestContext.Current.CancellationToken)
-        );
-        Assert.Equal(
-            "BB",
-            await File.ReadAllTextAsync(Path.Combine(folder, "in", "b.out"), TestContext.Current.CancellationToken)
-        );
+        Assert.Equal("AA", await File.ReadAllTextAsync(folder["in/a.out"], TestContext.Current.CancellationToken));
+        Assert.Equal("BB", await File.ReadAllTextAsync(folder["in/b.out"], TestContext.Current.CancellationToken));
         string[] directories = output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(2, directories.Distinct().Count());
         Assert.DoesNotContain(directories, Directory.Exists);
@@ -232,7 +213,7 @@ public sealed class PoolMapTests : IDisposable
         Assert.Equal((3, "  \\0 377   x\n", "bad\n"), (code, output, errors));
     }
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     /// <summary>The commands of this test that still sleep.</summary>
     private int Sleepers()
@@ -260,14 +241,6 @@ public sealed class PoolMapTests : IDisposable
         return count;
     }
 
-    private static async Task UntilAsync(Func<bool> isTrue)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer again = new(TimeSpan.FromMilliseconds(20));
-        while (!isTrue())
-            await again.WaitForNextTickAsync(limit.Token);
-    }
-
     private async Task<(int Code, string Output)> OutputAsync(params string[] arguments)
     {
         (int code, string output, _) = await RunAsync("", arguments);
@@ -284,7 +257,7 @@ public sealed class PoolMapTests : IDisposable
     private ChildProcess Start(params string[] arguments) =>
         ChildProcess.Start("Paxtor.Cli", ["pool", .. arguments], info =>
         {
-            info.WorkingDirectory = folder;
-            info.Environment["HOME"] = folder;
+            info.WorkingDirectory = folder.Path;
+            info.Environment["HOME"] = folder.Path;
         });
 }

@@ -14,8 +14,7 @@ public sealed class QuorumCommandTests
     {
         await using Cluster cluster = new();
         string[] here = ["--data", cluster.DataOf(0)]; // which knows the voters too
-        // On a busy machine, the voters need a while to start.
-        await RunAsync("status", "--timeout", "60", "--quorum", cluster.Quorum);
+        await cluster.UntilHealthyAsync();
         (int code, string output, string errors) = await RunAsync("quorum", "--quorum", cluster.Quorum);
         Assert.Equal((0, string.Empty), (code, errors));
         Assert.StartsWith("3 voters: 1 more may fail", output, StringComparison.Ordinal);
@@ -31,14 +30,13 @@ public sealed class QuorumCommandTests
         await cluster.KillAsync(1);
         Directory.Delete(cluster.DataOf(1), recursive: true);
         cluster.Start(1);
-        while (true)
+        await Wait.UntilAsync(async () =>
         {
             (code, output, _) = await RunAsync("quorum", "--json", "--quorum", cluster.Quorum);
             Assert.Equal(0, code);
             using JsonDocument status = JsonDocument.Parse(output);
-            if (status.RootElement.GetProperty("willing").GetArrayLength() == 1)
-                break;
-        }
+            return status.RootElement.GetProperty("willing").GetArrayLength() == 1;
+        });
 
         (code, output, errors) = await RunAsync(["quorum", "replace", "n2", .. here]);
         Assert.True(code == 0, errors);

@@ -9,6 +9,7 @@ public sealed class QuorumRecoverCommandTests
     public async Task LastVoter_GoesOnAlone_WithGreaterTokens()
     {
         await using Cluster cluster = new();
+        await cluster.UntilHealthyAsync();
         long token = await TokenAsync(cluster);
         string data = cluster.DataOf(0);
         await FailsAsync(74, "in use", "--data", data, "--show");

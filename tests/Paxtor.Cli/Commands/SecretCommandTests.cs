@@ -8,9 +8,9 @@ namespace Paxtor.Cli.Tests.Commands;
 [UnsupportedOSPlatform("windows")]
 public sealed class SecretCommandTests : IDisposable
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-secret-").FullName;
+    private readonly TempFolder folder = new();
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     [Fact]
     public async Task WithoutFile_PrintsASecretThatIsAccepted_AndNeverTheSameTwice()
@@ -25,7 +25,7 @@ public sealed class SecretCommandTests : IDisposable
     [Fact]
     public async Task WithFile_WritesItForItsOwnerAlone_AndNeverReplacesOne()
     {
-        string file = Path.Combine(folder, "paxtor.secret"),
+        string file = folder["paxtor.secret"],
             program = Path.Combine(AppContext.BaseDirectory, "Paxtor.Cli");
         string[] withoutUmask = ["-c", "umask 0; exec \"$@\"", "sh", program, "secret", "new", file];
         Assert.Equal((0, "", ""), await ChildProcess.RunAsync("sh", withoutUmask));
@@ -58,6 +58,8 @@ public sealed class SecretCommandTests : IDisposable
         {
             Name = "n1@127.0.0.1",
             Durability = DurabilityMode.Memory,
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
             SecretFile = whole,
         };
         foreach (string name in (string[])["n1", "n2", "n3"])
@@ -103,17 +105,19 @@ public sealed class SecretCommandTests : IDisposable
     [InlineData(78, "made of the cluster's secret alone", "--role", "viewer", "--from", "viewer")]
     public async Task Role_ThatCannotBe_SaysWhy(int expected, string words, params string[] options)
     {
-        string whole = await MakeAsync("paxtor.secret");
-        await MakeAsync("viewer", "--role", "viewer", "--from", whole);
         int from = Array.IndexOf(options, "--from") + 1;
         if (from > 0)
-            options[from] = Path.Combine(folder, options[from]);
+            await MakeAsync("paxtor.secret");
+        if (options[from] == "viewer")
+            await MakeAsync("viewer", "--role", "viewer", "--from", folder["paxtor.secret"]);
+        if (from > 0)
+            options[from] = folder[options[from]];
         await GivesAsync(expected, words, ["secret", "new", .. options]);
     }
 
     private async Task<string> MakeAsync(string name, params string[] options)
     {
-        string file = Path.Combine(folder, name);
+        string file = folder[name];
         await GivesAsync(0, "", ["secret", "new", file, .. options]);
         return file;
     }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Paxtor.Cli.Tests.Processes;
 using Paxtor.Tests.States;
 using Paxtor.Workers;
 
@@ -191,6 +190,8 @@ public sealed class StateCommandTests : IAsyncLifetime
             Listen = $"127.0.0.1:{port}",
             Quorum = { PaxtorOptions.SingleQuorum },
             Durability = DurabilityMode.Memory,
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         options.Processes.Add<Jar>(o => o.StateStore = store);
         return await PaxtorNode.StartAsync(options);
@@ -200,9 +201,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     private static async Task EndAsync(PaxtorNode node, LockKey key)
     {
         await node.Names.Get<IJar>(key).ExitAsync();
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (await node.Names.LookupAsync<IJar>(key) is not null)
-            await timer.WaitForNextTickAsync();
+        await Wait.UntilAsync(async () => await node.Names.LookupAsync<IJar>(key) is null);
     }
 
     private async Task RefusedAsync(int exitCode, string says, params string[] arguments)

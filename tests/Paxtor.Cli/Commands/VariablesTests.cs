@@ -1,5 +1,3 @@
-using Paxtor.Cli.Tests.Processes;
-
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary>The <c>PAXTOR_*</c> variables, as an environment file that was saved on Windows sets them.</summary>
@@ -8,19 +6,17 @@ public sealed class VariablesTests
     [Fact]
     public async Task Node_ReadsPaddedVariables_AndLogsTheSourceOfItsVotersFirst()
     {
-        DirectoryInfo root = Directory.CreateTempSubdirectory("paxtor-variables-");
+        using TempFolder root = new();
         (int code, string output, string errors) = await RunAsync(
             ["node", "--until-input-closes"],
             ("\uFEFFPAXTOR_QUORUM", "\"single\"\r"),
-            ("PAXTOR_DATA", Path.Combine(root.FullName, "data") + "\r"),
+            ("PAXTOR_DATA", root["data"] + "\r"),
             ("PAXTOR_CLUSTER", "orders \r"),
             ("PAXTOR_SECRET_FILE", "\r"),
             ("PAXTOR_FOUND", "'true'\r")
         );
-        string[] made = [.. root.GetDirectories().Select(static d => d.Name)];
-        root.Delete(recursive: true);
         Assert.True(code == 0, errors);
-        Assert.Equal(["data"], made);
+        Assert.Equal([root["data"]], Directory.GetDirectories(root.Path));
         Assert.Contains(
             "voters single (only itself), from the environment (PAXTOR_QUORUM)",
             (output + errors).Split('\n')[0],

@@ -8,7 +8,7 @@ namespace Paxtor.Cli.Tests.Crashes;
 /// Owners of locks that crash. The next owner need not wait until the session of the last one expires, and never acts
 /// beside it.
 /// </summary>
-public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
+public sealed class CrashTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
 {
     private const string Key = "stamped";
     private const int Threads = 4;
@@ -23,7 +23,7 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
         int crashes = int.TryParse(Environment.GetEnvironmentVariable("PAXTOR_CRASHES"), out int wanted)
             ? wanted
             : Ways.Length;
-        string folder = Directory.CreateTempSubdirectory("paxtor-test-").FullName;
+        using TempFolder folder = new();
         List<double> gaps = [];
         List<Owner> owners = [];
         try
@@ -43,7 +43,7 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
                     await owner.HearAsync("REMEMBERED");
                 }
 
-                string file = Path.Combine(folder, $"{i}");
+                string file = folder[$"{i}"];
                 owner.Say($"stamp {file} {Threads}");
                 await owner.HearAsync("STAMPED");
                 string way = Ways[i % Ways.Length];
@@ -66,7 +66,6 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
         {
             foreach (Owner owner in owners)
                 await owner.DisposeAsync();
-            Directory.Delete(folder, recursive: true);
         }
 
         gaps.Sort();
@@ -160,8 +159,7 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
     [Fact]
     public async Task ReceiversRestarted_GetNewConnections()
     {
-        await using Quorum own = new();
-        await own.InitializeAsync();
+        await using LocalQuorum own = await LocalQuorum.StartAsync(DurabilityMode.Disk);
         await using Owner owner = await Owner.StartWitnessedAsync(own, "connected");
         for (int i = 0; i < 2; i++)
         {
@@ -177,8 +175,12 @@ public sealed class CrashTests(Quorum quorum) : IClassFixture<Quorum>
     public async Task NodeLeaves_ItsWitnessEnds()
     {
         await using Owner owner = await Owner.StartWitnessedAsync(quorum, "leaving");
+        int witness = await owner.WitnessAsync();
         owner.Say("leave");
         await owner.HearAsync("LEFT");
+        await Wait.UntilAsync(() => !Directory.Exists($"/proc/{witness}") && !owner.Children().Any());
+        Assert.False(owner.Process.HasExited); // That would end the witness too.
+        await (await quorum.AcquireAsync("leaving")).DisposeAsync();
         Assert.False(quorum.HasRevoked("leaving"));
     }
 

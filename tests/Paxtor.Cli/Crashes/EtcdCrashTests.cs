@@ -1,6 +1,4 @@
 using Paxtor.Cli.Tests.Etcd;
-using Paxtor.Cli.Tests.Processes;
-using Paxtor.Etcd;
 
 namespace Paxtor.Cli.Tests.Crashes;
 
@@ -10,8 +8,9 @@ public sealed class EtcdCrashTests
     [Fact]
     public async Task CrashedOwner_IsReplacedAtOnce_IfAnotherNodeListens()
     {
-        await using EtcdServer etcd = new();
-        PaxtorOptions options = new PaxtorOptions { Name = "next@127.0.0.1", Listen = "127.0.0.1:0" }.UseEtcd(etcd.Url);
+        using EtcdServer etcd = new();
+        PaxtorOptions options = etcd.ClientOptions("next");
+        options.Listen = "127.0.0.1:0";
         await using PaxtorNode next = await PaxtorNode.StartAsync(options);
         await using ChildProcess owner = ChildProcess.Start(
             Path.Combine(AppContext.BaseDirectory, "CrashWorker"),

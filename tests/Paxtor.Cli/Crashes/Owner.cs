@@ -28,7 +28,7 @@ internal sealed class Owner : IAsyncDisposable
     /// <param name="below">The command that starts it, if it is not started directly.</param>
     /// <param name="path">The path in which it finds programs.</param>
     public static async Task<Owner> StartAsync(
-        Quorum quorum,
+        LocalQuorum quorum,
         string name,
         int timeToLive = LongTimeToLive,
         string[]? below = null,
@@ -54,7 +54,7 @@ internal sealed class Owner : IAsyncDisposable
 
     /// <summary>Starts one that owns a lock and has a witness.</summary>
     public static async Task<Owner> StartWitnessedAsync(
-        Quorum quorum,
+        LocalQuorum quorum,
         string name,
         int timeToLive = LongTimeToLive,
         string[]? below = null
@@ -92,22 +92,14 @@ internal sealed class Owner : IAsyncDisposable
     }
 
     /// <summary>Returns the process id of its witness. Waits until an earlier one has ended.</summary>
-    public async Task<int> WitnessAsync()
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (true)
-        {
-            int[] witnesses = [.. Children().Where(static id => IsWitness(id))];
-            if (witnesses.Length == 1)
-                return witnesses[0];
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
+    public async Task<int> WitnessAsync() =>
+        (await Wait.ForAsync(() => Task.FromResult(Children().Where(IsWitness).ToArray()), static w => w.Length == 1))[
+            0
+        ];
 
     public ValueTask DisposeAsync() => Process.DisposeAsync();
 
-    private IEnumerable<int> Children() =>
+    public IEnumerable<int> Children() =>
         Directory
             .GetDirectories($"/proc/{Process.Id}/task")
             .SelectMany(static thread => Read(Path.Combine(thread, "children")).Split(' '))

@@ -18,7 +18,19 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         await using (
             ChildProcess holder = ChildProcess.Start(
                 "Paxtor.Cli",
-                ["lock", "report", .. Engine, "--name", "holder@127.0.0.1", "--", "sh", "-c", "echo $PAXTOR_TOKEN; cat"]
+                [
+                    "lock",
+                    "report",
+                    .. Engine,
+                    "--name",
+                    "holder@127.0.0.1",
+                    "--session-ttl",
+                    "60",
+                    "--",
+                    "sh",
+                    "-c",
+                    "echo $PAXTOR_TOKEN; cat",
+                ]
             )
         )
         {
@@ -48,7 +60,7 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
     public async Task Status_ShowsTheMembersOfEtcd()
     {
         string output = await OutputAsync(["status", .. Engine, "--timeout", "60"]);
-        Assert.Contains("all 1 voters healthy; leader default of term ", output, StringComparison.Ordinal);
+        Assert.Contains("all 1 voters healthy; leader m1 of term ", output, StringComparison.Ordinal);
         Assert.Contains(etcd.Url, output, StringComparison.Ordinal);
         Assert.DoesNotContain("SESSIONS", output, StringComparison.Ordinal);
     }
@@ -57,7 +69,6 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
     public async Task States_AreImported_Changed_AndDeleted()
     {
         string[] engine = [.. Engine, "--etcd-prefix", "states/"];
-        await UntilStartedAsync(engine);
         await using ChildProcess import = ChildProcess.Start("Paxtor.Cli", ["state", "import", .. engine]);
         await import.Input.WriteLineAsync("""{"key":"(\"cart.v1\", \"ada\")","class":"cart.v1","state":{"Count":1}}""");
         await import.Input.WriteLineAsync("""{"key":"\"report\"","singleton":true,"state":2}""");
@@ -73,13 +84,12 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
     [Fact]
     public async Task Tokens_GrowOverAMoveToNodes_AndBack()
     {
-        await using Cluster cluster = new();
-        string[] nodes = ["--quorum", cluster.Quorum];
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
+        string[] nodes = ["--quorum", quorum.Address];
         string[] prefixed = [.. Engine, "--etcd-prefix", "moving/"];
         // etcd must be ahead of the new nodes, however few revisions other tests have left in it.
         await RaiseAsync(prefixed, above: 1_000_000, raised: true);
         long onEtcd = await TakeAsync(prefixed);
-        await UntilStartedAsync(nodes);
 
         // Until they are raised, tokens of the new store begin anew; a raise that asks for less changes nothing.
         await RaiseAsync(nodes, above: await HighestAsync(prefixed), raised: true);
@@ -125,10 +135,6 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         Assert.Equal(64, code);
         Assert.Contains("--above", output + errors, StringComparison.Ordinal);
     }
-
-    /// <summary>Waits until a new store has a quorum. Commands that only ask do not wait so long.</summary>
-    private static async Task UntilStartedAsync(string[] store) =>
-        await RunAsync(["status", .. store, "--timeout", "60"]);
 
     private static async Task<long> TakeAsync(string[] store) =>
         Token(await OutputAsync(["lock", "moved", .. store, "--", "printenv", "PAXTOR_TOKEN"]));

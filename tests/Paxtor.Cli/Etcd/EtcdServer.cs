@@ -1,45 +1,17 @@
-using Paxtor.Cli.Tests.Processes;
+using Paxtor.Etcd;
 
 namespace Paxtor.Cli.Tests.Etcd;
 
-/// <summary>One member of etcd, a process.</summary>
-public sealed class EtcdServer : IAsyncDisposable
+/// <summary>An etcd cluster of one member.</summary>
+public sealed class EtcdServer() : EtcdCluster(1)
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-test-").FullName;
-    private readonly ChildProcess process;
+    public string Url => Members[0].ClientUrl;
 
-    public EtcdServer()
-    {
-        int[] ports = OwnPorts.Take(2);
-        Url = $"http://127.0.0.1:{ports[0]}";
-        string peer = $"http://127.0.0.1:{ports[1]}";
-        process = ChildProcess.Start(
-            "etcd",
-            "--data-dir",
-            folder,
-            "--listen-client-urls",
-            Url,
-            "--advertise-client-urls",
-            Url,
-            "--listen-peer-urls",
-            peer,
-            "--initial-advertise-peer-urls",
-            peer,
-            "--initial-cluster",
-            $"default={peer}",
-            "--logger",
-            "zap",
-            "--log-level",
-            "error"
-        );
-    }
-
-    /// <summary>Its client URL.</summary>
-    public string Url { get; }
-
-    public async ValueTask DisposeAsync()
-    {
-        await process.DisposeAsync();
-        Directory.Delete(folder, recursive: true);
-    }
+    public PaxtorOptions ClientOptions(string name) =>
+        new PaxtorOptions
+        {
+            Name = $"{name}@127.0.0.1",
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
+        }.UseEtcd(Url);
 }

@@ -33,6 +33,13 @@ internal sealed class Cut : IAsyncDisposable
         }
     }
 
+    /// <summary>The setting for the same voters, with ports that lead to theirs.</summary>
+    public string To(string quorum) =>
+        string.Join(
+            ',',
+            quorum.Split(',').Select(static v => v.Split(':')).Select(v => $"{v[0]}:{To(int.Parse(v[1], null))}")
+        );
+
     /// <summary>A port that leads to another.</summary>
     public int To(int target)
     {

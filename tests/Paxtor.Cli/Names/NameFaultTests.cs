@@ -1,7 +1,6 @@
 using Paxtor.Cli.Tests.Etcd;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.Cli.Tests.Singletons;
-using Paxtor.Etcd;
 using Paxtor.Workers;
 
 namespace Paxtor.Cli.Tests.Names;
@@ -16,22 +15,19 @@ public sealed class NameFaultTests
     /// From the last sign of life of a host until its permanent names run elsewhere: time to live, election, and a slow
     /// machine.
     /// </summary>
-    private const long BackWithinMicros = 23_000_000;
-
+    private const long BackWithinMicros = (long)(NameHost.TimeToLive + 14) * 1_000_000;
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task HostKilled_PermanentNamesComeBack_TemporaryOnesByTheNextUse(bool etcd)
     {
-        await using EtcdServer? server = etcd ? new EtcdServer() : null;
-        await using Cluster? cluster = etcd ? null : new Cluster();
-        string engine = server?.Url ?? cluster!.Quorum;
+        using EtcdServer? server = etcd ? new EtcdServer() : null;
+        await using LocalQuorum? quorum = etcd ? null : await LocalQuorum.StartAsync();
+        string engine = server?.Url ?? quorum!.Address;
         NameLines lines = new();
         await using PaxtorNode observer = await PaxtorNode.StartAsync(
-            etcd
-                ? new PaxtorOptions { Name = "observer@127.0.0.1" }.UseEtcd(engine)
-                : cluster!.ClientOptions("observer")
+            server?.ClientOptions("observer") ?? quorum!.ClientOptions("observer")
         );
         await using NameHost first = new("p1", engine, lines);
         foreach (string key in new[] { "k1", "k2", "k3" })
@@ -57,12 +53,12 @@ public sealed class NameFaultTests
     [Fact]
     public async Task HostsPausedBeyondTheirSessions_FailFastEndsTheNode_FenceIsLeftToTheToken_AndIdleOnesLive()
     {
-        await using Cluster cluster = new();
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
         NameLines lines = new();
-        await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
-        await using NameHost idle = new("idle", cluster.Quorum, lines);
-        await using NameHost fence = new("fence", cluster.Quorum, lines);
-        await using NameHost fast = new("fast", cluster.Quorum, lines);
+        await using PaxtorNode observer = await PaxtorNode.StartAsync(quorum.ClientOptions("observer"));
+        await using NameHost idle = new("idle", quorum.Address, lines);
+        await using NameHost fence = new("fence", quorum.Address, lines);
+        await using NameHost fast = new("fast", quorum.Address, lines);
         await JoinedAsync(observer, idle, fence, fast);
         await observer
             .Names.Permanent.WhereIsAsync("i", ProcessSpec.For<Idler>(), On(idle))
@@ -76,7 +72,7 @@ public sealed class NameFaultTests
             .Names.Permanent.WhereIsAsync("f", ProcessSpec.For<Stubborn>(), On(fast))
             .AsTask()
             .WaitAsync(Wait.Limit);
-        await using NameHost spare = new("spare", cluster.Quorum, lines);
+        await using NameHost spare = new("spare", quorum.Address, lines);
         await JoinedAsync(observer, spare);
         foreach (NameHost host in new[] { idle, fence, fast })
             host.Process.Signal(Signals.SIGSTOP);
@@ -89,7 +85,7 @@ public sealed class NameFaultTests
         Assert.NotEqual(0, await fast.Process.ExitAsync());
 
         // The stubborn one goes on acting, with a token that the resource refuses; its node lives.
-        await UntilAsync(() => lines.RefusedOf(fence.Name) > 50);
+        await Wait.UntilAsync(() => lines.RefusedOf(fence.Name) > 50);
         Assert.Equal(spare.Name, lines["s"].Tenures[^1].Player);
 
         // The idle one is over without its node, which takes new names once it has another session.
@@ -103,21 +99,21 @@ public sealed class NameFaultTests
     [Fact]
     public async Task HostCutOff_ItsProcessesEndBeforeTheNextBegin_AndItsNodeComesBackWhenHealed()
     {
-        await using Cluster cluster = new();
+        await using LocalQuorum quorum = await LocalQuorum.StartAsync();
         await using Cut cut = new();
         NameLines lines = new();
         int port = OwnPorts.Take();
-        await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
-        string throughCut = string.Join(
-            ',',
-            cluster
-                .Quorum.Split(',')
-                .Select(v => $"{v[..v.LastIndexOf(':')]}:{cut.To(int.Parse(v[(v.LastIndexOf(':') + 1)..], null))}")
+        await using PaxtorNode observer = await PaxtorNode.StartAsync(quorum.ClientOptions("observer"));
+        await using NameHost apart = new(
+            "apart",
+            cut.To(quorum.Address),
+            lines,
+            $"127.0.0.1:{port}",
+            $"127.0.0.1:{cut.To(port)}"
         );
-        await using NameHost apart = new("apart", throughCut, lines, $"127.0.0.1:{port}", $"127.0.0.1:{cut.To(port)}");
         await StartAsync(observer, "k", apart, NameRestart.Permanent);
         await StartAsync(observer, "t", apart);
-        await using NameHost other = new("other", cluster.Quorum, lines);
+        await using NameHost other = new("other", quorum.Address, lines);
         await JoinedAsync(observer, other);
         cut.Silent = true;
         Timeline.Tenure next = await lines.RunsOnAsync("k", other.Name);
@@ -194,7 +190,7 @@ public sealed class NameFaultTests
     /// <summary>Ends when an observer knows the hosts.</summary>
     private static async Task JoinedAsync(PaxtorNode observer, params NameHost[] hosts)
     {
-        Task joined = UntilAsync(() =>
+        Task joined = Wait.UntilAsync(() =>
             hosts.All(h => h.Ready.IsCompleted && observer.Processes.Members.Any(m => m.Name == h.Name))
         );
         Task first = await Task.WhenAny(hosts.Select(static h => h.Gone).Prepend(joined));
@@ -210,14 +206,6 @@ public sealed class NameFaultTests
         );
     }
 
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (!holds())
-            await timer.WaitForNextTickAsync(limit.Token);
-    }
-
     /// <summary>Calls through a temporary name until there is an answer.</summary>
     private static async Task UntilAnsweredAsync(PaxtorNode observer, string key)
     {
@@ -228,24 +216,6 @@ public sealed class NameFaultTests
     /// <summary>
     /// Asks again while it is refused: by a name on its way, or by a quorum that is lost for a moment.
     /// </summary>
-    private static async Task UntilDoneAsync(Func<Task> act)
-    {
-        long start = TimeProvider.System.GetTimestamp();
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        while (true)
-        {
-            try
-            {
-                await act();
-                return;
-            }
-            catch (Exception e)
-                when (e is PaxtorException or TimeoutException
-                    && TimeProvider.System.GetElapsedTime(start) < Wait.Limit
-                )
-            {
-                await timer.WaitForNextTickAsync();
-            }
-        }
-    }
+    private static Task UntilDoneAsync(Func<Task> act) =>
+        Wait.RetryAsync(act, static e => e is PaxtorException or TimeoutException);
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Paxtor.Cli.Tests.Processes;
 using Paxtor.Cli.Tests.Singletons;
 
 namespace Paxtor.Cli.Tests.Names;
@@ -10,9 +9,9 @@ internal sealed class NameHost : IAsyncDisposable
     /// <summary>
     /// Seconds. A third of it is the margin (see NameWorker), of which two fifths are what code has to heed the loss
     /// before <see cref="OnLost.FailFast"/> ends its node: with half a second of margin a busy machine ended nodes
-    /// whose code heeds it. A session of 6 s does not outlast an election, and the node warns of that.
+    /// whose code heeds it. Another third is the longest stall that the session survives.
     /// </summary>
-    public const double TimeToLive = 9;
+    public const double TimeToLive = 12;
 
     private readonly NameLines lines;
     private readonly TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,20 +41,18 @@ internal sealed class NameHost : IAsyncDisposable
     /// <summary>Waits until its process of a name has ended, and returns the tenure of that process.</summary>
     public async Task<Timeline.Tenure> EndedAsync(string key)
     {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (true)
-        {
-            // A node that stalls when it loses its session ends processes without their code, and logs that.
-            if (
-                lines[key].Tenures.LastOrDefault(t => t.Player == Name) is { } tenure
-                && (tenure.Ended || Process.HasSaid("there was no time to stop and dispose its process"))
-            )
-                return tenure;
-            if (Gone.IsCompleted)
-                Assert.Fail($"{Name} has ended, with its process that heeds the loss: {await Process.ErrorsAsync()}");
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
+        await Wait.UntilAsync(() => Gone.IsCompleted || Ended() is not null);
+        return Ended()
+            ?? throw new InvalidOperationException(
+                $"{Name} has ended, with its process that heeds the loss: {await Process.ErrorsAsync()}"
+            );
+
+        // A node that stalls when it loses its session ends processes without their code, and logs that.
+        Timeline.Tenure? Ended() =>
+            lines[key].Tenures.LastOrDefault(t => t.Player == Name) is { } tenure
+            && (tenure.Ended || Process.HasSaid("there was no time to stop and dispose its process"))
+                ? tenure
+                : null;
     }
 
     public async ValueTask DisposeAsync()

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Paxtor.Cli.Tests.Etcd;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Etcd;
 using Paxtor.Workers;
 
 namespace Paxtor.Cli.Tests.Names;
@@ -14,10 +13,14 @@ namespace Paxtor.Cli.Tests.Names;
 public sealed class StateFaultTests
 {
     private const int Books = 6;
+    private static readonly int SomeSaves = TestOptions.Scale(100, 200);
 
     private readonly ConcurrentDictionary<int, Fate> fates = new();
     private readonly CancellationTokenSource stop = new();
     private int next;
+
+    /// <summary>Slows the writers, which would use a whole processor while a session expires.</summary>
+    private volatile bool isWaiting;
 
     private enum Fate
     {
@@ -31,30 +34,30 @@ public sealed class StateFaultTests
     [InlineData(true)]
     public async Task HostsKilledAndPausedAmidSaves_NothingIsLost(bool etcd)
     {
-        await using EtcdServer? server = etcd ? new EtcdServer() : null;
-        await using Cluster? cluster = etcd ? null : new Cluster();
-        string engine = server?.Url ?? cluster!.Quorum;
+        using EtcdServer? server = etcd ? new EtcdServer() : null;
+        await using LocalQuorum? quorum = etcd ? null : await LocalQuorum.StartAsync();
+        string engine = server?.Url ?? quorum!.Address;
         NameLines lines = new();
         await using PaxtorNode observer = await PaxtorNode.StartAsync(
-            etcd
-                ? new PaxtorOptions { Name = "observer@127.0.0.1" }.UseEtcd(engine)
-                : cluster!.ClientOptions("observer")
+            server?.ClientOptions("observer") ?? quorum!.ClientOptions("observer")
         );
         await using NameHost killed = new("p1", engine, lines);
         await using NameHost paused = new("p2", engine, lines);
         await using NameHost spare = new("p3", engine, lines);
         await Task.WhenAll(killed.Ready, paused.Ready, spare.Ready).WaitAsync(Wait.Limit);
         Task[] writers = [.. Enumerable.Range(0, Books * 2).Select(i => WriteAsync(observer, i % Books))];
-        await SavedAsync(200);
+        await SavedAsync();
         await killed.Process.KillAsync();
-        await SavedAsync(200);
+        await SavedAsync();
         paused.Process.Signal(Signals.SIGSTOP);
+        isWaiting = true;
         // All books answer again: those of the paused host have moved after its session.
         for (int book = 0; book < Books; book++)
             await ReadAsync(observer, book);
-        await SavedAsync(200);
+        isWaiting = false;
+        await SavedAsync();
         paused.Process.Signal(Signals.SIGCONT);
-        await SavedAsync(200);
+        await SavedAsync();
         await stop.CancelAsync();
         await Task.WhenAll(writers).WaitAsync(Wait.Limit);
         await CheckAsync(observer);
@@ -65,31 +68,30 @@ public sealed class StateFaultTests
     {
         await using Cluster cluster = new();
         NameLines lines = new();
+        TimeSpan delay = TimeSpan.FromSeconds(10);
+        DateTimeOffset due;
         await using (NameHost host = new("p1", cluster.Quorum, lines))
         {
             await host.Ready.WaitAsync(Wait.Limit);
             await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
+            Assert.Empty(await ReadAsync(observer, 0));
             await Book(observer, 0).AddAsync(1);
-            await Book(observer, 0).RemindAsync(TimeSpan.FromSeconds(3), 2);
+            await Book(observer, 0).RemindAsync(delay, 2);
+            due = DateTimeOffset.UtcNow + delay;
             // The host must be gone before the due time, and the observer may need seconds to leave.
             await host.Process.KillAsync();
         }
 
         for (int i = 0; i < Cluster.Voters; i++)
             await cluster.KillAsync(i);
-        using (PeriodicTimer timer = new(TimeSpan.FromSeconds(4)))
-            await timer.WaitForNextTickAsync();
+        await Wait.UntilAsync(() => DateTimeOffset.UtcNow > due);
         for (int i = 0; i < Cluster.Voters; i++)
             cluster.Start(i);
         await using NameHost again = new("p1", cluster.Quorum, lines);
         await using PaxtorNode later = await PaxtorNode.StartAsync(cluster.ClientOptions("later"));
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer pause = new(TimeSpan.FromMilliseconds(100));
         // Only looks, because a call would start the process.
-        while (!await RunsAsync(later))
-            await pause.WaitForNextTickAsync(limit.Token);
-        while ((await ReadAsync(later, 0)).Length < 2)
-            await pause.WaitForNextTickAsync(limit.Token);
+        await Wait.UntilAsync(() => RunsAsync(later));
+        await Wait.ForAsync(() => ReadAsync(later, 0), static entries => entries.Length >= 2);
         Assert.Equal([1, 2], await ReadAsync(later, 0));
     }
 
@@ -113,8 +115,11 @@ public sealed class StateFaultTests
 
     private async Task WriteAsync(PaxtorNode node, int book)
     {
+        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(200));
         while (!stop.IsCancellationRequested)
         {
+            if (isWaiting)
+                await pace.WaitForNextTickAsync();
             // The last digits are the book.
             int entry = (Interlocked.Increment(ref next) * Books) + book;
             fates[entry] = Fate.Unknown;
@@ -143,35 +148,20 @@ public sealed class StateFaultTests
         }
     }
 
-    /// <summary>Waits until so many more entries are saved.</summary>
-    private async Task SavedAsync(int more)
+    /// <summary>Waits until some more entries are saved.</summary>
+    private async Task SavedAsync()
     {
-        int until = Saved() + more;
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (Saved() < until)
-            await timer.WaitForNextTickAsync(limit.Token);
+        int until = Saved() + SomeSaves;
+        await Wait.UntilAsync(() => Saved() >= until);
 
         int Saved() => fates.Values.Count(static f => f == Fate.Saved);
     }
 
-    private static async Task<ImmutableArray<int>> ReadAsync(PaxtorNode node, int book)
-    {
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        while (true)
-        {
-            try
-            {
-                return await Book(node, book).ReadAsync();
-            }
-            catch (PaxtorException) when (!limit.IsCancellationRequested)
-            {
-                // Its host has just been killed or paused.
-                await timer.WaitForNextTickAsync(limit.Token);
-            }
-        }
-    }
+    private static Task<ImmutableArray<int>> ReadAsync(PaxtorNode node, int book) =>
+        Wait.RetryAsync(
+            async () => await Book(node, book).ReadAsync(),
+            static e => e is PaxtorException // Its host has just been started, killed or paused.
+        );
 
     private async Task CheckAsync(PaxtorNode node)
     {

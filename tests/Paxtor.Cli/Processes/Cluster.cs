@@ -5,7 +5,7 @@ internal sealed class Cluster : IAsyncDisposable
 {
     public const int Voters = 3;
     public const string Program = "Paxtor.Cli";
-    private readonly string folder = Directory.CreateTempSubdirectory("paxtor-test-").FullName;
+    private readonly TempFolder folder = new();
     private readonly string[] voters;
     private readonly ChildProcess?[] nodes = new ChildProcess?[Voters];
 
@@ -51,7 +51,30 @@ internal sealed class Cluster : IAsyncDisposable
             ]
         );
 
-    public string DataOf(int index) => Path.Combine(folder, $"n{index + 1}");
+    public string DataOf(int index) => folder[$"n{index + 1}"];
+
+    /// <summary>Waits until all voters have a quorum, and know the same leader.</summary>
+    /// <returns>The index of the leader.</returns>
+    public async Task<int> UntilHealthyAsync()
+    {
+        await using PaxtorNode observer = await PaxtorNode.StartAsync(ClientOptions("observer"));
+        IReadOnlyList<PaxtorVoterStatus> seen = await Wait.ForAsync(
+            () => observer.GetVotersAsync(),
+            static all =>
+                all.Count == Voters
+                && all.All(v => v is { HasQuorum: true, Leader: not null } && v.Leader == all[0].Leader)
+        );
+        return IndexOf(seen[0].Leader!);
+    }
+
+    /// <summary>Runs a command that can find no quorum, with a request time-out that the test can wait for.</summary>
+    public static async Task<(int Code, string Output, string Errors)> RunWithoutQuorumAsync(params string[] arguments)
+    {
+        await using ChildProcess command = ChildProcess.Start(Program, arguments, static start =>
+            start.Environment["PAXTOR_REQUEST_TIMEOUT"] = "1"
+        );
+        return await command.EndAsync();
+    }
 
     /// <summary>Stops a node as an operator does.</summary>
     public async Task StopAsync(int index)
@@ -74,6 +97,7 @@ internal sealed class Cluster : IAsyncDisposable
             Name = $"{name}@127.0.0.1",
             SecretFile = SecretFile,
             RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         options.Quorum.Add(Quorum);
         return options;
@@ -87,6 +111,6 @@ internal sealed class Cluster : IAsyncDisposable
                 await node.DisposeAsync();
         }
 
-        Directory.Delete(folder, recursive: true);
+        folder.Dispose();
     }
 }

@@ -7,7 +7,7 @@ namespace Paxtor.Cli.Tests.Processes;
 public sealed class FaultTests
 {
     private const double TimeToLive = 3;
-    private const int SomeIncrements = 50;
+    private static readonly int SomeIncrements = TestOptions.Scale(20, 50);
 
     [Fact]
     public async Task OwnerKilled_AnotherGoesOn() =>
@@ -25,7 +25,7 @@ public sealed class FaultTests
         await RunAsync(
             async (cluster, load) =>
             {
-                int leader = await LeaderAsync(cluster);
+                int leader = await cluster.UntilHealthyAsync();
                 await cluster.KillAsync(leader);
                 await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
                 cluster.Start(leader);
@@ -41,7 +41,7 @@ public sealed class FaultTests
         await RunAsync(
             async (cluster, load) =>
             {
-                int follower = (await LeaderAsync(cluster) + 1) % Cluster.Voters;
+                int follower = (await cluster.UntilHealthyAsync() + 1) % Cluster.Voters;
                 await cluster.KillAsync(follower);
                 await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
             }
@@ -68,7 +68,7 @@ public sealed class FaultTests
         await RunAsync(
             async (cluster, load) =>
             {
-                int leader = await LeaderAsync(cluster);
+                int leader = await cluster.UntilHealthyAsync();
                 cluster[leader].Signal(Signals.SIGSTOP);
                 await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
                 cluster[leader].Signal(Signals.SIGCONT);
@@ -94,26 +94,10 @@ public sealed class FaultTests
     private static async Task RunAsync(Func<Cluster, Load, Task> act)
     {
         await using Cluster cluster = new();
-        await using Load load = new(cluster.Quorum, workers: 4, TimeToLive);
+        await using Load load = new(cluster.Quorum, workers: TestOptions.Scale(3, 4), TimeToLive);
         await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
         await act(cluster, load);
         Assert.Empty(load.Register.Faults);
         Assert.Empty(load.Tenures.Faults);
-    }
-
-    private static async Task<int> LeaderAsync(Cluster cluster)
-    {
-        await using PaxtorNode observer = await PaxtorNode.StartAsync(cluster.ClientOptions("observer"));
-        LockHandle any = await observer.Locks.AcquireAsync("who leads").WaitAsync(Wait.Limit);
-        await any.DisposeAsync();
-        // The voters may elect another leader just now.
-        using CancellationTokenSource limit = new(Wait.Limit);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(20));
-        while (true)
-        {
-            if (observer.Status.Leader is { } leader)
-                return Cluster.IndexOf(leader);
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
     }
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Samples;
 
@@ -72,29 +71,22 @@ public sealed class CartsTests
     /// Asks again, as a client does, while the answer is that surely nothing was done; or perhaps something, where that
     /// does no harm.
     /// </summary>
-    private static async Task<Cart> UntilOkAsync(HttpClient http, HttpMethod method, string url)
-    {
-        using CancellationTokenSource timeout = new(Wait.Limit);
-        using PeriodicTimer again = new(TimeSpan.FromMilliseconds(200));
-        while (await again.WaitForNextTickAsync(timeout.Token))
-        {
-            try
+    private static Task<Cart> UntilOkAsync(HttpClient http, HttpMethod method, string url) =>
+        Wait.RetryAsync(
+            async () =>
             {
                 using HttpRequestMessage request = new(method, url);
-                using HttpResponseMessage response = await http.SendAsync(request, timeout.Token);
-                if (response.StatusCode == HttpStatusCode.OK)
-                    return (await response.Content.ReadFromJsonAsync<Cart>(timeout.Token))!;
-                if (method != HttpMethod.Get || response.StatusCode != HttpStatusCode.GatewayTimeout)
-                    Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
-            }
-            catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConnectionError)
-            {
-                // It does not listen yet.
-            }
-        }
-
-        throw new InvalidOperationException("The timer ended.");
-    }
+                using HttpResponseMessage response = await http.SendAsync(request);
+                return (await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<Cart>())!;
+            },
+            e =>
+                e is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } // Not listening yet.
+                || e is HttpRequestException { StatusCode: HttpStatusCode.ServiceUnavailable }
+                || (
+                    e is HttpRequestException { StatusCode: HttpStatusCode.GatewayTimeout } && method == HttpMethod.Get
+                ),
+            $"{method} {url}"
+        );
 
     private sealed record Cart(Dictionary<string, int> Items, string Node);
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Samples;
 
@@ -48,20 +47,20 @@ public sealed partial class CountersTests
 
     private static async Task<Counted> CountAsync(ChildProcess node, string key)
     {
-        Match match;
-        do
-        {
-            await node.Input.WriteLineAsync(key);
-            await node.Input.FlushAsync();
-            match = Told()
-                .Match(
-                    await Sample.ReadAsync(node, line =>
-                        Told().IsMatch(line) || line.Contains("perhaps counted", StringComparison.Ordinal)
-                    )
+        // What was on its way to a process that was killed may have been counted. Here it was not: that process was
+        // dead before.
+        Match match = await Wait.ForAsync(
+            async () =>
+            {
+                await node.Input.WriteLineAsync(key);
+                await node.Input.FlushAsync();
+                string answer = await Sample.ReadAsync(node, line =>
+                    Told().IsMatch(line) || line.Contains("perhaps counted", StringComparison.Ordinal)
                 );
-            // What was on its way to a process that was killed may have been counted. Here it was not: that process was
-            // dead before.
-        } while (!match.Success);
+                return Told().Match(answer);
+            },
+            static counted => counted.Success
+        );
         Assert.Equal(key, match.Groups[1].Value);
         return new Counted(
             long.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture),

@@ -1,5 +1,3 @@
-using Paxtor.Cli.Tests.Processes;
-
 namespace Paxtor.Cli.Tests.Samples;
 
 /// <summary>The sample of a nightly job, run as its first lines say, with nights of a second.</summary>
@@ -8,24 +6,17 @@ public sealed class NightlyJobTests
     [Fact]
     public async Task EachNight_IsDoneOnce_AlsoAfterARestart()
     {
-        string folder = Directory.CreateTempSubdirectory("paxtor-sample-").FullName;
-        try
-        {
-            string[] first = await RunAsync(folder, reports: 2);
-            string[] second = await RunAsync(folder, reports: 2);
-            DateTimeOffset[] nights =
-            [
-                .. first.Concat(second).Select(static l => DateTimeOffset.Parse(l.Split(' ')[3], null)),
-            ];
-            Assert.Equal(nights.Order(), nights);
-            Assert.Equal(nights.Distinct(), nights);
-            // The first night of the second start is the next one, or the latest that was missed.
-            Assert.All(nights, night => Assert.Equal(nights[0].Millisecond, night.Millisecond));
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        using TempFolder folder = new();
+        string[] first = await RunAsync(folder.Path, reports: 2);
+        string[] second = await RunAsync(folder.Path, reports: 2);
+        DateTimeOffset[] nights =
+        [
+            .. first.Concat(second).Select(static l => DateTimeOffset.Parse(l.Split(' ')[3], null)),
+        ];
+        Assert.Equal(nights.Order(), nights);
+        Assert.Equal(nights.Distinct(), nights);
+        // The first night of the second start is the next one, or the latest that was missed.
+        Assert.All(nights, night => Assert.Equal(nights[0].Millisecond, night.Millisecond));
     }
 
     /// <summary>Runs it until so many reports were sent, and stops it in good order.</summary>
@@ -51,6 +42,7 @@ public sealed class NightlyJobTests
         }
 
         Assert.Equal(0, await sample.ExitAsync());
+        Assert.InRange(told.Count, reports, int.MaxValue);
         return [.. told];
     }
 }

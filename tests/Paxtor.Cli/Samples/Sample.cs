@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Samples;
 
@@ -10,10 +9,11 @@ namespace Paxtor.Cli.Tests.Samples;
 /// </summary>
 internal sealed partial class Sample : IDisposable
 {
+    private readonly TempFolder folder = new();
     private readonly Dictionary<string, string> ports = new(StringComparer.Ordinal);
 
     /// <summary>The working directory of what is started.</summary>
-    public string Folder { get; } = Directory.CreateTempSubdirectory("paxtor-sample-").FullName;
+    public string Folder => folder.Path;
 
     public ChildProcess Start(string name, string[] arguments, Action<ProcessStartInfo>? configure = null)
     {
@@ -64,7 +64,7 @@ internal sealed partial class Sample : IDisposable
                 return ports[m.Value];
             });
 
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose() => folder.Dispose();
 
     /// <summary>Reads lines until one fits.</summary>
     public static async Task<string> ReadAsync(ChildProcess from, Predicate<string> fits)

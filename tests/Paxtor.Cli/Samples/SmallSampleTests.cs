@@ -18,10 +18,9 @@ public sealed class SmallSampleTests
     )]
     public async Task Sample_RunsToItsEnd_AndSaysWhatItShall(string name, params string[] said)
     {
-        (int code, string output, string errors) = await RunAsync(name);
-        // A disk that is busy for 2 s counts as no quorum where a sample does not want to wait.
-        for (int i = 0; i < 3 && errors.Contains(nameof(QuorumUnavailableException), StringComparison.Ordinal); i++)
-            (code, output, errors) = await RunAsync(name);
+        using Sample sample = new();
+        await using ChildProcess program = sample.Start(name, []);
+        (int code, string output, string errors) = await program.EndAsync();
         Assert.True(code == 0, output + errors);
         Assert.All(said, s => Assert.Contains(s, output, StringComparison.Ordinal));
     }
@@ -30,18 +29,11 @@ public sealed class SmallSampleTests
     public async Task Pool_RendersThePicture_WithAllItsTiles()
     {
         using Sample sample = new();
-        await using Tests.Processes.ChildProcess program = sample.Start("Pool", ["64"]);
+        await using ChildProcess program = sample.Start("Pool", ["64"]);
         (int code, string output, string errors) = await program.EndAsync();
         Assert.True(code == 0, output + errors);
         Assert.Contains("12 tiles by ", output, StringComparison.Ordinal);
         byte[] picture = await File.ReadAllBytesAsync(Path.Combine(sample.Folder, "landscape.png"));
         Assert.Equal("PNG", System.Text.Encoding.ASCII.GetString(picture, 1, 3));
-    }
-
-    private static async Task<(int Code, string Output, string Errors)> RunAsync(string name)
-    {
-        using Sample sample = new();
-        await using Tests.Processes.ChildProcess program = sample.Start(name, []);
-        return await program.EndAsync();
     }
 }

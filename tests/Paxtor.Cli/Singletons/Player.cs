@@ -1,11 +1,13 @@
 using System.Globalization;
-using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Singletons;
 
 /// <summary>A host process that may run the singleton, and what it told.</summary>
 internal sealed class Player : IAsyncDisposable
 {
+    /// <summary>Seconds. One third is the margin, and one third the longest stall that a session survives.</summary>
+    public const int ShortTimeToLive = 12;
+
     /// <summary>
     /// Runs a program whose standard error is a full pipe that nobody reads, as with a log collector that stands still.
     /// </summary>
@@ -21,7 +23,7 @@ internal sealed class Player : IAsyncDisposable
         string engine,
         Timeline timeline,
         bool heeds = true,
-        int timeToLive = 9,
+        int timeToLive = ShortTimeToLive,
         bool blocksErrors = false
     )
     {

@@ -1,6 +1,5 @@
 using Paxtor.Cli.Tests.Etcd;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Etcd;
 
 namespace Paxtor.Cli.Tests.Singletons;
 
@@ -34,7 +33,7 @@ public sealed class SingletonFaultTests
             Timeline.Tenure before = timeline.Tenures.Last(t => t.Player == first.Name);
             // No other node listens that could end its session on etcd. So that had a margin to go at least when it
             // last acted; clocks may differ a little.
-            Assert.InRange(next.BeginMicros - before.LastMicros, etcd ? 2_900_000 : 0, 60_000_000);
+            Assert.InRange(next.BeginMicros - before.LastMicros, etcd ? 3_900_000 : 0, 60_000_000);
         });
 
     [Theory]
@@ -93,28 +92,24 @@ public sealed class SingletonFaultTests
         Func<Player, Player, Timeline, Task> act,
         bool heeds = true,
         bool pauses = false,
-        int timeToLive = 9
+        int timeToLive = Player.ShortTimeToLive
     )
     {
-        await using EtcdServer? server = etcd ? new EtcdServer() : null;
-        await using Cluster? cluster = etcd ? null : new Cluster();
-        string engine = server?.Url ?? cluster!.Quorum;
+        using EtcdServer? server = etcd ? new EtcdServer() : null;
+        await using LocalQuorum? quorum = etcd ? null : await LocalQuorum.StartAsync();
+        string engine = server?.Url ?? quorum!.Address;
         Timeline timeline = new() { PlayersPause = pauses };
         await using Player first = new("p1", engine, timeline, heeds, timeToLive);
         await timeline.NextAsync(static _ => true);
         await using Player second = new("p2", engine, timeline, timeToLive: timeToLive);
         await second.Ready.WaitAsync(Wait.Limit);
-        await WaitForQueueAsync(engine, etcd, cluster);
+        await using (
+            PaxtorNode observer = await PaxtorNode.StartAsync(
+                server?.ClientOptions("observer") ?? quorum!.ClientOptions("observer")
+            )
+        )
+            await Queues.UntilAwaitedAsync(observer.Locks, "beat");
         await act(first, second, timeline);
         timeline.CheckOneAtATime();
-    }
-
-    private static async Task WaitForQueueAsync(string engine, bool etcd, Cluster? cluster)
-    {
-        PaxtorOptions options = etcd
-            ? new PaxtorOptions { Name = "observer@127.0.0.1" }.UseEtcd(engine)
-            : cluster!.ClientOptions("observer");
-        await using PaxtorNode observer = await PaxtorNode.StartAsync(options);
-        await Queues.UntilAwaitedAsync(observer.Locks, "beat");
     }
 }

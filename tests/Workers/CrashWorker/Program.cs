@@ -12,7 +12,7 @@ using Paxtor.Workers;
 //   churn                    starts threads that end at once, again and again.
 //   run COMMAND              runs a command of the shell, and says "CODE n".
 //   start COMMAND            starts one.
-//   leave                    stops the node, and says "LEFT" when this process has no children any more.
+//   leave                    stops the node, and says "LEFT".
 //   throw, failfast, overflow, exit, return
 // It says "WITNESSED ..." when a witness watches it, "NOWITNESS ..." when none can, and "LOST key".
 List<byte[]> memory = [];
@@ -72,8 +72,6 @@ while (Console.In.ReadLine() is { } line)
             break;
         case "leave":
             await node.DisposeAsync();
-            while (Directory.GetDirectories("/proc/self/task").Any(HasChildren))
-                Thread.Yield();
             Tell("LEFT");
             break;
         case "throw":
@@ -99,18 +97,6 @@ while (Console.In.ReadLine() is { } line)
 static void Churn() => new Thread(Churn) { IsBackground = true }.Start();
 
 static long Overflow(long depth) => Overflow(depth + 1) + depth;
-
-static bool HasChildren(string thread)
-{
-    try
-    {
-        return File.ReadAllText(Path.Combine(thread, "children")).Length > 0;
-    }
-    catch (IOException)
-    {
-        return false; // The thread has ended.
-    }
-}
 
 static void Tell(string line)
 {
