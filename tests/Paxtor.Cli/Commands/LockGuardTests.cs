@@ -18,9 +18,9 @@ public sealed class LockGuardTests(LocalQuorum quorum) : IClassFixture<LocalQuor
 
     [Theory]
     [InlineData(Signals.SIGTERM)]
-    [InlineData(Signals.SIGHUP)]
-    [InlineData(Signals.SIGINT)]
-    [InlineData(Signals.SIGQUIT)]
+    [InlineData(Signals.SIGHUP, Traits = ["Run", "Long"])]
+    [InlineData(Signals.SIGINT, Traits = ["Run", "Long"])]
+    [InlineData(Signals.SIGQUIT, Traits = ["Run", "Long"])]
     public async Task Signal_EndsAScriptThatWaitsForItsStep(int signal)
     {
         await using LockedJob job = new(
@@ -76,7 +76,7 @@ public sealed class LockGuardTests(LocalQuorum quorum) : IClassFixture<LocalQuor
     }
 
     [Theory]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Run", "Long"])]
     [InlineData(true)]
     public async Task WrapperKilled_TheWitnessReportsItWhenTheTreeIsGone(bool wholeGroup)
     {
@@ -89,7 +89,7 @@ public sealed class LockGuardTests(LocalQuorum quorum) : IClassFixture<LocalQuor
 
     [Theory]
     [InlineData("./hopper")]
-    [InlineData("trap '' TERM; echo ready; while [ -e step ]; do (setsid sleep 2 &); done")]
+    [InlineData("trap '' TERM; echo ready; while [ -e step ]; do (setsid sleep 2 &); done", Traits = ["Run", "Long"])]
     public async Task WrapperKilled_TreeThatForksWhileItIsKilled(string script)
     {
         await using LockedJob job = new(Quorum, $"{script}; ./stubborn >/dev/null", LockedJob.LongSession);
@@ -112,20 +112,21 @@ public sealed class LockGuardTests(LocalQuorum quorum) : IClassFixture<LocalQuor
     }
 
     [Theory]
-    [InlineData(false, false)]
+    [InlineData(false, false, Traits = ["Run", "Long"])]
     [InlineData(true, false)]
     [InlineData(false, true)]
     public async Task WrapperStopped_PastItsSession(bool wholeGroup, bool guardToo)
     {
         await using LockedJob job = new(Quorum, Hidden, LockedJob.ShortSession);
         await job.ReadyAsync();
+        int stopped = wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id;
         await AssertNextIsAloneAsync(job, () =>
         {
-            Signals.Send(wholeGroup ? -job.Wrapper.Id : job.Wrapper.Id, Signals.SIGSTOP);
+            Signals.Send(stopped, Signals.SIGSTOP);
             if (guardToo)
                 Signals.Send(job.Guard, Signals.SIGSTOP);
         });
-        job.Wrapper.Signal(Signals.SIGCONT);
+        Signals.Send(stopped, Signals.SIGCONT);
         Assert.Equal(79, await job.Wrapper.ExitAsync());
     }
 

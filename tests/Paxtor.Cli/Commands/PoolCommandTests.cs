@@ -112,6 +112,7 @@ public sealed class PoolCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Pool_WhoseProcessWasKilled_CanBeStartedAgain()
     {
         await using (ChildProcess killed = Start("pool", "start", "--host", "localhost"))

@@ -97,6 +97,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task States_MoveToAnotherCluster()
     {
         await node.Names.Get<IJar>("ada").AddAsync(5);

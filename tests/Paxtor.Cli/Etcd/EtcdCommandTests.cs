@@ -82,6 +82,7 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Tokens_GrowOverAMoveToNodes_AndBack()
     {
         await using LocalQuorum quorum = await LocalQuorum.StartAsync();

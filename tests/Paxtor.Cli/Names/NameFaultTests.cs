@@ -18,7 +18,7 @@ public sealed class NameFaultTests
     private const long BackWithinMicros = (long)(NameHost.TimeToLive + 14) * 1_000_000;
 
     [Theory]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Run", "Long"])]
     [InlineData(true)]
     public async Task HostKilled_PermanentNamesComeBack_TemporaryOnesByTheNextUse(bool etcd)
     {
@@ -126,6 +126,7 @@ public sealed class NameFaultTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task QuorumLost_AndThenTheWholeClusterKilled_PermanentNamesEndAndComeBackWithGreaterTokens()
     {
         await using Cluster cluster = new();

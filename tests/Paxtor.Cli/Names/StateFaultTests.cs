@@ -31,7 +31,7 @@ public sealed class StateFaultTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Run", "Long"])]
     public async Task HostsKilledAndPausedAmidSaves_NothingIsLost(bool etcd)
     {
         using EtcdServer? server = etcd ? new EtcdServer() : null;

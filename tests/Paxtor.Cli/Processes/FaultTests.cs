@@ -10,6 +10,7 @@ public sealed class FaultTests
     private static readonly int SomeIncrements = TestOptions.Scale(20, 50);
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task OwnerKilled_AnotherGoesOn() =>
         await RunAsync(
             async (cluster, load) =>
@@ -37,6 +38,7 @@ public sealed class FaultTests
         );
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task FollowerKilled_LoadGoesOn() =>
         await RunAsync(
             async (cluster, load) =>
@@ -64,6 +66,7 @@ public sealed class FaultTests
         );
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task LeaderPausedAndResumed_LoadGoesOn() =>
         await RunAsync(
             async (cluster, load) =>

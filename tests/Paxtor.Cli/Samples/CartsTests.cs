@@ -7,6 +7,7 @@ namespace Paxtor.Cli.Tests.Samples;
 public sealed class CartsTests
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task WhatOneInstanceIsTold_AnotherAnswers_AndACartOutlivesItsNode()
     {
         using Sample sample = new();

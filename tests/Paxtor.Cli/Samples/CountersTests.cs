@@ -7,6 +7,7 @@ namespace Paxtor.Cli.Tests.Samples;
 public sealed partial class CountersTests
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task EachNode_CountsTheSame_AndGoesOnWhenTheCountersNodeIsKilled()
     {
         using Sample sample = new();

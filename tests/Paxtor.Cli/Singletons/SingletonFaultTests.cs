@@ -11,7 +11,7 @@ public sealed class SingletonFaultTests
 {
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Run", "Long"])]
     public Task StoppedInGoodOrder_AnotherBeginsAtOnce(bool etcd) =>
         RunAsync(etcd, timeToLive: 90, act: async (first, second, timeline) =>
         {
@@ -24,7 +24,7 @@ public sealed class SingletonFaultTests
         });
 
     [Theory]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Run", "Long"])]
     [InlineData(true)]
     public Task Killed_AnotherBegins(bool etcd) => RunAsync(etcd, async (first, second, timeline) =>
         {
@@ -37,9 +37,9 @@ public sealed class SingletonFaultTests
         });
 
     [Theory]
-    [InlineData(false, true)]
+    [InlineData(false, true, Traits = ["Run", "Long"])]
     [InlineData(false, false)]
-    [InlineData(true, true)]
+    [InlineData(true, true, Traits = ["Run", "Long"])]
     public Task PausedBeyondItsSession_ActsNoMoreWhenItGoesOn(bool etcd, bool heeds) =>
         RunAsync(
             etcd,
@@ -68,7 +68,7 @@ public sealed class SingletonFaultTests
         );
 
     [Theory]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Run", "Long"])]
     [InlineData(true)]
     public async Task QuorumLost_CodeThatIgnoresIt_IsEndedWithItsNode_BeforeAnyOtherCouldBegin(bool blocksErrors)
     {
