@@ -39,7 +39,7 @@ public sealed class Screenshots(Site site)
         await Assert.ThrowsAnyAsync<Exception>(() => pool.RunAsync(() => Routes.PlanAsync("van 4", 0)));
         await shop.KillAsync("jobs2");
 
-        string images = FindImages();
+        string images = Path.Combine(Tree.Root, "docs", "images");
         Look desktop = new(1080, 760);
         Look phone = Look.Phone with { Density = 2 };
         await SaveAsync(shop, "overview", desktop, Path.Combine(images, "dashboard-light.png"));
@@ -68,13 +68,4 @@ public sealed class Screenshots(Site site)
             look: look,
             shop: shop
         );
-
-    /// <summary>Finds the folder docs/images of the checkout that the tests were built from.</summary>
-    private static string FindImages()
-    {
-        string? folder = AppContext.BaseDirectory;
-        while (folder is not null && !File.Exists(Path.Combine(folder, "Paxtor.slnx")))
-            folder = Path.GetDirectoryName(folder);
-        return Directory.CreateDirectory(Path.Combine(folder!, "docs", "images")).FullName;
-    }
 }

@@ -5,7 +5,7 @@ namespace Paxtor.Formats.Tests;
 /// <summary>What a release has left of a cluster. <c>write-fixtures.sh</c> writes it.</summary>
 public sealed record Fixture(string Release, int Voters = 1)
 {
-    private static readonly string Tests = Path.Combine(FindRoot(), "tests");
+    private static readonly string Tests = Path.Combine(Tree.Root, "tests");
 
     private static readonly string[] All =
     [
@@ -42,13 +42,5 @@ public sealed record Fixture(string Release, int Voters = 1)
     {
         DataArchive.Unpack(this[DataArchive.FileName], folder.Path);
         return [.. Enumerable.Range(1, Voters).Select(i => folder[$"n{i}"])];
-    }
-
-    private static string FindRoot()
-    {
-        string? folder = AppContext.BaseDirectory;
-        while (folder is not null && !File.Exists(Path.Combine(folder, "Paxtor.slnx")))
-            folder = Path.GetDirectoryName(folder);
-        return folder ?? throw new InvalidOperationException("The tests must run inside the repository.");
     }
 }

@@ -19,7 +19,7 @@ internal sealed partial class Sample : IDisposable
     {
         // tests/Paxtor.Cli/bin/CONFIGURATION/FRAMEWORK
         DirectoryInfo output = new(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
-        string program = Path.Combine(SamplesOf(output), name, "bin", output.Parent!.Name, output.Name, name);
+        string program = Path.Combine(Tree.Root, "samples", name, "bin", output.Parent!.Name, output.Name, name);
         Assert.True(File.Exists(program), program);
         return ChildProcess.Start(program, arguments, info =>
         {
@@ -89,17 +89,6 @@ internal sealed partial class Sample : IDisposable
                 return line;
             lines.Add(line);
         }
-    }
-
-    private static string SamplesOf(DirectoryInfo output)
-    {
-        DirectoryInfo? root = output;
-        while (root is not null && !File.Exists(Path.Combine(root.FullName, "Paxtor.slnx")))
-            root = root.Parent;
-        return Path.Combine(
-            root?.FullName ?? throw new InvalidOperationException("The tests do not run inside a checkout."),
-            "samples"
-        );
     }
 
     [GeneratedRegex(@"(?<=(?:127\.0\.0\.1|localhost):)\d+")]

@@ -23,17 +23,9 @@ public sealed class GoldenTests
                 """
             )
             .Generated["Shop_ICart.g.cs"];
-        string file = Path.Combine(Root(), "tests/Paxtor.Generators/Golden/Shop_ICart.txt");
+        string file = Path.Combine(Tree.Root, "tests/Paxtor.Generators/Golden/Shop_ICart.txt");
         if (Environment.GetEnvironmentVariable("PAXTOR_ACCEPT_GOLDEN") == "1")
             File.WriteAllText(file, actual);
         Assert.Equal(File.ReadAllText(file), actual);
-    }
-
-    private static string Root()
-    {
-        string? folder = AppContext.BaseDirectory;
-        while (folder is not null && !File.Exists(Path.Combine(folder, "Paxtor.slnx")))
-            folder = Path.GetDirectoryName(folder);
-        return folder ?? throw new InvalidOperationException("The tests do not run inside a checkout.");
     }
 }

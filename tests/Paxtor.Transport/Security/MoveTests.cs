@@ -86,7 +86,7 @@ public sealed class MoveTests : IDisposable
     private static TestNode Node(string name, params ClusterSecret[] secrets) =>
         new(
             name,
-            static o => TestNode.WithoutPings(o) with { HandshakeTimeout = Wait.Limit },
+            static o => o with { HandshakeTimeout = Wait.Limit },
             TransportSecurity.FromSecrets(secrets)
         );
 

@@ -112,7 +112,7 @@ public sealed partial class TelemetryTests
         );
 
         // Those of pools are held to the guide by the tests of the pool, which is a library of its own.
-        string guide = Read("docs/observability.md");
+        string guide = Tree.Read("docs/observability.md");
         Assert.Equal(
             published.Keys.Order(StringComparer.Ordinal),
             Named()
@@ -125,7 +125,7 @@ public sealed partial class TelemetryTests
 
         // As Prometheus names them: dots are underscores, units and "total" are appended.
         string[] known = [.. published.Keys.Select(static n => n.Replace('.', '_'))];
-        JsonElement dashboard = JsonDocument.Parse(Read("docs/dashboards/paxtor.json")).RootElement;
+        JsonElement dashboard = JsonDocument.Parse(Tree.Read("docs/dashboards/paxtor.json")).RootElement;
         string[] queries =
         [
             .. dashboard
@@ -141,14 +141,6 @@ public sealed partial class TelemetryTests
                 Assert.Contains(known, k => m.Value == k || m.Value.StartsWith(k + "_", StringComparison.Ordinal))
             )
         );
-    }
-
-    private static string Read(string path)
-    {
-        string? folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder!, "Paxtor.slnx")))
-            folder = Path.GetDirectoryName(folder);
-        return File.ReadAllText(Path.Combine(folder!, path));
     }
 
     [GeneratedRegex(@"^\| `(paxtor\.[a-z_.]+)`", RegexOptions.Multiline)]
