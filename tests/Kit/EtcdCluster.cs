@@ -12,13 +12,7 @@ public class EtcdCluster : IDisposable
         [
             .. Enumerable
                 .Range(1, members)
-                .Select(i => new EtcdMember(
-                    $"m{i}",
-                    folder[$"m{i}"],
-                    OwnPorts.Take(),
-                    OwnPorts.Take(),
-                    arguments
-                )
+                .Select(i => new EtcdMember($"m{i}", folder[$"m{i}"], OwnPorts.Take(), OwnPorts.Take(), arguments)
                 {
                     Scheme = scheme,
                 }),

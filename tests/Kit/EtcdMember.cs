@@ -4,13 +4,8 @@ using System.Text;
 namespace Paxtor.Tests;
 
 /// <summary>A real etcd process on the loopback address.</summary>
-public sealed class EtcdMember(
-    string name,
-    string directory,
-    int clientPort,
-    int peerPort,
-    IReadOnlyList<string> more
-) : IDisposable
+public sealed class EtcdMember(string name, string directory, int clientPort, int peerPort, IReadOnlyList<string> more)
+    : IDisposable
 {
     private readonly StringBuilder output = new();
     private Process? process;
@@ -118,10 +113,7 @@ public sealed class EtcdMember(
         Signal(Signals.SIGSTOP);
         if (
             process is { HasExited: false } running
-            && !SpinWait.SpinUntil(
-                () => Directory.GetDirectories($"/proc/{running.Id}/task").All(Stands),
-                Wait.Limit
-            )
+            && !SpinWait.SpinUntil(() => Directory.GetDirectories($"/proc/{running.Id}/task").All(Stands), Wait.Limit)
         )
             throw new InvalidOperationException("etcd does not stop.");
     }

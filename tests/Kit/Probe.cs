@@ -6,7 +6,9 @@ public static class Probe
     /// <summary>Asks until the answer is 200.</summary>
     /// <returns>The text of the answer.</returns>
     public static async Task<string> UntilOkAsync(HttpClient http, string path) =>
-        (await Wait.ForAsync(() => AskAsync(http, path), static a => a.IsOk, $"200 from {http.BaseAddress}{path}")).Text;
+        (
+            await Wait.ForAsync(() => AskAsync(http, path), static a => a.IsOk, $"200 from {http.BaseAddress}{path}")
+        ).Text;
 
     /// <summary>Asks until the answer has a text.</summary>
     public static Task UntilSaysAsync(HttpClient http, string path, string part) =>

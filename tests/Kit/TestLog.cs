@@ -45,7 +45,9 @@ public sealed class TestLog(LogLevel least = LogLevel.Information) : ILoggerFact
                 eventId.Name,
                 $"{logLevel}: {formatter(state, exception)} {exception}",
                 // Generated log methods reuse their state.
-                state is IEnumerable<KeyValuePair<string, object?>> values ? [.. values.Select(static v => v.Value)] : []
+                state is IEnumerable<KeyValuePair<string, object?>> values
+                    ? [.. values.Select(static v => v.Value)]
+                    : []
             )
         );
 

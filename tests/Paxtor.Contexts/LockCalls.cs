@@ -30,9 +30,13 @@ internal static class LockCalls
         Release(caller.Call("ILocks.LockAsync", () => locks.LockAsync("a")).Handle);
         Release(caller.Call("ILocks.LockAllAsync", () => locks.LockAllAsync(["a", "b"])).Handle);
         Release(caller.Call("LockExtensions.AcquireAsync", () => locks.AcquireAsync("a", LockMode.Shared)));
-        Release(caller.Call("LockExtensions.TryAcquireAsync", () => locks.TryAcquireAsync("a", LockMode.Shared, Wait.Limit)));
+        Release(
+            caller.Call("LockExtensions.TryAcquireAsync", () => locks.TryAcquireAsync("a", LockMode.Shared, Wait.Limit))
+        );
         Release(caller.Call("LockExtensions.AcquireAllAsync", () => locks.AcquireAllAsync(["a", "b"])));
-        Release(caller.Call("LockExtensions.TryAcquireAllAsync", () => locks.TryAcquireAllAsync(["a", "b"], Wait.Limit)));
+        Release(
+            caller.Call("LockExtensions.TryAcquireAllAsync", () => locks.TryAcquireAllAsync(["a", "b"], Wait.Limit))
+        );
         caller.Call("ILocks.WhereIsAsync", () => locks.WhereIsAsync("a"));
         caller.Call("ILocks.GetQueueAsync", () => locks.GetQueueAsync("a"));
         LockHandle first = caller.Call("LockExtensions.AcquireAsync", Upgradeable);

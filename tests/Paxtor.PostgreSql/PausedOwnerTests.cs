@@ -85,14 +85,20 @@ public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
                 Name = $"n{number}@127.0.0.1",
                 Quorum = { voters[0], voters[1] },
                 DataDirectory = data[$"{number}"],
-RequestTimeout = TestOptions.RequestTimeout,
-SessionTimeToLive = TestOptions.SessionTimeToLive,
+                RequestTimeout = TestOptions.RequestTimeout,
+                SessionTimeToLive = TestOptions.SessionTimeToLive,
             }
         );
 
     private ChildProcess Start(string name)
     {
-        ChildProcess owner = ChildProcess.Start("LockWorker", $"{name}@127.0.0.1", string.Join(',', voters), "counter", "3");
+        ChildProcess owner = ChildProcess.Start(
+            "LockWorker",
+            $"{name}@127.0.0.1",
+            string.Join(',', voters),
+            "counter",
+            "3"
+        );
         owners.Add(owner);
         return owner;
     }

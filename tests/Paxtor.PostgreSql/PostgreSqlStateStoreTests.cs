@@ -95,10 +95,13 @@ public sealed class PostgreSqlStateStoreTests(PostgreSqlServer server)
 
     private static Task<PaxtorNode> StartAsync(NpgsqlDataSource source, string data)
     {
-        PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, DataDirectory = data,
-RequestTimeout = TestOptions.RequestTimeout,
-SessionTimeToLive = TestOptions.SessionTimeToLive,
-};
+        PaxtorOptions options = new()
+        {
+            Quorum = { PaxtorOptions.SingleQuorum },
+            DataDirectory = data,
+            RequestTimeout = TestOptions.RequestTimeout,
+            SessionTimeToLive = TestOptions.SessionTimeToLive,
+        };
         options.Processes.Add<Cart>(o => o.StateStore = new PostgreSqlStateStore(source));
         return PaxtorNode.StartAsync(options);
     }

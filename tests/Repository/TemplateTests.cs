@@ -115,8 +115,12 @@ public sealed partial class TemplateTests(PackedPackages packages)
                 return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
             },
             static e =>
-                e is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }
-                    or HttpRequestException { StatusCode: HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout }
+                e
+                    is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError }
+                        or HttpRequestException
+                        {
+                            StatusCode: HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout
+                        }
         );
 
     [GeneratedRegex(@"(?<=const int first\w*Port = )\d+")]

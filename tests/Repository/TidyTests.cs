@@ -142,7 +142,9 @@ public sealed partial class TidyTests
     [GeneratedRegex(@"Thread\.Sleep\(|Task\.Delay\([0-9T]|Skip\s*=\s*""")]
     private static partial Regex Sleep();
 
-    [GeneratedRegex(@"EntryPoint = ""kill""|\b(extern|partial) int kill\(|\bTestTimeout\s*=|\.CreateTempSubdirectory\(")]
+    [GeneratedRegex(
+        @"EntryPoint = ""kill""|\b(extern|partial) int kill\(|\bTestTimeout\s*=|\.CreateTempSubdirectory\("
+    )]
     private static partial Regex OwnTool();
 
     [GeneratedRegex(@"catch\s*(\(Exception[^)]*\))?\s*\{\s*\}")]

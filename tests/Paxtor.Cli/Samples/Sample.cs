@@ -33,7 +33,7 @@ internal sealed partial class Sample : IDisposable
     /// </summary>
     public ChildProcess StartProfile(string name, string profile)
     {
-        string project = Path.Combine(SamplesOf(new DirectoryInfo(AppContext.BaseDirectory)), name);
+        string project = Path.Combine(Tree.Root, "samples", name);
         using JsonDocument settings = JsonDocument.Parse(
             File.ReadAllText(Path.Combine(project, "Properties", "launchSettings.json"))
         );

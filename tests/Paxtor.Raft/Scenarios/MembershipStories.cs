@@ -181,7 +181,7 @@ public sealed class MembershipStories
         story.Isolate(3);
         story.Pass(2 * Story.ElectionTimeout);
         ulong[] goal = [1, 3, 4];
-        Assert.Equal(new RaftMembershipStep(Wait, 3), story[1].NextStep(goal));
+        Assert.Equal(new RaftMembershipStep(RaftMembershipAction.Wait, 3), story[1].NextStep(goal));
         Assert.Equal(new RaftMembershipStep(Promote, 4), story[1].NextStep(goal, force: true));
         story.Heal();
         story.Members.Reach(goal, ticks: 10 * Story.ElectionTimeout);

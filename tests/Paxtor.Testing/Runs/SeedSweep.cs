@@ -54,9 +54,7 @@ internal sealed class SeedSweep
         int first = Setting("PAXTOR_SIM_FIRST") ?? 1;
         long began = Stopwatch.GetTimestamp();
         int seeds = Setting("PAXTOR_SIM_SEEDS") ?? TestOptions.Scale((count + 3) / 4, count);
-        SeedSweep sweep = Run(first, seeds, Setting("PAXTOR_SIM_FAILURES") ?? 5, seed =>
-            execute(seed, null)
-        );
+        SeedSweep sweep = Run(first, seeds, Setting("PAXTOR_SIM_FAILURES") ?? 5, seed => execute(seed, null));
         TimeSpan took = Stopwatch.GetElapsedTime(began);
         Console.WriteLine(
             $"sim: {sweep.Done} {what}seeds from {first}, {sweep.Events} events, {sweep.VirtualTime.TotalHours:F1} h virtual time in {took.TotalSeconds:F0} s; {sweep.Counts}"

@@ -84,11 +84,7 @@ public sealed class MoveTests : IDisposable
     }
 
     private static TestNode Node(string name, params ClusterSecret[] secrets) =>
-        new(
-            name,
-            static o => o with { HandshakeTimeout = Wait.Limit },
-            TransportSecurity.FromSecrets(secrets)
-        );
+        new(name, static o => o with { HandshakeTimeout = Wait.Limit }, TransportSecurity.FromSecrets(secrets));
 
     /// <summary>Leaves a node with one secret, and waits until its loop knows.</summary>
     private static async Task UseAsync(TestNode node, ClusterSecret secret)

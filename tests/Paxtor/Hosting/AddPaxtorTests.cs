@@ -120,9 +120,7 @@ public sealed class AddPaxtorTests
         await using LockHandle there = await host
             .Services.GetRequiredKeyedService<ILocks>("stock")
             .AcquireAsync("k", Wait.Limit);
-        await using LockHandle unnamed = await host
-            .Services.GetRequiredService<ILocks>()
-            .AcquireAsync("k", Wait.Limit);
+        await using LockHandle unnamed = await host.Services.GetRequiredService<ILocks>().AcquireAsync("k", Wait.Limit);
         Assert.Equal("stock@localhost", host.Services.GetRequiredKeyedService<PaxtorNode>("stock").Name);
         Assert.Equal(
             "orders",
@@ -154,9 +152,7 @@ public sealed class AddPaxtorTests
         });
         using IHost host = builder.Build();
         await host.StartAsync();
-        await using LockHandle held = await host
-            .Services.GetRequiredService<ILocks>()
-            .AcquireAsync("k", Wait.Limit);
+        await using LockHandle held = await host.Services.GetRequiredService<ILocks>().AcquireAsync("k", Wait.Limit);
         Assert.True(held.IsHeld);
         await host.StopAsync();
     }

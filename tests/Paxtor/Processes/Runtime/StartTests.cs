@@ -59,9 +59,7 @@ public sealed class StartTests
                 return Task.CompletedTask;
             }
         );
-        Assert.All(await errors.Task.WaitAsync(Wait.Limit), static e =>
-            Assert.IsType<ArgumentOutOfRangeException>(e)
-        );
+        Assert.All(await errors.Task.WaitAsync(Wait.Limit), static e => Assert.IsType<ArgumentOutOfRangeException>(e));
     }
 
     [Fact]
