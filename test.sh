@@ -14,7 +14,7 @@ cd "$(dirname "$0")" || exit 1
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 # The tests by name: that of their folder, without "Paxtor." before it. Those that take longest start first.
-names=(Cli Bugs Pool Paxtor Repository Quorum Testing Dashboard Etcd)
+names=(Cli Bugs Pool Paxtor Repository Testing Etcd Dashboard Quorum Transport Generators PostgreSql Raft)
 declare -A project=([Bugs]='' [Format]='' [Lint]='')
 for file in tests/*/*.Tests.*proj; do
     name=$(basename "$(dirname "$file")")
@@ -82,6 +82,8 @@ if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
     needs[Cli]+=' git ip:iproute2'
     needs[Repository]+=" ${needs[Lint]}"
 fi
+[ "$mode" != --quick ] || needs[Quorum]=
+if command -v chromium-browser google-chrome >/dev/null; then needs[Dashboard]=${needs[Dashboard]#chromium }; fi
 [ ! -e .git ] || { needs[Lint]+=' git'; needs[Repository]+=' git'; }
 
 # missing: the packages that the chosen tests need and this machine lacks.
@@ -129,7 +131,7 @@ build() {
 
 # format: whether all C# is formatted.
 format() {
-    dotnet tool restore >/dev/null && dotnet csharpier check . && echo "Total: 1, Errors: 0, Failed: 0" && return
+    dotnet tool restore >/dev/null && nice -n 5 dotnet csharpier check . && echo "Total: 1, Errors: 0, Failed: 0" && return
     echo "Not all files are formatted. Run: dotnet csharpier format ."
     echo "Total: 1, Errors: 0, Failed: 1"
     return 1
@@ -141,8 +143,11 @@ processor=0
 declare -A running=() began=()
 # timed FILE COMMAND...: runs the command, and writes the processor time of it and its children to the file.
 timed() {
-    trap 'kill $! 2>/dev/null; wait; exit 143' TERM
-    "${@:2}" &
+    # In a process group of its own, so that an interrupted run also ends the servers of its tests, even paused ones.
+    trap 'kill -TERM -- -$! 2>/dev/null; kill -CONT -- -$! 2>/dev/null; wait; exit 143' TERM HUP
+    set -m
+    "${@:2}" </dev/null &
+    set +m
     wait $!
     local code=$?
     times >"$1"
@@ -193,9 +198,9 @@ echo "built in $SECONDS s"
 SECONDS=0
 # Tests are too short to profit from profile-guided code, and idle threads that spin take the processor from others.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-# One more than there are processors, since some of them only wait.
+# Two more than there are processors, since some of them only wait.
 for name in "${chosen[@]}"; do
-    [ ${#running[@]} -le "$(nproc)" ] || finish
+    [ ${#running[@]} -le $(($(nproc) + 1)) ] || finish
     start "$name"
 done
 while [ ${#running[@]} -gt 0 ]; do finish; done

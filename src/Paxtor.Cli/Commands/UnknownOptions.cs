@@ -23,9 +23,14 @@ internal static class UnknownOptions
             path.SelectMany(static c => c.Children.OfType<ArgumentResult>()).SelectMany(OwnWords),
             ReferenceEqualityComparer.Instance
         );
-        Token? unknown = parsed
-            .Tokens.TakeWhile(static t => t.Type != TokenType.DoubleDash)
-            .FirstOrDefault(t => positional.Contains(t) && LooksLikeOption(t.Value, parsed.CommandResult.Command));
+        Token[] words =
+        [
+            .. parsed.Tokens.TakeWhile(static t => t.Type != TokenType.DoubleDash).Where(positional.Contains),
+        ];
+        // In `paxtor lock "$key" -- command`, the one word can only be the key, whatever it looks like.
+        if (path is [_, { Command.Name: "lock" }] && words.Length == 1)
+            return null;
+        Token? unknown = words.FirstOrDefault(t => LooksLikeOption(t.Value, parsed.CommandResult.Command));
         if (unknown is null)
             return null;
         string name = string.Join(' ', path.Skip(1).Select(static c => c.Command.Name));
@@ -37,13 +42,14 @@ internal static class UnknownOptions
         result.Argument.Name == CommandWords.Name ? result.Tokens.Take(1) : result.Tokens;
 
     /// <summary>
-    /// Matches <c>--name</c>, <c>-x</c>, <c>-x4</c>, and a long option that lacks a dash. Other words with one dash are
-    /// data: a negative number, or a random key in Base64url.
+    /// Matches <c>--name</c>, <c>-x</c>, <c>-x4</c>, and a long option that lacks a dash. Other words are data: a
+    /// negative number, or a random key in Base64url.
     /// </summary>
     private static bool LooksLikeOption(string word, Command command) =>
         word switch
         {
-            ['-', '-', ..] => word.TrimStart('-') is [var first, ..] && char.IsLetter(first),
+            ['-', '-', ..] => word.Split('=')[0].Replace("-", "") is { Length: > 0 } name
+                && name.All(char.IsAsciiLetterLower),
             ['-', var letter, .. var rest] when char.IsLetter(letter) => rest.All(char.IsAsciiDigit)
                 || command.Options.Any(o => o.Aliases.Append(o.Name).Contains("-" + word.Split('=')[0])),
             _ => false,
