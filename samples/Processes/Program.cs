@@ -10,7 +10,9 @@ await using PaxtorNode node = await PaxtorNode.StartAsync(options);
 IProcesses processes = node.Processes;
 
 // The spec could be started on any node that declares the class: new StartOptions { Node = "n2@n2.example" }.
-Pid pid = await processes.StartAsync(ProcessSpec.For<Account>("Ada", 100m), new StartOptions { Name = "ada" });
+// This start waits for the node's quorum and for a lock, so it gets more than the default 5 s.
+StartOptions start = new() { Name = "ada", Timeout = TimeSpan.FromMinutes(1) };
+Pid pid = await processes.StartAsync(ProcessSpec.For<Account>("Ada", 100m), start);
 IAccount account = processes.Get<IAccount>(pid);
 
 // A hundred callers at once; the process handles one message at a time, so no lock is needed in it.

@@ -1,6 +1,11 @@
 namespace Paxtor.Cli.Tests.Samples;
 
-/// <summary>The samples that run to their end by themselves.</summary>
+/// <summary>
+/// The samples that run to their end by themselves. They use the product's default time-outs of 5 s, and compile their
+/// code within them, so they do not run beside the dozens of processes of the other tests.
+/// </summary>
+[CollectionDefinition(nameof(SmallSampleTests), DisableParallelization = true)]
+[Collection(nameof(SmallSampleTests))]
 public sealed class SmallSampleTests
 {
     [Theory]
