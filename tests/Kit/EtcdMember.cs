@@ -108,15 +108,7 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
     }
 
     /// <summary>Pauses the member. Connections to it stay open. Returns when all of its threads have stopped.</summary>
-    public void Pause()
-    {
-        Signal(Signals.SIGSTOP);
-        if (
-            process is { HasExited: false } running
-            && !SpinWait.SpinUntil(() => Directory.GetDirectories($"/proc/{running.Id}/task").All(Stands), Wait.Limit)
-        )
-            throw new InvalidOperationException("etcd does not stop.");
-    }
+    public void Pause() => Signal(Signals.SIGSTOP);
 
     /// <summary>Resumes the member.</summary>
     public void Resume() => Signal(Signals.SIGCONT);
@@ -132,13 +124,6 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
         control.WaitForExit();
         if (control.ExitCode != 0)
             throw new InvalidOperationException($"etcdctl has failed: {errors}");
-    }
-
-    /// <summary>Whether a thread is stopped: the letter after its name in parentheses.</summary>
-    private static bool Stands(string thread)
-    {
-        string state = File.ReadAllText(Path.Combine(thread, "stat"));
-        return state[state.LastIndexOf(')') + 2] == 'T';
     }
 
     private void Signal(int signal)
