@@ -198,9 +198,9 @@ echo "built in $SECONDS s"
 SECONDS=0
 # Tests are too short to profit from profile-guided code, and idle threads that spin take the processor from others.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-# Two more than there are processors, since some of them only wait.
+# One more than there are processors, since some of them only wait.
 for name in "${chosen[@]}"; do
-    [ ${#running[@]} -le $(($(nproc) + 1)) ] || finish
+    [ ${#running[@]} -le "$(nproc)" ] || finish
     start "$name"
 done
 while [ ${#running[@]} -gt 0 ]; do finish; done
