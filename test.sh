@@ -144,7 +144,7 @@ declare -A running=() began=()
 # timed FILE COMMAND...: runs the command, and writes the processor time of it and its children to the file.
 timed() {
     # In a process group of its own, so that an interrupted run also ends the servers of its tests, even paused ones.
-    trap 'kill -TERM -- -$! 2>/dev/null; kill -CONT -- -$! 2>/dev/null; wait; exit 143' TERM HUP
+    trap 'kill -TERM -- -$! 2>/dev/null; kill -CONT -- -$! 2>/dev/null; wait; exit 143' INT TERM HUP
     set -m
     "${@:2}" </dev/null &
     set +m
