@@ -66,7 +66,7 @@ public sealed partial class TidyTests
         Assert.Empty(found);
     }
 
-    /// <summary>The kit has Signals, Wait.Limit and TempFolder. The workers are programs, which do not use it.</summary>
+    /// <summary>The kit has Signals, Wait.Limit and TempFolder. The worker programs do not use it.</summary>
     [Fact]
     public void Tests_UseTheKit() =>
         Assert.DoesNotContain(Grep("tests", OwnTool()), static f =>

@@ -26,7 +26,10 @@ for file in "${files[@]}"; do
             scripts+=("$file")
             [[ $file == tests/* ]] || typed+=("$file")
             ;;
-        *) if IFS= read -r -n 80 first <"$file" && [[ $first =~ ^#!.*[/\ ](ba|da)?sh($|\ ) ]]; then shell+=("$file"); fi ;;
+        *)
+            IFS= read -r -n 80 first <"$file"
+            [[ ! $first =~ ^#!.*[/\ ](ba|da)?sh($|\ ) ]] || shell+=("$file")
+            ;;
     esac
 done
 

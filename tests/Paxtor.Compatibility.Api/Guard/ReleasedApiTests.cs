@@ -37,7 +37,7 @@ public sealed class ReleasedApiTests
             Assert.True(
                 Convert.ToHexStringLower(SHA256.HashData(text)) == recorded[0],
                 $"{recorded[1]} was edited. Restore it: only tests/freeze-release.sh writes it. "
-                    + "New members go into PublicAPI.Unshipped.txt, by tests/accept-api.sh; new commands into added.txt."
+                    + "Additions go into PublicAPI.Unshipped.txt or added.txt (docs/compatibility.md)."
             );
         });
 
