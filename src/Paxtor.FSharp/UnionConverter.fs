@@ -66,7 +66,8 @@ type internal UnionConverter<'Union>() =
                 if count < fields.Length then
                     fields[count] <- JsonSerializer.Deserialize(&reader, types[tag][count], options)
                 else
-                    reader.Skip()
+                    let name = $"{cases[tag].Name}[{count}]"
+                    global.Paxtor.Serialization.DroppedProperties.Skip(&reader, typeof<'Union>, name)
 
                 count <- count + 1
 

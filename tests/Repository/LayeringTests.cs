@@ -67,6 +67,7 @@ public sealed partial class LayeringTests
         "Loop",
         "Pools",
         "Keys",
+        "Serialization",
         "Store",
         "State",
         "Sessions",
@@ -107,7 +108,6 @@ public sealed partial class LayeringTests
     /// </summary>
     private static readonly string[] UpwardUses =
     [
-        "DurableState -> IPayloadSerializer",
         "IClusterNames -> INames",
         "IClusterNames -> NameTenure",
         "LockRegistry -> IProcessRegistry",
@@ -119,7 +119,6 @@ public sealed partial class LayeringTests
         "ProcessFactory -> NameTenure",
         "ProcessOptions -> NameOptions",
         "ProcessRuntime -> PaxtorNode",
-        "StateReader -> IPayloadSerializer",
     ];
 
     /// <summary>

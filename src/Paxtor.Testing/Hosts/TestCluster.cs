@@ -188,6 +188,7 @@ public sealed class TestCluster : IAsyncDisposable
         options.Secret = options.SecretFile = null;
         options.CertificateFile = options.CertificateKeyFile = options.AuthorityFile = options.RevocationFile = null;
         options.SessionWitness = false;
+        options.Processes.VerifyRoundTrips ??= true;
         // In production the program ends. Here that would end the tests.
         options.OnFatal ??= static _ => { };
     }

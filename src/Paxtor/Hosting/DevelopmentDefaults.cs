@@ -15,11 +15,10 @@ internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environ
 
     public void PostConfigure(string? optionsName, PaxtorOptions options)
     {
-        if (
-            !string.Equals(optionsName, name, StringComparison.Ordinal)
-            || environment?.IsDevelopment() != true
-            || options.Engine is not null
-        )
+        if (!string.Equals(optionsName, name, StringComparison.Ordinal) || environment?.IsDevelopment() != true)
+            return;
+        options.Processes.VerifyRoundTrips ??= true;
+        if (options.Engine is not null)
             return;
         if (SettingText.Split(options.Quorum).Length == 0)
             options.QuorumOrigin = new SettingOrigin([PaxtorOptions.SingleQuorum], "the defaults for Development").Fill(

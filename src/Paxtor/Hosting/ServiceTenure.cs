@@ -110,7 +110,7 @@ internal sealed class ServiceTenure(
                     type,
                     BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.DoNotWrapExceptions,
                     binder: null,
-                    [owner, node.Node.ProcessRuntime.Serializer],
+                    [owner, node.Node.ProcessRuntime.States],
                     CultureInfo.InvariantCulture
                 )!,
             ];

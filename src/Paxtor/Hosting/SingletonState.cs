@@ -25,6 +25,9 @@ internal sealed class SingletonState(
     public Action? OnOver { get; set; }
 
     /// <inheritdoc/>
+    public LockKey Key => hold.Key;
+
+    /// <inheritdoc/>
     public bool NeedsOpen => false;
 
     /// <inheritdoc/>

@@ -21,6 +21,14 @@ public sealed class ProcessOptions
     /// </summary>
     public bool CopyLocalMessages { get; set; }
 
+    /// <summary>
+    /// Whether a value that is saved or sent is first read back, and refused if the copy differs. True verifies every
+    /// value; it is the default in the Development environment and in a test cluster. False verifies none, so data may
+    /// be lost. Default null: values with a part that JSON is known to lose, the first 100 saves of each type, and
+    /// further saves up to 1 MiB a second. Messages are verified only with <see cref="JsonPayloadSerializer"/>.
+    /// </summary>
+    public bool? VerifyRoundTrips { get; set; }
+
     /// <summary>The declared classes in their order, with the options of processes that are started by a key.</summary>
     internal IReadOnlyDictionary<Type, NameOptions> Classes => classes;
 

@@ -1,4 +1,3 @@
-using Paxtor.Foundation.Wire;
 using Paxtor.State;
 
 namespace Paxtor;
@@ -19,7 +18,7 @@ namespace Paxtor;
 public sealed class DurableState<T>
 {
     private readonly IStateOwner? owner;
-    private readonly IPayloadSerializer? serializer;
+    private readonly StateSerializer? serializer;
     private volatile Saved? saved;
     private int isSaving;
 
@@ -31,12 +30,12 @@ public sealed class DurableState<T>
     public DurableState(T value) => saved = new Saved(value);
 
     /// <exception cref="ContractException">The stored state cannot be read.</exception>
-    internal DurableState(IStateOwner owner, IPayloadSerializer serializer)
+    internal DurableState(IStateOwner owner, StateSerializer serializer)
     {
         this.owner = owner;
         this.serializer = serializer;
         if (owner.TakeValue() is { } value)
-            saved = new Saved(StateReader<T>.Read(serializer, value.Span, owner.Version, owner.ClassVersion));
+            saved = new Saved(serializer.Read<T>(owner, value.Span));
     }
 
     /// <summary>
@@ -60,6 +59,9 @@ public sealed class DurableState<T>
     /// </exception>
     /// <exception cref="LimitReachedException">
     /// The state is larger than <see cref="NameOptions.MaxStateBytes"/>, or the store is full. Nothing is saved.
+    /// </exception>
+    /// <exception cref="ContractException">
+    /// The state would not be read back as it is. The message names the member. Nothing is saved.
     /// </exception>
     /// <exception cref="AccessDeniedException">
     /// The credential of the node does not allow it, or the leader is a voter with an older version. Nothing is saved.
@@ -101,7 +103,7 @@ public sealed class DurableState<T>
         {
             if (owner is not null)
                 await owner
-                    .SaveAsync(next is null ? (ReadOnlyMemory<byte>?)null : Write(next.Value), reminder)
+                    .SaveAsync(next is null ? (ReadOnlyMemory<byte>?)null : serializer!.Write(owner, next.Value), reminder)
                     .ConfigureAwait(OwnContext.IsCurrent);
             saved = next;
         }
@@ -109,13 +111,6 @@ public sealed class DurableState<T>
         {
             Volatile.Write(ref isSaving, 0);
         }
-    }
-
-    private ReadOnlyMemory<byte> Write(T value)
-    {
-        ProtoWriter writer = new(256);
-        serializer!.Serialize(writer, value);
-        return writer.WrittenMemory;
     }
 
     private sealed class Saved(T value)

@@ -3,6 +3,9 @@ namespace Paxtor.State;
 /// <summary>The owner of a durable state: a named process, or a cluster singleton while it runs. Thread-safe.</summary>
 internal interface IStateOwner
 {
+    /// <summary>The key of the name or singleton.</summary>
+    LockKey Key { get; }
+
     /// <summary>Whether <see cref="OpenAsync"/> must be called before the state is read.</summary>
     bool NeedsOpen { get; }
 

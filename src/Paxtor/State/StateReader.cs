@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.ExceptionServices;
+using Paxtor.Serialization;
 
 namespace Paxtor.State;
 
@@ -11,7 +12,8 @@ internal abstract class StateReader
         IPayloadSerializer serializer,
         ReadOnlySpan<byte> state,
         int version,
-        int typeVersion
+        int typeVersion,
+        List<string>? dropped
     );
 
     /// <summary>Checks that a state type and its older ones can be stored.</summary>
@@ -54,19 +56,20 @@ internal sealed class StateReader<T> : StateReader
     /// The version of the type. A state with the same version may have no property that the type does not know, such as
     /// one that was renamed. The next save would drop it.
     /// </param>
-    public static T Read(IPayloadSerializer serializer, ReadOnlySpan<byte> state, int version, int typeVersion)
+    /// <param name="dropped">Receives the name and value of everything that is stored and was not read.</param>
+    public static T Read(IPayloadSerializer serializer, ReadOnlySpan<byte> state, int version, int typeVersion, List<string>? dropped = null)
     {
         if (From is not { } from || version > from.LastVersion)
         {
             T? read =
-                version >= typeVersion && serializer is IStrictSerializer strict
-                    ? strict.DeserializeStrict<T>(state)
+                serializer is IJsonSerializer json
+                    ? json.ReadState<T>(state, isStrict: version >= typeVersion, dropped ?? [])
                     : serializer.Deserialize<T>(state);
             return read ?? throw new ContractException("The stored state is null.");
         }
 
         StateReader old = (StateReader)Activator.CreateInstance(typeof(StateReader<>).MakeGenericType(from.Type))!;
-        object value = old.ReadObject(serializer, state, version, from.LastVersion);
+        object value = old.ReadObject(serializer, state, version, from.LastVersion, dropped);
         try
         {
             return (T)FindFrom(typeof(T), from.Type)!.Invoke(null, [value])!;
@@ -82,6 +85,7 @@ internal sealed class StateReader<T> : StateReader
         IPayloadSerializer serializer,
         ReadOnlySpan<byte> state,
         int version,
-        int typeVersion
-    ) => Read(serializer, state, version, typeVersion)!;
+        int typeVersion,
+        List<string>? dropped
+    ) => Read(serializer, state, version, typeVersion, dropped)!;
 }

@@ -1,20 +1,21 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Paxtor.Foundation.Wire;
 using Paxtor.Processes;
-using Paxtor.State;
+using Paxtor.Serialization;
 
 namespace Paxtor;
 
 /// <summary>
 /// The default serializer, which uses System.Text.Json. It also writes fields, so tuples can be sent. Property names
-/// are unchanged. NaN and infinities are written as text. It refuses types that JSON cannot restore, such as those with
-/// a property without setter and constructor parameter.
+/// are unchanged. NaN and infinities are written as text. It also restores what System.Text.Json writes and does not
+/// read, such as properties with a private setter. Types and values that it cannot restore are refused.
 /// </summary>
-public sealed class JsonPayloadSerializer : IPayloadSerializer, IStrictSerializer
+public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 {
     // One writer for each thread, made for the serializer that used it last. It is taken out while it is in use,
     // because a converter may call the serializer.
@@ -24,6 +25,8 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IStrictSerialize
     private readonly JsonSerializerOptions options;
     private readonly JsonWriterOptions writerOptions;
     private readonly Lazy<JsonSerializerOptions> strictOptions;
+    private readonly Lazy<JsonSerializerOptions> collectingOptions;
+    private readonly ValueComparer comparer;
 
     /// <summary>Makes a serializer with the default settings.</summary>
     public JsonPayloadSerializer()
@@ -53,7 +56,18 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IStrictSerialize
                 [new ExitReasonJsonConverter(), new ProcessRefJsonConverter(this)]
         )
             this.options.Converters.Add(converter);
-        this.options.MakeReadOnly(populateMissingResolver: true);
+        // A converter starts a serialization of its own, which would number references anew.
+        if (options.ReferenceHandler is null)
+            this.options.Converters.Add(new CollectionConverter());
+        this.options.TypeInfoResolver = (
+            options.TypeInfoResolver ?? JsonSerializerOptions.Default.TypeInfoResolver!
+        ).WithAddedModifier(JsonRestorer.Modify);
+        this.options.MakeReadOnly();
+        comparer = new ValueComparer(type =>
+            type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
+            || this.options.Converters.Any(c => c.CanConvert(type))
+        );
+        collectingOptions = new(() => DroppedProperties.Collecting(this.options));
         strictOptions = new(() =>
             new JsonSerializerOptions(this.options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow }
         );
@@ -77,20 +91,52 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IStrictSerialize
     }
 
     /// <inheritdoc/>
+    /// <exception cref="ContractException">The value has a part that would not be read back.</exception>
     public void Serialize<T>(IBufferWriter<byte> writer, T value)
     {
-        Utf8JsonWriter json = Take(writer);
-        JsonSerializer.Serialize(json, value, TypeInfo<T>());
-        json.Flush();
-        // The writer keeps its target until the next use. After an exception it is not kept.
-        spare = (this, json);
+        ProtoWriter bytes = writer as ProtoWriter ?? new ProtoWriter(256);
+        RoundTrip.WriteMessage(this, bytes, value, always: false);
+        if (bytes != writer)
+            writer.Write(bytes.Written);
     }
 
     /// <inheritdoc/>
     public T? Deserialize<T>(ReadOnlySpan<byte> bytes) => JsonSerializer.Deserialize(bytes, TypeInfo<T>());
 
-    T? IStrictSerializer.DeserializeStrict<T>(ReadOnlySpan<byte> bytes)
-        where T : default => JsonSerializer.Deserialize<T>(bytes, strictOptions.Value);
+    ValueComparer IJsonSerializer.Comparer => comparer;
+
+    bool IJsonSerializer.Write<T>(IBufferWriter<byte> writer, T value)
+    {
+        bool outer = Doubt.IsRaised;
+        Doubt.IsRaised = false;
+        Utf8JsonWriter json = Take(writer);
+        JsonSerializer.Serialize(json, value, TypeInfo<T>());
+        json.Flush();
+        // The writer keeps its target until the next use. After an exception it is not kept.
+        spare = (this, json);
+        bool isRaised = Doubt.IsRaised;
+        Doubt.IsRaised = outer;
+        return isRaised;
+    }
+
+    T? IJsonSerializer.ReadState<T>(ReadOnlySpan<byte> bytes, bool isStrict, List<string> dropped)
+        where T : default
+    {
+        T? lenient = isStrict ? default : Deserialize<T>(bytes);
+        using DroppedProperties collected = new();
+        try
+        {
+            T? read = JsonSerializer.Deserialize<T>(bytes, isStrict ? strictOptions.Value : collectingOptions.Value);
+            dropped.AddRange(collected.Describe(options));
+            return isStrict ? read : lenient;
+        }
+        catch (Exception e) when (!isStrict && e is not OutOfMemoryException)
+        {
+            // The state has been read, so it must open.
+            dropped.Add($"possibly some of {Encoding.UTF8.GetString(bytes)} ({e.Message})");
+            return lenient;
+        }
+    }
 
     private Utf8JsonWriter Take(IBufferWriter<byte> writer)
     {

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Paxtor.Serialization;
 
 namespace Paxtor.Processes;
 
@@ -37,6 +38,10 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
         JsonTypeInfo info = Info(plain, path);
         switch (info.Kind)
         {
+            case JsonTypeInfoKind.None when CollectionConverter.Made(info.Converter):
+                foreach (Type inner in plain.GenericTypeArguments)
+                    WalkInner(inner, plain, path);
+                break;
             case JsonTypeInfoKind.None:
                 if (info.Converter.GetType().Name.StartsWith("UnsupportedTypeConverter", StringComparison.Ordinal))
                     throw new ContractException(

@@ -1,5 +1,6 @@
 using System.Buffers;
-using Paxtor.State;
+using Paxtor.Foundation.Wire;
+using Paxtor.Serialization;
 
 namespace Paxtor.Processes;
 
@@ -81,10 +82,14 @@ internal interface IBuiltInPayload<TSelf> : IBuiltInPayload
 /// The application's serializer together with the node's declarations. So code that reads and writes payloads knows
 /// both.
 /// </summary>
-internal sealed class DeclaringSerializer(IPayloadSerializer serializer, ProcessDeclarations declarations)
-    : IPayloadSerializer,
-        IStrictSerializer
+internal sealed class DeclaringSerializer(
+    IPayloadSerializer serializer,
+    bool? verifies,
+    ProcessDeclarations declarations
+) : IPayloadSerializer
 {
+    private readonly IJsonSerializer? json = serializer as IJsonSerializer;
+
     public string Name => serializer.Name;
 
     public ProcessDeclarations Declarations { get; } = declarations;
@@ -95,10 +100,15 @@ internal sealed class DeclaringSerializer(IPayloadSerializer serializer, Process
             serializer.Check(Nullable.GetUnderlyingType(type) ?? type);
     }
 
-    public void Serialize<T>(IBufferWriter<byte> writer, T value) => serializer.Serialize(writer, value);
+    public void Serialize<T>(IBufferWriter<byte> writer, T value)
+    {
+        if (json is null || writer is not ProtoWriter bytes)
+            serializer.Serialize(writer, value);
+        else if (verifies == false)
+            json.Write(bytes, value);
+        else
+            RoundTrip.WriteMessage(json, bytes, value, always: verifies == true);
+    }
 
     public T? Deserialize<T>(ReadOnlySpan<byte> bytes) => serializer.Deserialize<T>(bytes);
-
-    public T? DeserializeStrict<T>(ReadOnlySpan<byte> bytes) =>
-        serializer is IStrictSerializer strict ? strict.DeserializeStrict<T>(bytes) : serializer.Deserialize<T>(bytes);
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
 using Paxtor.State;
 
@@ -19,6 +20,8 @@ internal sealed class ProcessDeclarations
     private readonly ConcurrentDictionary<Type, ContractDefinition> called = new();
     private readonly ConcurrentDictionary<Type, (string Class, NameOptions Names)> byKey = new();
     private readonly FrozenDictionary<Type, string> clients;
+    private readonly IPayloadSerializer plainSerializer;
+    private readonly bool? verifies;
 
     /// <summary>Checks classes and their contracts.</summary>
     /// <param name="options">The classes, and the serializer for types that Paxtor does not write itself.</param>
@@ -26,7 +29,8 @@ internal sealed class ProcessDeclarations
     public ProcessDeclarations(ProcessOptions options)
     {
         clients = options.Clients.ToFrozenDictionary();
-        Serializer = new DeclaringSerializer(options.Serializer, this);
+        (plainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
+        Serializer = new DeclaringSerializer(plainSerializer, verifies, this);
         List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Key, c.Value))];
         byType = declared.ToFrozenDictionary(static d => d.Type);
         byName = DuplicateNames.Refuse(
@@ -62,6 +66,9 @@ internal sealed class ProcessDeclarations
     public IPayloadSerializer Serializer { get; }
 
     public IEnumerable<ProcessDeclaration> All => byType.Values;
+
+    /// <summary>Makes what writes and reads the states of a node.</summary>
+    public StateSerializer ForStates(TimeProvider time, ILogger log) => new(plainSerializer, verifies, time, log);
 
     /// <summary>
     /// Whether the application declares a class of its own. <see cref="Supervisor"/> is always declared. A node that

@@ -94,14 +94,14 @@ internal sealed class ProcessFactory
     {
         try
         {
-            return state.Invoke(owner, cell.Runtime.Serializer);
+            return state.Invoke(owner, cell.Runtime.States);
         }
 #pragma warning disable CA1031 // The application's serializer may throw any exception.
         catch (Exception e)
 #pragma warning restore CA1031
         {
             throw new ContractException(
-                $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) cannot be read by {name}: {e.Message} It is unchanged. Make the type fit again. If it changed on purpose, raise [Process(StateVersion)], which also allows to drop properties, or read the old type by [StateFrom].",
+                $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) cannot be read by {name}: {e.Message} It is unchanged. Make the type fit again. If it changed on purpose, read the old type by [StateFrom]; to drop a property, raise [Process(StateVersion)].",
                 e
             );
         }
@@ -126,7 +126,7 @@ internal sealed class ProcessFactory
                 ? ConstructorInvoker.Create(
                     type.GetConstructor(
                         BindingFlags.Instance | BindingFlags.NonPublic,
-                        [typeof(IStateOwner), typeof(IPayloadSerializer)]
+                        [typeof(IStateOwner), typeof(StateSerializer)]
                     )!
                 )
                 : null;

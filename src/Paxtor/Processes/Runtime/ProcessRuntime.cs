@@ -55,6 +55,7 @@ internal sealed partial class ProcessRuntime
         RunsInline = !scheduler.IsDeterministic;
         Table = new ProcessTable(scheduler.IsDeterministic ? 1 : 8);
         Log = loggers.CreateLogger("Paxtor.Processes");
+        States = declarations.ForStates(scheduler.Time, Log);
         Processes = new NodeProcesses(this, null);
         Signals = new RemoteSignals(this);
     }
@@ -69,6 +70,8 @@ internal sealed partial class ProcessRuntime
     public ProcessDeclarations Declarations { get; }
 
     public IPayloadSerializer Serializer => Declarations.Serializer;
+
+    public State.StateSerializer States { get; }
 
     public ProcessScheduler Scheduler { get; }
 

@@ -1,0 +1,163 @@
+using System.Collections;
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
+
+namespace Paxtor.Serialization;
+
+/// <summary>A field that is part of the value of an object: neither ignored, nor a cache, nor a lock or event.</summary>
+/// <param name="Field">The field.</param>
+/// <param name="Views">The properties whose getter returns the field and computes nothing.</param>
+/// <param name="Readers">The other properties whose getter reads the field.</param>
+internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, PropertyInfo[] Readers)
+{
+    private const BindingFlags Declared =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    /// <summary>The name in the source code.</summary>
+    public string Name => Views.Length > 0 ? Views[0].Name : SourceName(Field);
+
+    /// <summary>Whether other code can read it as it is.</summary>
+    public bool IsVisible => Field.IsPublic || Views.Any(static v => v.GetMethod!.IsPublic);
+
+    /// <summary>Returns the fields of a type and its base types, without the internals of .NET's collections.</summary>
+    public static DataField[] Of(Type type)
+    {
+        List<DataField> all = [];
+        List<PropertyInfo> properties = [];
+        for (Type? t = type; t is not null && !IsLibraryCollection(t); t = t.BaseType)
+        {
+            properties.AddRange(t.GetProperties(Declared).Where(IsReadable));
+            all.AddRange(
+                t.GetFields(Declared)
+                    .Where(static f => !IsPlumbing(f.FieldType) && !IsIgnored(f))
+                    .Select(f => Describe(f, properties))
+                    .OfType<DataField>()
+            );
+        }
+
+        return [.. all];
+    }
+
+    /// <summary>Whether a type belongs to .NET or to the library of F#.</summary>
+    public static bool IsLibrary(Type type) =>
+        type.IsArray
+        || $"{type.Namespace}." is var space
+            && (
+                space.StartsWith("System.", StringComparison.Ordinal)
+                || space.StartsWith("Microsoft.FSharp.", StringComparison.Ordinal)
+            );
+
+    /// <summary>Whether a member is the field or one of its <see cref="Views"/>.</summary>
+    public bool IsShownBy(ICustomAttributeProvider? member) =>
+        member is MemberInfo known
+        && (known.HasSameMetadataDefinitionAs(Field) || Views.Any(known.HasSameMetadataDefinitionAs));
+
+    /// <summary>Whether a constructor sets the field, and whether it uses a parameter or another field for that.</summary>
+    public (bool IsSet, bool IsComputed) In(ConstructorInfo? constructor)
+    {
+        List<Instruction> code = MethodCode.Of(constructor);
+        int store = code.FindLastIndex(i => i.Stores(Field));
+        if (store < 0)
+            return default;
+        int begin = code.FindLastIndex(store - 1, static i => i.Code == OpCodes.Stfld) + 1;
+        return (true, code[begin..store].Any(static i => i.Is("ldfld") || i.Is("ldarg") && !i.Is("ldarg.0")));
+    }
+
+    private static DataField? Describe(FieldInfo field, List<PropertyInfo> properties)
+    {
+        PropertyInfo? owner = properties.Find(p =>
+            p.DeclaringType == field.DeclaringType && field.Name == $"<{p.Name}>k__BackingField"
+        );
+        if (owner is not null && IsIgnored(owner))
+            return null;
+        // Records and other usual types need no look at their code.
+        if (field.IsPublic || owner?.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute)) == true)
+            return new DataField(field, owner is null ? [] : [owner], []);
+        PropertyInfo[] readers = [.. properties.Where(p => MethodCode.Of(p.GetMethod).Exists(i => i.Loads(field)))];
+        PropertyInfo[] views = [.. readers.Where(p => MethodCode.Of(p.GetMethod).TrueForAll(i => Returns(i, field)))];
+        bool isIgnored = views.Length > 0 ? views.All(IsIgnored) : readers.Any(p => IsIgnored(p) && Sets(p, field));
+        return isIgnored || views.Length == 0 && IsCache(field)
+            ? null
+            : new DataField(field, [.. views.Where(static p => !IsIgnored(p))], [.. readers.Except(views)]);
+    }
+
+    private static bool Sets(PropertyInfo property, FieldInfo field) =>
+        MethodCode.Of(property.SetMethod).Exists(i => i.Uses(field));
+
+    /// <summary>
+    /// Whether an instruction fits <c>return field;</c> or <c>return field.AsReadOnly();</c>, also in a debug build and
+    /// with the counters that a coverage tool inserts.
+    /// </summary>
+    private static bool Returns(Instruction instruction, FieldInfo field) =>
+        instruction.Member switch
+        {
+            MethodInfo method when instruction.Is("call") => method.IsStatic && method.ReturnType == typeof(void)
+                || IsLibrary(method.DeclaringType!)
+                    && (
+                        method.Name is "AsReadOnly" or "AsEnumerable" or "ToArray" or "ToList"
+                        || method.Name.StartsWith("ToImmutable", StringComparison.Ordinal)
+                    ),
+            null => instruction.Code.Name is "nop" or "ldarg.0" or "box" or "castclass" or "br" or "br.s" or "ret"
+                || instruction.Is("ldc.i4")
+                || instruction.Is("ldloc")
+                || instruction.Is("stloc"),
+            _ => instruction.Loads(field),
+        };
+
+    /// <summary>Whether the field is only ever set as in <c>total ??= Lines.Sum()</c>, by members that return a value.</summary>
+    private static bool IsCache(FieldInfo field)
+    {
+        if (field.IsInitOnly)
+            return false;
+        Type type = field.DeclaringType!;
+        bool canBeNull = !field.FieldType.IsValueType || Nullable.GetUnderlyingType(field.FieldType) is not null;
+        bool isFilled = false;
+        foreach (MethodInfo method in type.GetMethods(Declared))
+        {
+            List<Instruction> code = MethodCode.Of(method);
+            int load = code.FindIndex(i => i.Loads(field));
+            int store = code.FindIndex(i => i.Stores(field));
+            if (store < 0 || code[store - 1].Code == OpCodes.Ldnull)
+                continue;
+            if (
+                load < 0
+                || load > store
+                || method.ReturnType == typeof(void)
+                || method.ReturnType == type
+                || !canBeNull && method.Name != nameof(GetHashCode)
+                || !code[load..store].Exists(i => !i.Uses(field) && i.Member?.DeclaringType?.IsAssignableFrom(type) == true)
+            )
+                return false;
+            isFilled = true;
+        }
+
+        return isFilled;
+    }
+
+    private static bool IsReadable(PropertyInfo property) =>
+        property.GetMethod is not null && property.GetIndexParameters().Length == 0;
+
+    // Other serializers have such attributes too: IgnoreDataMember, IgnoreMember, MemoryPackIgnore, ProtoIgnore.
+    private static bool IsIgnored(MemberInfo member) =>
+        member.GetCustomAttribute<JsonIgnoreAttribute>() is { } ignore
+            ? ignore.Condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting or JsonIgnoreCondition.WhenReading
+            : member.CustomAttributes.Any(static a =>
+                a.AttributeType == typeof(NonSerializedAttribute)
+                || a.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal)
+            );
+
+    private static bool IsPlumbing(Type type) =>
+        type.IsPointer
+        || type.IsFunctionPointer
+        || typeof(Delegate).IsAssignableFrom(type)
+        || typeof(Microsoft.Extensions.Logging.ILogger).IsAssignableFrom(type)
+        || type.Namespace?.StartsWith("System.Threading", StringComparison.Ordinal) == true
+        || type.Namespace == "System" && type.Name is "Lazy`1" or "WeakReference" or "WeakReference`1";
+
+    private static bool IsLibraryCollection(Type type) => IsLibrary(type) && typeof(IEnumerable).IsAssignableFrom(type);
+
+    // The compilers name fields "<Total>k__BackingField", "<total>P" and "Total@".
+    private static string SourceName(FieldInfo field) => field.Name.TrimStart('<').Split('>', '@')[0];
+}

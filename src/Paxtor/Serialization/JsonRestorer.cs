@@ -1,0 +1,151 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Paxtor.Serialization;
+
+/// <summary>
+/// Makes System.Text.Json read back what it writes anyway: properties with a private setter or a private field behind
+/// them, the order of stacks, and the comparer that an initializer sets. It never changes what is written.
+/// </summary>
+internal static class JsonRestorer
+{
+    public static void Modify(JsonTypeInfo info)
+    {
+        if (info.Kind == JsonTypeInfoKind.Object)
+        {
+            DataField[] fields = DataField.Of(info.Type);
+            if (!DataField.IsLibrary(info.Type))
+            {
+                foreach (JsonPropertyInfo property in info.Properties)
+                    Restore(info, property, Array.Find(fields, f => f.IsShownBy(property.AttributeProvider)));
+            }
+
+            Doubt.Watch(info, fields);
+        }
+        else if (info.Kind != JsonTypeInfoKind.None)
+        {
+            if (IsStack(info.Type))
+                info.OnDeserialized =
+                    typeof(JsonRestorer)
+                        .GetMethod(nameof(Turn), BindingFlags.Static | BindingFlags.NonPublic)!
+                        .MakeGenericMethod(info.ElementType!)
+                        .CreateDelegate<Action<object>>() + info.OnDeserialized;
+            Doubt.Watch(info);
+        }
+    }
+
+    /// <summary>Whether a property is written and read.</summary>
+    public static bool IsCarried(JsonTypeInfo info, JsonPropertyInfo property) =>
+        property.Get is not null
+        && (property.Set is not null || property.AssociatedParameter is not null || IsPopulated(info, property));
+
+    private static void Restore(JsonTypeInfo info, JsonPropertyInfo property, DataField? field)
+    {
+        if (property.Get is null || property.AssociatedParameter is not null || property.IsExtensionData || IsPopulated(info, property))
+            return;
+        // With a setter, this option would begin to write the property.
+        if (property.Set is null && !info.Options.IgnoreReadOnlyProperties && IsReadable(property))
+            property.Set = PrivateSetter(property, field) ?? FieldSetter(info, property, field);
+        if (property.Set is { } set && field is not null && CollectionType.Of(field.Field.FieldType).IsKeyed)
+            property.Set = (owner, value) => set(owner, WithComparer(value, field.Field.GetValue(owner), property));
+    }
+
+    private static Action<object, object?>? PrivateSetter(JsonPropertyInfo property, DataField? field)
+    {
+        if (property.AttributeProvider is not PropertyInfo { SetMethod: { } setter })
+            return null;
+        MethodInvoker invoker = MethodInvoker.Create(setter);
+        return (owner, value) =>
+        {
+            // A setter may reject the initial value, which never went through it.
+            if (field is null || !Equals(field.Field.GetValue(owner), value))
+                invoker.Invoke(owner, value);
+        };
+    }
+
+    private static Action<object, object?>? FieldSetter(JsonTypeInfo info, JsonPropertyInfo property, DataField? field)
+    {
+        // An automatic property without a setter is refused when the node starts: see JsonTypeCheck.
+        if (
+            field is not { Field: { IsPublic: false } target }
+            || target.Name.EndsWith("k__BackingField", StringComparison.Ordinal)
+            || info.Properties.Any(p => field.IsShownBy(p.AttributeProvider) && IsCarried(info, p))
+            || target.IsInitOnly && field.In(info.ConstructorAttributeProvider as ConstructorInfo).IsComputed
+        )
+            return null;
+        if (target.FieldType == property.PropertyType)
+            return target.SetValue;
+        CollectionType collection = CollectionType.Of(target.FieldType);
+        if (!collection.CanBuild || collection.Item != CollectionType.Of(property.PropertyType).Item)
+            return null;
+        return (owner, value) =>
+            target.SetValue(
+                owner,
+                value is null || target.FieldType.IsInstanceOfType(value) ? value : collection.Build(value)
+            );
+    }
+
+    /// <summary>Gives a set or dictionary that was read the comparer of the one that it replaces.</summary>
+    private static object? WithComparer(object? value, object? initial, JsonPropertyInfo property)
+    {
+        if (
+            value is null
+            || CollectionType.OrderOf(initial) is not { } order
+            || order is { IsDefault: true, IsSorted: false }
+            || order.IsLike(CollectionType.OrderOf(value))
+            || CollectionType.Of(initial!.GetType()) is not { CanBuild: true } type
+            || type.Item != CollectionType.Of(value.GetType()).Item
+        )
+            return value;
+        object built = type.Build(value, order.Comparer);
+        bool fits = property.PropertyType.IsInstanceOfType(built) || property.AttributeProvider is PropertyInfo { SetMethod: null };
+        // A state that was saved without the comparer may have keys that it would merge.
+        return fits && Count(built) == Count(value) ? built : value;
+    }
+
+    private static int Count(object collection) => ((IEnumerable)collection).Cast<object>().Count();
+
+    private static bool IsPopulated(JsonTypeInfo info, JsonPropertyInfo property) =>
+        property.ObjectCreationHandling is { } own
+            ? own == JsonObjectCreationHandling.Populate
+            : (info.PreferredPropertyObjectCreationHandling ?? info.Options.PreferredObjectCreationHandling)
+                == JsonObjectCreationHandling.Populate
+                && !property.PropertyType.IsValueType
+                && property.PropertyType != typeof(string);
+
+    /// <summary>Whether reading the property cannot fail where skipping it has worked.</summary>
+    private static bool IsReadable(JsonPropertyInfo property)
+    {
+        Type type = property.PropertyType;
+        if (property.CustomConverter is { } converter && converter.GetType().Assembly != typeof(JsonSerializer).Assembly)
+            return false;
+        if (CollectionConverter.Handles(type))
+            return property.Options.ReferenceHandler is null;
+        return type == typeof(string)
+            || CollectionType.Of(type) is not { Item: { } item } collection
+            || collection.CanBuild
+            || type.GetConstructor(Type.EmptyTypes) is not null
+                && typeof(ICollection<>).MakeGenericType(item).IsAssignableFrom(type);
+    }
+
+    private static bool IsStack(Type? type) =>
+        type is not null
+        && (
+            type.IsGenericType && type.GetGenericTypeDefinition() is var open
+                && (open == typeof(Stack<>) || open == typeof(ConcurrentStack<>))
+            || IsStack(type.BaseType)
+        );
+
+    // A stack is written top first, and reading pushes in that order.
+    private static void Turn<T>(object stack)
+    {
+        T[] items = [.. (IEnumerable<T>)stack];
+        (stack as Stack<T>)?.Clear();
+        (stack as ConcurrentStack<T>)?.Clear();
+        Array.ForEach(items, stack is Stack<T> plain ? plain.Push : ((ConcurrentStack<T>)stack).Push);
+    }
+}

@@ -1,0 +1,57 @@
+using Paxtor.Foundation.Wire;
+
+namespace Paxtor.Serialization;
+
+/// <summary>Proves that the bytes of a value read back to an equal value.</summary>
+internal static class RoundTrip
+{
+    private static readonly ValueComparer OfOtherSerializers = new(static _ => false);
+
+    /// <summary>Writes an argument or result, and verifies it.</summary>
+    /// <param name="json">The serializer.</param>
+    /// <param name="writer">Receives the bytes.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="always">Whether to verify also a value without <see cref="Doubt"/>.</param>
+    /// <exception cref="ContractException">The value would arrive changed.</exception>
+    public static void WriteMessage<T>(IJsonSerializer json, ProtoWriter writer, T value, bool always)
+    {
+        int start = writer.Length;
+        if (json.Write(writer, value) || always)
+            VerifyMessage(json, value, writer.Written[start..]);
+    }
+
+    /// <summary>Returns why a state would not come back as it is; null if it would.</summary>
+    public static string? FindLoss<T>(IPayloadSerializer serializer, T value, ReadOnlySpan<byte> bytes) =>
+        Describe<T>(Find(serializer, value, bytes, isState: true));
+
+    private static void VerifyMessage<T>(IJsonSerializer json, T value, ReadOnlySpan<byte> bytes)
+    {
+        if (Find(json, value, bytes, isState: false) is not { } first)
+            return;
+        // Other threads may change an argument meanwhile, such as live counters. A loss is the same each time.
+        ProtoWriter again = new(bytes.Length + 16);
+        json.Write(again, value);
+        if (Find(json, value, again.Written, isState: false) == first)
+            throw new ContractException($"The value would not arrive as it was sent: {Describe<T>(first)}");
+    }
+
+    private static Difference? Find<T>(IPayloadSerializer serializer, T value, ReadOnlySpan<byte> bytes, bool isState)
+    {
+        T? copy;
+        try
+        {
+            copy = serializer.Deserialize<T>(bytes);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return new Difference($"can be written, but not read: {e.Message.TrimEnd('.')}");
+        }
+
+        ValueComparer comparer = (serializer as IJsonSerializer)?.Comparer ?? OfOtherSerializers;
+        // The query in an argument may have effects, or run only once. That in a state runs at each use anyway.
+        return comparer.Compare(value, copy, typeof(T), runsQueries: isState);
+    }
+
+    private static string? Describe<T>(Difference? found) =>
+        found is null ? null : $"{Difference.NameOf(typeof(T))}{found.Path} {found.Problem}.";
+}

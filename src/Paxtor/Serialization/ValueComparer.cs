@@ -1,0 +1,273 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Paxtor.Serialization;
+
+/// <summary>
+/// Compares a value with its copy, field by field and item by item. <see cref="object.Equals(object)"/> cannot tell:
+/// records compare their collections by reference, and entities only their ids. Thread-safe.
+/// </summary>
+/// <param name="hasConverter">Whether the application writes a type itself. Then its <c>Equals</c> is enough.</param>
+internal sealed class ValueComparer(Func<Type, bool> hasConverter)
+{
+    private const string Changed = "comes back as another value";
+
+    private readonly ConcurrentDictionary<Type, Shape> shapes = new();
+
+    private enum Kind
+    {
+        /// <summary>Its fields mean nothing to us, and it has no <c>Equals</c>.</summary>
+        Opaque,
+        Leaf,
+        Object,
+        Collection,
+    }
+
+    /// <summary>Returns the first part of a value that its copy lacks; null if they are equal.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="copy">The copy.</param>
+    /// <param name="declared">The declared type.</param>
+    /// <param name="runsQueries">Whether to enumerate a lazy sequence once more.</param>
+    public Difference? Compare(object? value, object? copy, Type declared, bool runsQueries) =>
+        new Walk(this, runsQueries).Compare(value, copy, declared);
+
+    private Shape ShapeOf(Type type) => shapes.GetOrAdd(type, static (t, has) => new Shape(t, has(t)), hasConverter);
+
+    private sealed class Shape
+    {
+        public Shape(Type type, bool hasConverter)
+        {
+            bool isLibrary = type.IsEnum || DataField.IsLibrary(type);
+            bool hasEquals = type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
+            ToArray = isLibrary && type.Name is "Memory`1" or "ReadOnlyMemory`1" ? type.GetMethod("ToArray") : null;
+            Kind =
+                type == typeof(string) || type == typeof(StringBuilder) || type.IsEnum || typeof(JsonNode).IsAssignableFrom(type) ? Kind.Leaf
+                : typeof(IEnumerable).IsAssignableFrom(type) ? Kind.Collection
+                : isLibrary && !type.IsGenericType ? (hasEquals ? Kind.Leaf : Kind.Opaque)
+                : hasConverter && !type.IsValueType && type.Assembly == typeof(Shape).Assembly ? Kind.Opaque
+                : Kind.Object;
+            Fields = Kind is Kind.Object or Kind.Collection ? DataField.Of(type) : [];
+            TrustsEquals = hasConverter && hasEquals && !isLibrary;
+            Default = type.IsValueType ? RuntimeHelpers.GetUninitializedObject(type) : null;
+            for (Type? t = type; t is not null && Kind == Kind.Collection; t = t.BaseType)
+                HasItems |= DataField.IsLibrary(t) && typeof(IEnumerable).IsAssignableFrom(t);
+        }
+
+        public Kind Kind { get; }
+
+        public DataField[] Fields { get; }
+
+        /// <summary>Whether it is, or derives from, a collection of .NET, whose items are in none of the fields.</summary>
+        public bool HasItems { get; }
+
+        public bool TrustsEquals { get; }
+
+        public object? Default { get; }
+
+        public MethodInfo? ToArray { get; }
+    }
+
+    private sealed class Walk(ValueComparer comparer, bool runsQueries)
+    {
+        /// <summary>Most values are less deep, and need no table to find cycles.</summary>
+        private const int CycleDepth = 6;
+
+        private Dictionary<object, object>? entered;
+        private int depth;
+
+        public Difference? Compare(object? value, object? copy, Type declared)
+        {
+            value = Normal(value);
+            copy = Normal(copy);
+            if (ReferenceEquals(value, copy))
+                return null;
+            if (value is null || copy is null)
+                return new Difference(value is null ? "is null, and comes back with a value" : "comes back as null");
+            Shape shape = comparer.ShapeOf(value.GetType());
+            if (shape.Kind == Kind.Leaf)
+                return AreEqual(value, copy) ? null : new Difference(WhyNot(value), value);
+            if (shape.Kind == Kind.Opaque || shape.TrustsEquals && value.Equals(copy))
+                return null;
+            if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
+                return new Difference("is nested too deeply to be verified");
+            if (depth >= CycleDepth && !value.GetType().IsValueType)
+            {
+                entered ??= new(ReferenceEqualityComparer.Instance);
+                if (entered.TryGetValue(value, out object? known) && ReferenceEquals(known, copy))
+                    return null;
+                entered[value] = copy;
+            }
+
+            depth++;
+            Difference? found = CompareParts(value, copy, shape, declared);
+            depth--;
+            if (found is not null)
+                entered?.Remove(value);
+            return found;
+        }
+
+        /// <summary>Turns memory into an array, and a default <c>ImmutableArray</c>, which has no items, into null.</summary>
+        private object? Normal(object? value) =>
+            value is not ValueType || value is IConvertible ? value
+            : comparer.ShapeOf(value.GetType()) switch
+            {
+                { ToArray: { } toArray } => toArray.Invoke(value, null),
+                { Kind: Kind.Collection, HasItems: true } shape when value.Equals(shape.Default) => null,
+                _ => value,
+            };
+
+        private Difference? CompareParts(object value, object copy, Shape shape, Type declared)
+        {
+            Type type = value.GetType();
+            if (type == copy.GetType())
+                return CompareFields(value, copy, shape) ?? (shape.HasItems ? CompareItems(value, copy, declared) : null);
+            if (shape.Kind == Kind.Collection && copy is IEnumerable && (declared.IsInterface || shape.Fields.Length == 0))
+                return CompareItems(value, copy, declared);
+            return new Difference(
+                $"is a {Difference.NameOf(type)}, and comes back as a {Difference.NameOf(copy.GetType())}. Declare it as what it is, or name the type by [JsonDerivedType] on {Difference.NameOf(declared)}"
+            );
+        }
+
+        private Difference? CompareFields(object value, object copy, Shape shape)
+        {
+            foreach (DataField field in shape.Fields)
+            {
+                object? own = field.Field.GetValue(value);
+                object? other = field.Field.GetValue(copy);
+                if (Compare(own, other, field.Field.FieldType) is not { } found)
+                    continue;
+                if (field.IsVisible || field.Field.IsDefined(typeof(System.Text.Json.Serialization.JsonIncludeAttribute)))
+                    return found.In("." + field.Name);
+                if (IsHarmless(field, value, copy, own, other))
+                    continue;
+                string readers = string.Join(" and ", field.Readers.Select(static p => p.Name));
+                return new Difference(
+                    $"{(readers.Length > 0 ? $"(read by {readers}) " : "")}has data that is not read back. Mark it with [JsonInclude], or with [JsonIgnore] if it may be lost",
+                    found.Seen
+                ).In("." + field.Name);
+            }
+
+            return null;
+        }
+
+        /// <summary>Whether a hidden field differs only in how it says "nothing", as in <c>get => tags ?? []</c>.</summary>
+        private bool IsHarmless(DataField field, object value, object copy, object? own, object? other)
+        {
+            if (Normal(other) is null && own is ICollection { Count: 0 })
+                return true;
+            return (own is null || own.Equals(comparer.ShapeOf(own.GetType()).Default))
+                && field.Readers.Length > 0
+                && field.Readers.All(p => Compare(p.GetValue(value), p.GetValue(copy), p.PropertyType) is null);
+        }
+
+        private Difference? CompareItems(object value, object copy, Type declared)
+        {
+            CollectionType type = CollectionType.Of(value.GetType());
+            if (type.IsLazy && !runsQueries || value is byte[] bytes && copy is byte[] read && bytes.SequenceEqual(read))
+                return null;
+            List<object?> items = [.. ((IEnumerable)value).Cast<object?>()];
+            List<object?> copies = [.. ((IEnumerable)copy).Cast<object?>()];
+            KeyOrder? order = CollectionType.OrderOf(value);
+            KeyOrder? copyOrder = CollectionType.OrderOf(copy);
+            bool isLost = items.Count > 0 && order is { IsDefault: false } own && !own.IsLike(copyOrder);
+            // Ordinal differs from the default only in the order, which is checked below.
+            if (isLost && !order!.Value.IsOrdinal && CollectionType.Of(declared).IsKeyed)
+                return LostComparer(order.Value);
+            if (items.Count != copies.Count)
+                return new Difference($"has {items.Count} items, and comes back with {copies.Count}", items.Count);
+
+            bool isOrdered = order is { } known
+                ? known.IsSorted && (isLost || copyOrder is not { IsSorted: true })
+                : !type.IsKeyed && value.GetType().Name != "ConcurrentBag`1";
+            Type item = CollectionType.Of(declared).Item ?? type.Item ?? typeof(object);
+            Difference? found = isOrdered ? CompareInOrder(items, copies, item) : CompareUnordered(items, copies, item);
+            return found is not null && order is { IsSorted: true } sorted && isOrdered && CompareUnordered(items, copies, item) is null
+                ? LostComparer(sorted)
+                : found;
+        }
+
+        private Difference? CompareInOrder(List<object?> items, List<object?> copies, Type declared)
+        {
+            for (int i = 0; i < items.Count; i++)
+            {
+                if (Compare(items[i], copies[i], declared) is { } found)
+                    return found.In($"[{i}]");
+            }
+
+            return null;
+        }
+
+        private Difference? CompareUnordered(List<object?> items, List<object?> copies, Type declared)
+        {
+            Dictionary<int, List<object?>> groups = copies
+                .GroupBy(c => Hash(c, depth: 2))
+                .ToDictionary(static g => g.Key, static g => g.Reverse().ToList());
+            Difference? Find(object? item)
+            {
+                if (groups.GetValueOrDefault(Hash(item, depth: 2)) is not [.., var next] group)
+                    return Compare(item, copies[items.IndexOf(item)], declared) ?? new Difference(Changed);
+                int match = group.FindLastIndex(c => Compare(item, c, declared) is null);
+                if (match < 0)
+                    return Compare(item, next, declared);
+                group.RemoveAt(match);
+                return null;
+            }
+
+            return items.Select(Find).FirstOrDefault(static d => d is not null)?.In("[…]");
+        }
+
+        /// <summary>A hash that equal values share, from their visible texts, ids and whole numbers.</summary>
+        private int Hash(object? value, int depth)
+        {
+            if (value is string or int or long or Guid or Enum or decimal or DateOnly or DateTimeOffset)
+                return value.GetHashCode();
+            int hash = 0;
+            if (value is null || depth == 0 || comparer.ShapeOf(value.GetType()) is not { Kind: Kind.Object, TrustsEquals: false } shape)
+                return hash;
+            bool isPair = value.GetType().Name == "KeyValuePair`2";
+            foreach (DataField field in shape.Fields.Take(isPair ? 1 : shape.Fields.Length).Where(static f => f.IsVisible))
+                hash = HashCode.Combine(hash, Hash(field.Field.GetValue(value), depth - 1));
+            return hash;
+        }
+
+        private static Difference LostComparer(KeyOrder order) =>
+            new(
+                $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. Set it in the initializer of a property, or in the constructor; or use the default comparer"
+            );
+
+        private static bool AreEqual(object value, object copy) =>
+            (value, copy) switch
+            {
+                (DateTime a, DateTime b) => a.Kind == DateTimeKind.Unspecified || b.Kind == DateTimeKind.Unspecified
+                    ? a == b && a.Kind == b.Kind
+                    : a.ToUniversalTime() == b.ToUniversalTime(),
+                (DateTimeOffset a, DateTimeOffset b) => a.EqualsExact(b),
+                (StringBuilder a, StringBuilder b) => a.Equals(b.ToString().AsSpan()),
+                (JsonNode a, JsonNode b) => JsonNode.DeepEquals(a, b),
+                (JsonElement a, JsonElement b) => a.ValueKind == b.ValueKind
+                    && (a.ValueKind == JsonValueKind.Undefined || JsonElement.DeepEquals(a, b)),
+                _ => value.Equals(copy),
+            };
+
+        private static string WhyNot(object value) =>
+            value is string text && text.EnumerateRunes().Contains(Rune.ReplacementChar) && !text.Contains('\uFFFD')
+                ? "has half of a surrogate pair, which UTF-8 cannot hold. Do not cut text inside a character"
+                : $"{Changed}. Give it a setter or constructor parameter that keeps the value as it is, or mark it with [JsonIgnore] if it may be lost";
+    }
+}
+
+/// <summary>A part of a value that its copy lacks.</summary>
+/// <param name="Problem">What happens to the part, and what to do. It shows no data, which may be secret.</param>
+/// <param name="Seen">What the value had there, to tell whether another thread changes it.</param>
+/// <param name="Path">The way from the value to the part, such as <c>.Lines[2].Note</c>.</param>
+internal sealed record Difference(string Problem, object? Seen = null, string Path = "")
+{
+    public static string NameOf(Type type) => type.Name.Split('`')[0];
+
+    public Difference In(string step) => this with { Path = step + Path };
+}
