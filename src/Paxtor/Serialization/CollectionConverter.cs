@@ -28,7 +28,8 @@ internal sealed class CollectionConverter : JsonConverterFactory
         type.IsGenericType && Array.IndexOf(Types, type.GetGenericTypeDefinition()) >= 0;
 
     /// <summary>Whether a converter was made by this class, and not by the application.</summary>
-    public static bool Made(JsonConverter converter) => converter.GetType().DeclaringType == typeof(CollectionConverter);
+    public static bool Made(JsonConverter converter) =>
+        converter.GetType().DeclaringType == typeof(CollectionConverter);
 
     public override bool CanConvert(Type typeToConvert) => Handles(typeToConvert);
 

@@ -56,15 +56,18 @@ internal sealed class CollectionType
         IsKeyed = interfaces.Any(static i =>
             i.Name is "ISet`1" or "IReadOnlySet`1" or "IImmutableSet`1" or "IDictionary`2" or "IReadOnlyDictionary`2"
         );
-        IsLazy = !typeof(ICollection).IsAssignableFrom(type) && interfaces.All(static i => i.Name is "IEnumerable`1" or "IEnumerator`1" or "IOrderedEnumerable`1");
+        IsLazy =
+            !typeof(ICollection).IsAssignableFrom(type)
+            && interfaces.All(static i => i.Name is "IEnumerable`1" or "IEnumerator`1" or "IOrderedEnumerable`1");
         concrete = Item is null ? null : Concrete(type);
         if (!IsKeyed)
             return;
-        PropertyInfo[] properties = type.GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
+        PropertyInfo[] properties = type.GetProperties(
+            BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
+        );
         comparer = Array.Find(properties, static p => p.Name is "KeyComparer" or "Comparer");
-        wrapped = Array.Find(
-            properties,
-            static p => p.Name is "Dictionary" or "Set" && p.DeclaringType!.Namespace == "System.Collections.ObjectModel"
+        wrapped = Array.Find(properties, static p =>
+            p.Name is "Dictionary" or "Set" && p.DeclaringType!.Namespace == "System.Collections.ObjectModel"
         );
     }
 
@@ -147,8 +150,10 @@ internal sealed class CollectionType
         IEqualityComparer<TKey>? equality = comparer as IEqualityComparer<TKey>;
         IComparer<TKey>? order = comparer as IComparer<TKey>;
         IDictionary<TKey, TValue> pairs =
-            type == typeof(ImmutableDictionary<TKey, TValue>) ? ImmutableDictionary.CreateBuilder<TKey, TValue>(equality)
-            : type == typeof(ImmutableSortedDictionary<TKey, TValue>) ? ImmutableSortedDictionary.CreateBuilder<TKey, TValue>(order)
+            type == typeof(ImmutableDictionary<TKey, TValue>)
+                ? ImmutableDictionary.CreateBuilder<TKey, TValue>(equality)
+            : type == typeof(ImmutableSortedDictionary<TKey, TValue>)
+                ? ImmutableSortedDictionary.CreateBuilder<TKey, TValue>(order)
             : type == typeof(SortedDictionary<TKey, TValue>) ? new SortedDictionary<TKey, TValue>(order)
             : type == typeof(SortedList<TKey, TValue>) ? new SortedList<TKey, TValue>(order)
             : type == typeof(OrderedDictionary<TKey, TValue>) ? new OrderedDictionary<TKey, TValue>(equality)
@@ -176,7 +181,8 @@ internal readonly record struct KeyOrder(object Comparer, bool IsSorted)
             ? !IsSorted
             : Comparer.GetType() is { Namespace: "System.Collections.Generic" } type
                 && type.Assembly == typeof(object).Assembly
-                && type.Name is not ("ComparisonComparer`1" or "DelegateEqualityComparer`1" or "ReferenceEqualityComparer");
+                && type.Name
+                    is not ("ComparisonComparer`1" or "DelegateEqualityComparer`1" or "ReferenceEqualityComparer");
 
     public bool IsOrdinal => ReferenceEquals(Comparer, StringComparer.Ordinal);
 

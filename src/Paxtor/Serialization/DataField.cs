@@ -6,7 +6,7 @@ using System.Text.Json.Serialization;
 
 namespace Paxtor.Serialization;
 
-/// <summary>A field that is part of the value of an object: neither ignored, nor a cache, nor a lock or event.</summary>
+/// <summary>A field that is part of an object's value: not ignored, and no cache, lock or event.</summary>
 /// <param name="Field">The field.</param>
 /// <param name="Views">The properties whose getter returns the field and computes nothing.</param>
 /// <param name="Readers">The other properties whose getter reads the field.</param>
@@ -54,7 +54,7 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         member is MemberInfo known
         && (known.HasSameMetadataDefinitionAs(Field) || Views.Any(known.HasSameMetadataDefinitionAs));
 
-    /// <summary>Whether a constructor sets the field, and whether it uses a parameter or another field for that.</summary>
+    /// <summary>Whether a constructor sets the field, and whether from a parameter or another field.</summary>
     public (bool IsSet, bool IsComputed) In(ConstructorInfo? constructor)
     {
         List<Instruction> code = MethodCode.Of(constructor);
@@ -99,6 +99,7 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
                         method.Name is "AsReadOnly" or "AsEnumerable" or "ToArray" or "ToList"
                         || method.Name.StartsWith("ToImmutable", StringComparison.Ordinal)
                     ),
+            ConstructorInfo wrapper => wrapper.DeclaringType!.Namespace == "System.Collections.ObjectModel",
             null => instruction.Code.Name is "nop" or "ldarg.0" or "box" or "castclass" or "br" or "br.s" or "ret"
                 || instruction.Is("ldc.i4")
                 || instruction.Is("ldloc")
@@ -106,7 +107,7 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
             _ => instruction.Loads(field),
         };
 
-    /// <summary>Whether the field is only ever set as in <c>total ??= Lines.Sum()</c>, by members that return a value.</summary>
+    /// <summary>Whether the field is only set as in <c>total ??= Lines.Sum()</c>, for a result.</summary>
     private static bool IsCache(FieldInfo field)
     {
         if (field.IsInitOnly)
@@ -127,7 +128,8 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
                 || method.ReturnType == typeof(void)
                 || method.ReturnType == type
                 || !canBeNull && method.Name != nameof(GetHashCode)
-                || !code[load..store].Exists(i => !i.Uses(field) && i.Member?.DeclaringType?.IsAssignableFrom(type) == true)
+                || !code[load..store]
+                    .Exists(i => !i.Uses(field) && i.Member?.DeclaringType?.IsAssignableFrom(type) == true)
             )
                 return false;
             isFilled = true;
@@ -142,7 +144,10 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
     // Other serializers have such attributes too: IgnoreDataMember, IgnoreMember, MemoryPackIgnore, ProtoIgnore.
     private static bool IsIgnored(MemberInfo member) =>
         member.GetCustomAttribute<JsonIgnoreAttribute>() is { } ignore
-            ? ignore.Condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting or JsonIgnoreCondition.WhenReading
+            ? ignore.Condition
+                is JsonIgnoreCondition.Always
+                    or JsonIgnoreCondition.WhenWriting
+                    or JsonIgnoreCondition.WhenReading
             : member.CustomAttributes.Any(static a =>
                 a.AttributeType == typeof(NonSerializedAttribute)
                 || a.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal)

@@ -29,8 +29,13 @@ internal static class Doubt
         Type type = info.Type;
         CollectionType collection = CollectionType.Of(type);
         // What is no generic collection is a Memory<T>.
-        bool isKnown = collection.CanBuild || collection.Item is null || type.Namespace == "Microsoft.FSharp.Collections";
-        if (!isKnown || CollectionConverter.Handles(type) || collection.IsKeyed && info.Options.DictionaryKeyPolicy is not null)
+        bool isKnown =
+            collection.CanBuild || collection.Item is null || type.Namespace == "Microsoft.FSharp.Collections";
+        if (
+            !isKnown
+            || CollectionConverter.Handles(type)
+            || collection.IsKeyed && info.Options.DictionaryKeyPolicy is not null
+        )
         {
             info.OnSerializing += Raise;
             return;
@@ -44,7 +49,10 @@ internal static class Doubt
 
     public static void CheckComparer(object collection, Type declared)
     {
-        if (CollectionType.OrderOf(collection) is { } order && (!order.IsDefault || order.IsSorted && declared.IsInterface))
+        if (
+            CollectionType.OrderOf(collection) is { } order
+            && (!order.IsDefault || order.IsSorted && declared.IsInterface)
+        )
             IsRaised = true;
     }
 
@@ -59,13 +67,15 @@ internal static class Doubt
 
     private static bool IsPlain(JsonTypeInfo info, JsonPropertyInfo property, DataField field)
     {
-        if (!JsonRestorer.IsCarried(info, property) || property.IsExtensionData)
+        if (!JsonRestorer.IsCarried(info, property) || JsonRestorer.IsPopulated(info, property))
             return false;
         // What is left out as a default comes back as the initial value.
         bool isLeftOut =
             property.ShouldSerialize is not null || info.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never;
         return !isLeftOut
             || property.AssociatedParameter?.DefaultValue is null
-                && field.In(info.ConstructorAttributeProvider as ConstructorInfo) is not (IsSet: true, IsComputed: false);
+                && field.In(info.ConstructorAttributeProvider as ConstructorInfo)
+                    is not
+                    (IsSet: true, IsComputed: false);
     }
 }

@@ -43,16 +43,25 @@ internal sealed class DroppedProperties : IDisposable
     public IEnumerable<string> Describe(JsonSerializerOptions options) =>
         from rest in rests
         from stored in rest.Values
-        where Array.Find(rest.Computed, p => p.Name == stored.Key) is not { } computed || IsLost(stored.Value, computed, rest.Owner!, options)
+        where
+            Array.Find(rest.Computed, p => p.Name == stored.Key) is not { } computed
+            || IsLost(stored.Value, computed, rest.Owner!, options)
         select $"{Difference.NameOf(rest.Type)}.{stored.Key} = {stored.Value.GetRawText()}";
 
     public void Dispose() => current = null;
 
     private static void AddRest(JsonTypeInfo info)
     {
-        if (info.Kind != JsonTypeInfoKind.Object || info.UnmappedMemberHandling is not null || info.Properties.Any(static p => p.IsExtensionData))
+        if (
+            info.Kind != JsonTypeInfoKind.Object
+            || info.UnmappedMemberHandling is not null
+            || info.Properties.Any(static p => p.IsExtensionData)
+        )
             return;
-        JsonPropertyInfo[] computed = [.. info.Properties.Where(p => p.Get is not null && !JsonRestorer.IsCarried(info, p))];
+        JsonPropertyInfo[] computed =
+        [
+            .. info.Properties.Where(p => p.Get is not null && !JsonRestorer.IsCarried(info, p)),
+        ];
         foreach (JsonPropertyInfo property in computed)
             info.Properties.Remove(property);
         JsonPropertyInfo rest = info.CreateJsonPropertyInfo(typeof(Dictionary<string, JsonElement>), "<rest>");
@@ -66,7 +75,12 @@ internal sealed class DroppedProperties : IDisposable
     /// Whether a computed property has lost its value, as <c>Balance => Saldo</c> after a renaming. Other changes are
     /// what computed properties are for.
     /// </summary>
-    private static bool IsLost(JsonElement stored, JsonPropertyInfo computed, object owner, JsonSerializerOptions options) =>
+    private static bool IsLost(
+        JsonElement stored,
+        JsonPropertyInfo computed,
+        object owner,
+        JsonSerializerOptions options
+    ) =>
         !IsEmpty(stored)
         && (
             computed.Get!(owner) is not { } now
@@ -84,5 +98,10 @@ internal sealed class DroppedProperties : IDisposable
         return rests[^1].Values;
     }
 
-    private sealed record Rest(Type Type, object? Owner, JsonPropertyInfo[] Computed, Dictionary<string, JsonElement> Values);
+    private sealed record Rest(
+        Type Type,
+        object? Owner,
+        JsonPropertyInfo[] Computed,
+        Dictionary<string, JsonElement> Values
+    );
 }

@@ -45,7 +45,12 @@ internal static class JsonRestorer
 
     private static void Restore(JsonTypeInfo info, JsonPropertyInfo property, DataField? field)
     {
-        if (property.Get is null || property.AssociatedParameter is not null || property.IsExtensionData || IsPopulated(info, property))
+        if (
+            property.Get is null
+            || property.AssociatedParameter is not null
+            || property.IsExtensionData
+            || IsPopulated(info, property)
+        )
             return;
         // With a setter, this option would begin to write the property.
         if (property.Set is null && !info.Options.IgnoreReadOnlyProperties && IsReadable(property))
@@ -102,14 +107,17 @@ internal static class JsonRestorer
         )
             return value;
         object built = type.Build(value, order.Comparer);
-        bool fits = property.PropertyType.IsInstanceOfType(built) || property.AttributeProvider is PropertyInfo { SetMethod: null };
+        bool fits =
+            property.PropertyType.IsInstanceOfType(built)
+            || property.AttributeProvider is PropertyInfo { SetMethod: null };
         // A state that was saved without the comparer may have keys that it would merge.
         return fits && Count(built) == Count(value) ? built : value;
     }
 
     private static int Count(object collection) => ((IEnumerable)collection).Cast<object>().Count();
 
-    private static bool IsPopulated(JsonTypeInfo info, JsonPropertyInfo property) =>
+    /// <summary>Whether reading adds to the initial value of a property.</summary>
+    public static bool IsPopulated(JsonTypeInfo info, JsonPropertyInfo property) =>
         property.ObjectCreationHandling is { } own
             ? own == JsonObjectCreationHandling.Populate
             : (info.PreferredPropertyObjectCreationHandling ?? info.Options.PreferredObjectCreationHandling)
@@ -121,7 +129,10 @@ internal static class JsonRestorer
     private static bool IsReadable(JsonPropertyInfo property)
     {
         Type type = property.PropertyType;
-        if (property.CustomConverter is { } converter && converter.GetType().Assembly != typeof(JsonSerializer).Assembly)
+        if (
+            property.CustomConverter is { } converter
+            && converter.GetType().Assembly != typeof(JsonSerializer).Assembly
+        )
             return false;
         if (CollectionConverter.Handles(type))
             return property.Options.ReferenceHandler is null;
@@ -135,7 +146,8 @@ internal static class JsonRestorer
     private static bool IsStack(Type? type) =>
         type is not null
         && (
-            type.IsGenericType && type.GetGenericTypeDefinition() is var open
+            type.IsGenericType
+                && type.GetGenericTypeDefinition() is var open
                 && (open == typeof(Stack<>) || open == typeof(ConcurrentStack<>))
             || IsStack(type.BaseType)
         );

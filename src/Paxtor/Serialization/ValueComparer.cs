@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 
 namespace Paxtor.Serialization;
 
@@ -46,7 +47,11 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
             bool hasEquals = type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
             ToArray = isLibrary && type.Name is "Memory`1" or "ReadOnlyMemory`1" ? type.GetMethod("ToArray") : null;
             Kind =
-                type == typeof(string) || type == typeof(StringBuilder) || type.IsEnum || typeof(JsonNode).IsAssignableFrom(type) ? Kind.Leaf
+                type == typeof(string)
+                || type == typeof(StringBuilder)
+                || type.IsEnum
+                || typeof(JsonNode).IsAssignableFrom(type)
+                    ? Kind.Leaf
                 : typeof(IEnumerable).IsAssignableFrom(type) ? Kind.Collection
                 : isLibrary && !type.IsGenericType ? (hasEquals ? Kind.Leaf : Kind.Opaque)
                 : hasConverter && !type.IsValueType && type.Assembly == typeof(Shape).Assembly ? Kind.Opaque
@@ -62,7 +67,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
 
         public DataField[] Fields { get; }
 
-        /// <summary>Whether it is, or derives from, a collection of .NET, whose items are in none of the fields.</summary>
+        /// <summary>Whether it is or extends a collection of .NET, whose items are in none of the fields.</summary>
         public bool HasItems { get; }
 
         public bool TrustsEquals { get; }
@@ -111,22 +116,28 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
             return found;
         }
 
-        /// <summary>Turns memory into an array, and a default <c>ImmutableArray</c>, which has no items, into null.</summary>
+        /// <summary>Turns memory into an array, and a default <c>ImmutableArray</c> into null.</summary>
         private object? Normal(object? value) =>
-            value is not ValueType || value is IConvertible ? value
-            : comparer.ShapeOf(value.GetType()) switch
-            {
-                { ToArray: { } toArray } => toArray.Invoke(value, null),
-                { Kind: Kind.Collection, HasItems: true } shape when value.Equals(shape.Default) => null,
-                _ => value,
-            };
+            value is not ValueType || value is IConvertible
+                ? value
+                : comparer.ShapeOf(value.GetType()) switch
+                {
+                    { ToArray: { } toArray } => toArray.Invoke(value, null),
+                    { Kind: Kind.Collection, HasItems: true } shape when value.Equals(shape.Default) => null,
+                    _ => value,
+                };
 
         private Difference? CompareParts(object value, object copy, Shape shape, Type declared)
         {
             Type type = value.GetType();
             if (type == copy.GetType())
-                return CompareFields(value, copy, shape) ?? (shape.HasItems ? CompareItems(value, copy, declared) : null);
-            if (shape.Kind == Kind.Collection && copy is IEnumerable && (declared.IsInterface || shape.Fields.Length == 0))
+                return CompareFields(value, copy, shape)
+                    ?? (shape.HasItems ? CompareItems(value, copy, declared) : null);
+            if (
+                shape.Kind == Kind.Collection
+                && copy is IEnumerable
+                && (declared.IsInterface || shape.Fields.Length == 0)
+            )
                 return CompareItems(value, copy, declared);
             return new Difference(
                 $"is a {Difference.NameOf(type)}, and comes back as a {Difference.NameOf(copy.GetType())}. Declare it as what it is, or name the type by [JsonDerivedType] on {Difference.NameOf(declared)}"
@@ -141,7 +152,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
                 object? other = field.Field.GetValue(copy);
                 if (Compare(own, other, field.Field.FieldType) is not { } found)
                     continue;
-                if (field.IsVisible || field.Field.IsDefined(typeof(System.Text.Json.Serialization.JsonIncludeAttribute)))
+                if (field.IsVisible || field.Field.IsDefined(typeof(JsonIncludeAttribute)))
                     return found.In("." + field.Name);
                 if (IsHarmless(field, value, copy, own, other))
                     continue;
@@ -155,20 +166,36 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
             return null;
         }
 
-        /// <summary>Whether a hidden field differs only in how it says "nothing", as in <c>get => tags ?? []</c>.</summary>
+        /// <summary>
+        /// Whether a hidden field differs only in how it says "nothing", as in <c>get => tags ?? []</c>, or is derived
+        /// from the others.
+        /// </summary>
         private bool IsHarmless(DataField field, object value, object copy, object? own, object? other)
         {
-            if (Normal(other) is null && own is ICollection { Count: 0 })
+            bool isUnset = own is null || own.Equals(comparer.ShapeOf(own.GetType()).Default);
+            if (isUnset && copy is IJsonOnDeserialized || Normal(other) is null && own is ICollection { Count: 0 })
                 return true;
-            return (own is null || own.Equals(comparer.ShapeOf(own.GetType()).Default))
-                && field.Readers.Length > 0
-                && field.Readers.All(p => Compare(p.GetValue(value), p.GetValue(copy), p.PropertyType) is null);
+            try
+            {
+                // A getter may fill a cache, so the field is read again.
+                return field.Readers.Length > 0
+                    && field.Readers.All(p => Compare(p.GetValue(value), p.GetValue(copy), p.PropertyType) is null)
+                    && (isUnset || Compare(own, field.Field.GetValue(copy), field.Field.FieldType) is null);
+            }
+            catch (TargetInvocationException)
+            {
+                // The getter fails on the copy, and the caller reports the field.
+                return false;
+            }
         }
 
         private Difference? CompareItems(object value, object copy, Type declared)
         {
             CollectionType type = CollectionType.Of(value.GetType());
-            if (type.IsLazy && !runsQueries || value is byte[] bytes && copy is byte[] read && bytes.SequenceEqual(read))
+            if (
+                type.IsLazy && !runsQueries
+                || value is byte[] bytes && copy is byte[] read && bytes.SequenceEqual(read)
+            )
                 return null;
             List<object?> items = [.. ((IEnumerable)value).Cast<object?>()];
             List<object?> copies = [.. ((IEnumerable)copy).Cast<object?>()];
@@ -185,10 +212,11 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
                 ? known.IsSorted && (isLost || copyOrder is not { IsSorted: true })
                 : !type.IsKeyed && value.GetType().Name != "ConcurrentBag`1";
             Type item = CollectionType.Of(declared).Item ?? type.Item ?? typeof(object);
-            Difference? found = isOrdered ? CompareInOrder(items, copies, item) : CompareUnordered(items, copies, item);
-            return found is not null && order is { IsSorted: true } sorted && isOrdered && CompareUnordered(items, copies, item) is null
-                ? LostComparer(sorted)
-                : found;
+            if (CompareInOrder(items, copies, item) is not { } found)
+                return null;
+            if (order is { IsSorted: true } sorted && isOrdered)
+                return CompareUnordered(items, copies, item) ?? LostComparer(sorted);
+            return isOrdered ? found : CompareUnordered(items, copies, item);
         }
 
         private Difference? CompareInOrder(List<object?> items, List<object?> copies, Type declared)
@@ -227,18 +255,26 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
             if (value is string or int or long or Guid or Enum or decimal or DateOnly or DateTimeOffset)
                 return value.GetHashCode();
             int hash = 0;
-            if (value is null || depth == 0 || comparer.ShapeOf(value.GetType()) is not { Kind: Kind.Object, TrustsEquals: false } shape)
+            if (
+                value is null
+                || depth == 0
+                || comparer.ShapeOf(value.GetType()) is not { Kind: Kind.Object, TrustsEquals: false } shape
+            )
                 return hash;
             bool isPair = value.GetType().Name == "KeyValuePair`2";
-            foreach (DataField field in shape.Fields.Take(isPair ? 1 : shape.Fields.Length).Where(static f => f.IsVisible))
+            foreach (
+                DataField field in shape.Fields.Take(isPair ? 1 : shape.Fields.Length).Where(static f => f.IsVisible)
+            )
                 hash = HashCode.Combine(hash, Hash(field.Field.GetValue(value), depth - 1));
             return hash;
         }
 
         private static Difference LostComparer(KeyOrder order) =>
-            new(
-                $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. Set it in the initializer of a property, or in the constructor; or use the default comparer"
-            );
+            order.IsDefault
+                ? new("is sorted, and comes back in another order. Declare it as a sorted collection")
+                : new(
+                    $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. Set it in the initializer of a property, or in the constructor; or use the default comparer"
+                );
 
         private static bool AreEqual(object value, object copy) =>
             (value, copy) switch

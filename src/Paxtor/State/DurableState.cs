@@ -103,7 +103,10 @@ public sealed class DurableState<T>
         {
             if (owner is not null)
                 await owner
-                    .SaveAsync(next is null ? (ReadOnlyMemory<byte>?)null : serializer!.Write(owner, next.Value), reminder)
+                    .SaveAsync(
+                        next is null ? (ReadOnlyMemory<byte>?)null : serializer!.Write(owner, next.Value),
+                        reminder
+                    )
                     .ConfigureAwait(OwnContext.IsCurrent);
             saved = next;
         }

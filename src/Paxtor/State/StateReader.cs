@@ -57,14 +57,19 @@ internal sealed class StateReader<T> : StateReader
     /// one that was renamed. The next save would drop it.
     /// </param>
     /// <param name="dropped">Receives the name and value of everything that is stored and was not read.</param>
-    public static T Read(IPayloadSerializer serializer, ReadOnlySpan<byte> state, int version, int typeVersion, List<string>? dropped = null)
+    public static T Read(
+        IPayloadSerializer serializer,
+        ReadOnlySpan<byte> state,
+        int version,
+        int typeVersion,
+        List<string>? dropped = null
+    )
     {
         if (From is not { } from || version > from.LastVersion)
         {
-            T? read =
-                serializer is IJsonSerializer json
-                    ? json.ReadState<T>(state, isStrict: version >= typeVersion, dropped ?? [])
-                    : serializer.Deserialize<T>(state);
+            T? read = serializer is IJsonSerializer json
+                ? json.ReadState<T>(state, isStrict: version >= typeVersion, dropped ?? [])
+                : serializer.Deserialize<T>(state);
             return read ?? throw new ContractException("The stored state is null.");
         }
 
