@@ -11,7 +11,10 @@ namespace Paxtor.Serialization;
 /// Reads the collections that System.Text.Json writes, but cannot read or reads reversed. It writes the same bytes, so
 /// stored states and older nodes need no change.
 /// </summary>
-internal sealed class CollectionConverter : JsonConverterFactory
+/// <param name="numbers">How the property or its class writes numbers; null as the options say.</param>
+/// <param name="reverses">Whether to read a stack reversed, for a class that turns it around itself.</param>
+internal sealed class CollectionConverter(JsonNumberHandling? numbers = null, bool reverses = false)
+    : JsonConverterFactory
 {
     private static readonly Type[] Types =
     [
@@ -31,7 +34,7 @@ internal sealed class CollectionConverter : JsonConverterFactory
     public static bool Made(JsonConverter converter) =>
         converter.GetType().DeclaringType == typeof(CollectionConverter);
 
-    public override bool CanConvert(Type typeToConvert) => Handles(typeToConvert);
+    public override bool CanConvert(Type typeToConvert) => reverses || Handles(typeToConvert);
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
     {
@@ -45,7 +48,7 @@ internal sealed class CollectionConverter : JsonConverterFactory
             written.MakeGenericType(arguments),
             read.MakeGenericType(arguments)
         );
-        return (JsonConverter)Activator.CreateInstance(converter, options)!;
+        return (JsonConverter)Activator.CreateInstance(converter, options, numbers, reverses)!;
     }
 
     // It makes the metadata itself, because a source-generated context has only that of the items.
@@ -56,16 +59,22 @@ internal sealed class CollectionConverter : JsonConverterFactory
         private readonly CollectionType type = CollectionType.Of(typeof(T));
         private readonly JsonTypeInfo<TWritten> written;
         private readonly JsonTypeInfo<TRead> read;
+        private readonly bool reverses;
 
-        public Through(JsonSerializerOptions options)
+        public Through(JsonSerializerOptions options, JsonNumberHandling? numbers, bool reverses)
         {
+            this.reverses = reverses;
             written = JsonTypeInfo.CreateJsonTypeInfo<TWritten>(options);
             read = JsonTypeInfo.CreateJsonTypeInfo<TRead>(options);
             read.CreateObject = static () => new TRead();
+            written.NumberHandling = read.NumberHandling = numbers;
         }
 
-        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            (T)type.Build(JsonSerializer.Deserialize(ref reader, read)!);
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            T value = (T)type.Build(JsonSerializer.Deserialize(ref reader, read)!);
+            return reverses ? (T)type.Reverse(value) : value;
+        }
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
         {

@@ -65,7 +65,7 @@ internal sealed class CollectionType
         PropertyInfo[] properties = type.GetProperties(
             BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
         );
-        comparer = Array.Find(properties, static p => p.Name is "KeyComparer" or "Comparer");
+        comparer = Array.Find(properties, static p => p.Name is "KeyComparer" or "Comparer" && p.GetMethod!.IsPublic);
         wrapped = Array.Find(properties, static p =>
             p.Name is "Dictionary" or "Set" && p.DeclaringType!.Namespace == "System.Collections.ObjectModel"
         );
@@ -110,6 +110,15 @@ internal sealed class CollectionType
             .MakeGenericMethod(arguments)
             .CreateDelegate<Func<Type, object, object?, object>>();
         return build(concrete, items, comparer);
+    }
+
+    /// <summary>Builds a collection with the items in the opposite order.</summary>
+    public object Reverse(object collection)
+    {
+        object?[] items = [.. ((IEnumerable)collection).Cast<object?>().Reverse()];
+        Array typed = Array.CreateInstance(Item!, items.Length);
+        items.CopyTo(typed, 0);
+        return Build(typed);
     }
 
     private static Type? Concrete(Type type)

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Reflection;
-using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 
@@ -12,7 +11,7 @@ namespace Paxtor.Serialization;
 /// <param name="Readers">The other properties whose getter reads the field.</param>
 internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, PropertyInfo[] Readers)
 {
-    private const BindingFlags Declared =
+    public const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>The name in the source code.</summary>
@@ -22,7 +21,9 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
     public bool IsVisible => Field.IsPublic || Views.Any(static v => v.GetMethod!.IsPublic);
 
     /// <summary>Returns the fields of a type and its base types, without the internals of .NET's collections.</summary>
-    public static DataField[] Of(Type type)
+    /// <param name="type">The type.</param>
+    /// <param name="isJson">Whether the serializer is the default one, for which only its own attribute counts.</param>
+    public static DataField[] Of(Type type, bool isJson = true)
     {
         List<DataField> all = [];
         List<PropertyInfo> properties = [];
@@ -31,8 +32,8 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
             properties.AddRange(t.GetProperties(Declared).Where(IsReadable));
             all.AddRange(
                 t.GetFields(Declared)
-                    .Where(static f => !IsPlumbing(f.FieldType) && !IsIgnored(f))
-                    .Select(f => Describe(f, properties))
+                    .Where(f => !IsPlumbing(f) && !IsIgnored(f, isJson))
+                    .Select(f => Describe(f, properties, p => IsIgnored(p, isJson)))
                     .OfType<DataField>()
             );
         }
@@ -61,30 +62,45 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         int store = code.FindLastIndex(i => i.Stores(Field));
         if (store < 0)
             return default;
-        int begin = code.FindLastIndex(store - 1, static i => i.Code == OpCodes.Stfld) + 1;
-        return (true, code[begin..store].Any(static i => i.Is("ldfld") || i.Is("ldarg") && !i.Is("ldarg.0")));
+        int begin = code.FindLastIndex(store - 1, static i => i.EndsStatement) + 1;
+        return (true, code[begin..store].Any(static i => i.Is("ldfld") || i.LoadsParameter));
     }
 
-    private static DataField? Describe(FieldInfo field, List<PropertyInfo> properties)
+    /// <summary>Whether the field always has a literal value, which a newer program may change.</summary>
+    public bool IsConstant() =>
+        Field.IsInitOnly
+        && Field
+            .DeclaringType!.GetConstructors(Declared)
+            .Where(static c => !c.IsDefined(typeof(CompilerGeneratedAttribute)))
+            .Select(MethodCode.Of)
+            .All(code =>
+                code.FindLastIndex(i => i.Stores(Field)) is > 0 and var store
+                && (code[store - 1].Is("ldc") || code[store - 1].Is("ldstr"))
+            );
+
+    private static DataField? Describe(FieldInfo field, List<PropertyInfo> properties, Func<PropertyInfo, bool> ignored)
     {
         PropertyInfo? owner = properties.Find(p =>
             p.DeclaringType == field.DeclaringType && field.Name == $"<{p.Name}>k__BackingField"
         );
-        if (owner is not null && IsIgnored(owner))
+        if (owner is not null && ignored(owner))
             return null;
         // Records and other usual types need no look at their code.
         if (field.IsPublic || owner?.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute)) == true)
             return new DataField(field, owner is null ? [] : [owner], []);
         PropertyInfo[] readers = [.. properties.Where(p => MethodCode.Of(p.GetMethod).Exists(i => i.Loads(field)))];
         PropertyInfo[] views = [.. readers.Where(p => MethodCode.Of(p.GetMethod).TrueForAll(i => Returns(i, field)))];
-        bool isIgnored = views.Length > 0 ? views.All(IsIgnored) : readers.Any(p => IsIgnored(p) && Sets(p, field));
-        return isIgnored || views.Length == 0 && IsCache(field)
+        PropertyInfo[] showing = views.Length > 0 ? views : [.. readers.Where(p => StandsFor(p, field))];
+        return showing.Length > 0 && showing.All(ignored) || views.Length == 0 && LazyCache.Is(field)
             ? null
-            : new DataField(field, [.. views.Where(static p => !IsIgnored(p))], [.. readers.Except(views)]);
+            : new DataField(field, [.. views.Where(p => !ignored(p))], [.. readers.Except(views)]);
     }
 
-    private static bool Sets(PropertyInfo property, FieldInfo field) =>
-        MethodCode.Of(property.SetMethod).Exists(i => i.Uses(field));
+    /// <summary>Whether a property that reads a field is its public side, and not a figure such as a count.</summary>
+    private static bool StandsFor(PropertyInfo property, FieldInfo field) =>
+        property.PropertyType == field.FieldType
+        || CollectionType.Of(field.FieldType).Item is { } item && item == CollectionType.Of(property.PropertyType).Item
+        || MethodCode.Of(property.SetMethod).Exists(i => i.Uses(field));
 
     /// <summary>
     /// Whether an instruction fits <c>return field;</c> or <c>return field.AsReadOnly();</c>, also in a debug build and
@@ -107,59 +123,36 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
             _ => instruction.Loads(field),
         };
 
-    /// <summary>Whether the field is only set as in <c>total ??= Lines.Sum()</c>, for a result.</summary>
-    private static bool IsCache(FieldInfo field)
-    {
-        if (field.IsInitOnly)
-            return false;
-        Type type = field.DeclaringType!;
-        bool canBeNull = !field.FieldType.IsValueType || Nullable.GetUnderlyingType(field.FieldType) is not null;
-        bool isFilled = false;
-        foreach (MethodInfo method in type.GetMethods(Declared))
-        {
-            List<Instruction> code = MethodCode.Of(method);
-            int load = code.FindIndex(i => i.Loads(field));
-            int store = code.FindIndex(i => i.Stores(field));
-            if (store < 0 || code[store - 1].Code == OpCodes.Ldnull)
-                continue;
-            if (
-                load < 0
-                || load > store
-                || method.ReturnType == typeof(void)
-                || method.ReturnType == type
-                || !canBeNull && method.Name != nameof(GetHashCode)
-                || !code[load..store]
-                    .Exists(i => !i.Uses(field) && i.Member?.DeclaringType?.IsAssignableFrom(type) == true)
-            )
-                return false;
-            isFilled = true;
-        }
-
-        return isFilled;
-    }
-
     private static bool IsReadable(PropertyInfo property) =>
         property.GetMethod is not null && property.GetIndexParameters().Length == 0;
 
-    // Other serializers have such attributes too: IgnoreDataMember, IgnoreMember, MemoryPackIgnore, ProtoIgnore.
-    private static bool IsIgnored(MemberInfo member) =>
-        member.GetCustomAttribute<JsonIgnoreAttribute>() is { } ignore
-            ? ignore.Condition
-                is JsonIgnoreCondition.Always
-                    or JsonIgnoreCondition.WhenWriting
-                    or JsonIgnoreCondition.WhenReading
-            : member.CustomAttributes.Any(static a =>
-                a.AttributeType == typeof(NonSerializedAttribute)
-                || a.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal)
+    private static bool IsIgnored(MemberInfo member, bool isJson) =>
+        member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
+            is JsonIgnoreCondition.Always
+                or JsonIgnoreCondition.WhenWriting
+                or JsonIgnoreCondition.WhenReading
+        || member.IsDefined(typeof(NonSerializedAttribute))
+        || !isJson
+            && member.CustomAttributes.Any(static a =>
+                a.AttributeType.Name is "IgnoreDataMemberAttribute" or "IgnoreMemberAttribute"
+                || a.AttributeType != typeof(JsonIgnoreAttribute)
+                    && a.AttributeType.Name.EndsWith("IgnoreAttribute", StringComparison.Ordinal)
             );
 
-    private static bool IsPlumbing(Type type) =>
-        type.IsPointer
-        || type.IsFunctionPointer
-        || typeof(Delegate).IsAssignableFrom(type)
-        || typeof(Microsoft.Extensions.Logging.ILogger).IsAssignableFrom(type)
-        || type.Namespace?.StartsWith("System.Threading", StringComparison.Ordinal) == true
-        || type.Namespace == "System" && type.Name is "Lazy`1" or "WeakReference" or "WeakReference`1";
+    private static bool IsPlumbing(FieldInfo field)
+    {
+        Type type = field.FieldType;
+        return type.IsPointer
+            || type.IsFunctionPointer
+            || type == typeof(object)
+                && field is { IsInitOnly: true, IsPrivate: true }
+                && !field.DeclaringType!.IsGenericType
+                && !field.Name.StartsWith('<')
+            || typeof(Delegate).IsAssignableFrom(type)
+            || typeof(Microsoft.Extensions.Logging.ILogger).IsAssignableFrom(type)
+            || type.Namespace?.StartsWith("System.Threading", StringComparison.Ordinal) == true
+            || type.Namespace == "System" && type.Name is "Lazy`1" or "WeakReference" or "WeakReference`1";
+    }
 
     private static bool IsLibraryCollection(Type type) => IsLibrary(type) && typeof(IEnumerable).IsAssignableFrom(type);
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -80,17 +81,20 @@ internal sealed class DroppedProperties : IDisposable
         JsonPropertyInfo computed,
         object owner,
         JsonSerializerOptions options
-    ) =>
-        !IsEmpty(stored)
-        && (
-            computed.Get!(owner) is not { } now
-            || computed.CustomConverter is null
-                && IsEmpty(JsonSerializer.SerializeToElement(now, options.GetTypeInfo(computed.PropertyType)))
-        );
+    )
+    {
+        if (IsEmpty(stored))
+            return false;
+        if (computed.Get!(owner) is not { } now)
+            return true;
+        if (computed.CustomConverter is not null)
+            return false;
+        JsonElement written = JsonSerializer.SerializeToElement(now, options.GetTypeInfo(computed.PropertyType));
+        bool isDefault = now is ValueType && now.Equals(RuntimeHelpers.GetUninitializedObject(now.GetType()));
+        return (isDefault || IsEmpty(written)) && !JsonElement.DeepEquals(stored, written);
+    }
 
-    private static bool IsEmpty(JsonElement value) =>
-        value.GetRawText() is "null" or "false" or "0" or "\"\"" or "[]" or "{}"
-        || value.ValueKind == JsonValueKind.Number && value.TryGetDecimal(out decimal number) && number == 0;
+    private static bool IsEmpty(JsonElement value) => value.GetRawText() is "null" or "\"\"" or "[]" or "{}";
 
     private Dictionary<string, JsonElement> Add(Type type, object? owner, JsonPropertyInfo[] computed)
     {

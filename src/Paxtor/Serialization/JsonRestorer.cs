@@ -21,7 +21,10 @@ internal static class JsonRestorer
             if (!DataField.IsLibrary(info.Type))
             {
                 foreach (JsonPropertyInfo property in info.Properties)
+                {
                     Restore(info, property, Array.Find(fields, f => f.IsShownBy(property.AttributeProvider)));
+                    KeepConverting(info, property);
+                }
             }
 
             Doubt.Watch(info, fields);
@@ -59,17 +62,61 @@ internal static class JsonRestorer
             property.Set = (owner, value) => set(owner, WithComparer(value, field.Field.GetValue(owner), property));
     }
 
+    /// <summary>Honors how a class treats a stack, or a collection of <see cref="CollectionConverter"/>.</summary>
+    private static void KeepConverting(JsonTypeInfo info, JsonPropertyInfo property)
+    {
+        Type type = property.PropertyType;
+        bool isStack =
+            type.Name is "Stack`1" or "ConcurrentStack`1" or "ImmutableStack`1" or "IImmutableStack`1"
+            && DataField.IsLibrary(type);
+        if (
+            !isStack && !CollectionConverter.Handles(type)
+            || property.CustomConverter is not null
+            || IsPopulated(info, property)
+        )
+            return;
+        if (
+            info.Options.ReferenceHandler is not null
+            || info.Options.Converters.Any(c => c is not CollectionConverter && c.CanConvert(type))
+        )
+            return;
+        bool reverses = isStack && TurnsStack(info, property);
+        JsonNumberHandling? numbers = property.NumberHandling ?? info.NumberHandling;
+        if (!reverses && (numbers is null || !CollectionConverter.Handles(type)))
+            return;
+        property.NumberHandling = null;
+        property.CustomConverter = new CollectionConverter(numbers, reverses);
+    }
+
+    /// <summary>Whether a class reverses a stack while it is read, as <c>Items = new(items)</c> does.</summary>
+    private static bool TurnsStack(JsonTypeInfo info, JsonPropertyInfo property)
+    {
+        MethodBase?[] reading =
+        [
+            property.AssociatedParameter is null
+                ? (property.AttributeProvider as PropertyInfo)?.SetMethod
+                : info.ConstructorAttributeProvider as ConstructorInfo,
+            typeof(IJsonOnDeserialized).IsAssignableFrom(info.Type)
+                ? info.Type.GetInterfaceMap(typeof(IJsonOnDeserialized)).TargetMethods[0]
+                : null,
+        ];
+        MethodBase[] calls = [.. reading.SelectMany(MethodCode.Of).Select(static i => i.Member).OfType<MethodBase>()];
+        return !calls.Any(static m => m.Name == "Reverse")
+            && calls.Any(static m =>
+                m.DeclaringType!.Name.Contains("Stack", StringComparison.Ordinal)
+                && m.GetParameters() is [{ ParameterType.Name: "IEnumerable`1" }]
+            );
+    }
+
     private static Action<object, object?>? PrivateSetter(JsonPropertyInfo property, DataField? field)
     {
         if (property.AttributeProvider is not PropertyInfo { SetMethod: { } setter })
             return null;
+        // A setter may count its calls, or allow only some changes. The value has passed it before.
+        if (field?.Field.FieldType == property.PropertyType)
+            return field.Field.SetValue;
         MethodInvoker invoker = MethodInvoker.Create(setter);
-        return (owner, value) =>
-        {
-            // A setter may reject the initial value, which never went through it.
-            if (field is null || !Equals(field.Field.GetValue(owner), value))
-                invoker.Invoke(owner, value);
-        };
+        return (owner, value) => invoker.Invoke(owner, value);
     }
 
     private static Action<object, object?>? FieldSetter(JsonTypeInfo info, JsonPropertyInfo property, DataField? field)
@@ -78,6 +125,7 @@ internal static class JsonRestorer
         if (
             field is not { Field: { IsPublic: false } target }
             || target.Name.EndsWith("k__BackingField", StringComparison.Ordinal)
+            || field.IsConstant()
             || info.Properties.Any(p => field.IsShownBy(p.AttributeProvider) && IsCarried(info, p))
             || target.IsInitOnly && field.In(info.ConstructorAttributeProvider as ConstructorInfo).IsComputed
         )

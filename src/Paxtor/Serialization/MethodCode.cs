@@ -62,6 +62,15 @@ internal static class MethodCode
 /// <param name="Member">The field or method that it uses; null for none.</param>
 internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
 {
+    /// <summary>Whether it loads a parameter of an instance method.</summary>
+    public bool LoadsParameter => Is("ldarg") && Code != OpCodes.Ldarg_0;
+
+    /// <summary>Whether it sets a field, or calls a setter or the constructor of the base class.</summary>
+    public bool EndsStatement =>
+        Code == OpCodes.Stfld
+        || Is("call")
+            && (Member is ConstructorInfo || Member?.Name.StartsWith("set_", StringComparison.Ordinal) == true);
+
     public bool Uses(FieldInfo field) => Member?.HasSameMetadataDefinitionAs(field) == true;
 
     public bool Loads(FieldInfo field) => Code != OpCodes.Stfld && Uses(field);

@@ -5,7 +5,7 @@ namespace Paxtor.Serialization;
 /// <summary>Proves that the bytes of a value read back to an equal value.</summary>
 internal static class RoundTrip
 {
-    private static readonly ValueComparer OfOtherSerializers = new(static _ => false);
+    private static readonly ValueComparer OfOtherSerializers = new(static _ => false, isJson: false);
 
     /// <summary>Writes an argument or result, and verifies it.</summary>
     /// <param name="json">The serializer.</param>

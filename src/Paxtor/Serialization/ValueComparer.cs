@@ -14,7 +14,8 @@ namespace Paxtor.Serialization;
 /// records compare their collections by reference, and entities only their ids. Thread-safe.
 /// </summary>
 /// <param name="hasConverter">Whether the application writes a type itself. Then its <c>Equals</c> is enough.</param>
-internal sealed class ValueComparer(Func<Type, bool> hasConverter)
+/// <param name="isJson">Whether the default serializer has made the copies.</param>
+internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson = true)
 {
     private const string Changed = "comes back as another value";
 
@@ -37,11 +38,12 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
     public Difference? Compare(object? value, object? copy, Type declared, bool runsQueries) =>
         new Walk(this, runsQueries).Compare(value, copy, declared);
 
-    private Shape ShapeOf(Type type) => shapes.GetOrAdd(type, static (t, has) => new Shape(t, has(t)), hasConverter);
+    private Shape ShapeOf(Type type) =>
+        shapes.TryGetValue(type, out Shape? known) ? known : shapes[type] = new Shape(type, hasConverter(type), isJson);
 
     private sealed class Shape
     {
-        public Shape(Type type, bool hasConverter)
+        public Shape(Type type, bool hasConverter, bool isJson)
         {
             bool isLibrary = type.IsEnum || DataField.IsLibrary(type);
             bool hasEquals = type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
@@ -56,7 +58,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
                 : isLibrary && !type.IsGenericType ? (hasEquals ? Kind.Leaf : Kind.Opaque)
                 : hasConverter && !type.IsValueType && type.Assembly == typeof(Shape).Assembly ? Kind.Opaque
                 : Kind.Object;
-            Fields = Kind is Kind.Object or Kind.Collection ? DataField.Of(type) : [];
+            Fields = Kind is Kind.Object or Kind.Collection ? DataField.Of(type, isJson) : [];
             TrustsEquals = hasConverter && hasEquals && !isLibrary;
             Default = type.IsValueType ? RuntimeHelpers.GetUninitializedObject(type) : null;
             for (Type? t = type; t is not null && Kind == Kind.Collection; t = t.BaseType)
@@ -139,6 +141,11 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
                 && (declared.IsInterface || shape.Fields.Length == 0)
             )
                 return CompareItems(value, copy, declared);
+            if (
+                declared.GetCustomAttribute<JsonPolymorphicAttribute>() is
+                { UnknownDerivedTypeHandling: not JsonUnknownDerivedTypeHandling.FailSerialization }
+            )
+                return null;
             return new Difference(
                 $"is a {Difference.NameOf(type)}, and comes back as a {Difference.NameOf(copy.GetType())}. Declare it as what it is, or name the type by [JsonDerivedType] on {Difference.NameOf(declared)}"
             );
@@ -158,7 +165,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
                     continue;
                 string readers = string.Join(" and ", field.Readers.Select(static p => p.Name));
                 return new Difference(
-                    $"{(readers.Length > 0 ? $"(read by {readers}) " : "")}has data that is not read back. Mark it with [JsonInclude], or with [JsonIgnore] if it may be lost",
+                    $"{(readers.Length > 0 ? $"(read by {readers}) " : "")}has data that is not read back. Mark it with [JsonInclude] (not on a readonly field), or with [JsonIgnore] if it may be lost",
                     found.Seen
                 ).In("." + field.Name);
             }
@@ -249,10 +256,16 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
             return items.Select(Find).FirstOrDefault(static d => d is not null)?.In("[…]");
         }
 
-        /// <summary>A hash that equal values share, from their visible texts, ids and whole numbers.</summary>
+        /// <summary>A hash that equal values share, from their visible texts, numbers and times.</summary>
         private int Hash(object? value, int depth)
         {
-            if (value is string or int or long or Guid or Enum or decimal or DateOnly or DateTimeOffset)
+            if (value is DateTime time)
+                return (time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).GetHashCode();
+            if (
+                value is string or Uri or Version
+                || value is ValueType and not JsonElement
+                    && comparer.ShapeOf(value.GetType()) is { Kind: Kind.Leaf } or { TrustsEquals: true }
+            )
                 return value.GetHashCode();
             int hash = 0;
             if (
@@ -273,7 +286,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter)
             order.IsDefault
                 ? new("is sorted, and comes back in another order. Declare it as a sorted collection")
                 : new(
-                    $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. Set it in the initializer of a property, or in the constructor; or use the default comparer"
+                    $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. Apply it in the constructor, or in the initializer of a property (with set, not init, for a JsonSerializerContext); or use the default comparer"
                 );
 
         private static bool AreEqual(object value, object copy) =>

@@ -68,7 +68,7 @@ internal sealed class StateReader<T> : StateReader
         if (From is not { } from || version > from.LastVersion)
         {
             T? read = serializer is IJsonSerializer json
-                ? json.ReadState<T>(state, isStrict: version >= typeVersion, dropped ?? [])
+                ? json.States.Read<T>(state, isStrict: version >= typeVersion, dropped ?? [])
                 : serializer.Deserialize<T>(state);
             return read ?? throw new ContractException("The stored state is null.");
         }

@@ -37,6 +37,7 @@ public sealed partial class DroppedPropertyTests
     public void PropertyThatIsNowComputed_IsLogged_IfItHasLostItsValue()
     {
         Assert.Equal("Aliased.Balance = 100", Dropped<Aliased>("""{"Balance":100}"""));
+        Assert.Equal("Aliased.Due = \"2026-01-02\"", Dropped<Aliased>("""{"Balance":0,"Due":"2026-01-02"}"""));
         Assert.Null(Dropped<Aliased>("""{"Saldo":100,"Balance":100}"""));
     }
 
@@ -96,8 +97,10 @@ public sealed partial class DroppedPropertyTests
 
     private record struct Point(int X);
 
-    private sealed record Aliased(int Saldo)
+    private sealed record Aliased(int Saldo, DateOnly DueOn)
     {
+        public DateOnly Due => DueOn;
+
         public int Balance => Saldo;
     }
 

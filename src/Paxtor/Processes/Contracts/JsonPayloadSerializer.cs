@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -24,8 +23,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 
     private readonly JsonSerializerOptions options;
     private readonly JsonWriterOptions writerOptions;
-    private readonly Lazy<JsonSerializerOptions> strictOptions;
-    private readonly Lazy<JsonSerializerOptions> collectingOptions;
+    private readonly Lazy<JsonStateReader> states;
     private readonly ValueComparer comparer;
 
     /// <summary>Makes a serializer with the default settings.</summary>
@@ -56,6 +54,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
                 [new ExitReasonJsonConverter(), new ProcessRefJsonConverter(this)]
         )
             this.options.Converters.Add(converter);
+        JsonSerializerOptions plain = new(this.options);
         // A converter starts a serialization of its own, which would number references anew.
         if (options.ReferenceHandler is null)
             this.options.Converters.Add(new CollectionConverter());
@@ -67,10 +66,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
             type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
             || this.options.Converters.Any(c => c.CanConvert(type))
         );
-        collectingOptions = new(() => DroppedProperties.Collecting(this.options));
-        strictOptions = new(() =>
-            new JsonSerializerOptions(this.options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow }
-        );
+        states = new(() => new JsonStateReader(this.options, plain));
         // The JSON is only read by this class, as UTF-8. It is never part of a page.
         writerOptions = new JsonWriterOptions
         {
@@ -105,6 +101,8 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 
     ValueComparer IJsonSerializer.Comparer => comparer;
 
+    JsonStateReader IJsonSerializer.States => states.Value;
+
     bool IJsonSerializer.Write<T>(IBufferWriter<byte> writer, T value)
     {
         bool outer = Doubt.IsRaised;
@@ -117,25 +115,6 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
         bool isRaised = Doubt.IsRaised;
         Doubt.IsRaised = outer;
         return isRaised;
-    }
-
-    T? IJsonSerializer.ReadState<T>(ReadOnlySpan<byte> bytes, bool isStrict, List<string> dropped)
-        where T : default
-    {
-        T? lenient = isStrict ? default : Deserialize<T>(bytes);
-        using DroppedProperties collected = new();
-        try
-        {
-            T? read = JsonSerializer.Deserialize<T>(bytes, isStrict ? strictOptions.Value : collectingOptions.Value);
-            dropped.AddRange(collected.Describe(options));
-            return isStrict ? read : lenient;
-        }
-        catch (Exception e) when (!isStrict && e is not OutOfMemoryException)
-        {
-            // The state has been read, so it must open.
-            dropped.Add($"possibly some of {Encoding.UTF8.GetString(bytes)} ({e.Message})");
-            return lenient;
-        }
     }
 
     private Utf8JsonWriter Take(IBufferWriter<byte> writer)
