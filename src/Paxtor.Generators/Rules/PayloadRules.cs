@@ -12,21 +12,22 @@ namespace Paxtor.Generators;
 internal static class PayloadRules
 {
     /// <summary>Returns the path to the part that cannot be sent, and the reason. Null if nothing was found.</summary>
-    public static string? Check(ITypeSymbol type) =>
-        Walk(
-            type,
-            type.ToDisplayString(SymbolDisplayFormat.CSharpShortErrorMessageFormat),
-            new(SymbolEqualityComparer.Default)
-        );
-
-    private static string? Walk(ITypeSymbol type, string path, HashSet<ITypeSymbol> seen)
+    /// <param name="type">The type.</param>
+    /// <param name="skip">Selects the types that are not checked.</param>
+    public static string? Check(ITypeSymbol type, Func<ITypeSymbol, bool>? skip = null)
     {
-        if (!seen.Add(type) || type is ITypeParameterSymbol or IErrorTypeSymbol)
+        HashSet<ITypeSymbol> seen = new(SymbolEqualityComparer.Default);
+        return Walk(type, Short(type), t => seen.Add(t) && !IsEndless(t) && skip?.Invoke(t) != true);
+    }
+
+    private static string? Walk(ITypeSymbol type, string path, Func<ITypeSymbol, bool> enter)
+    {
+        if (!enter(type) || type is ITypeParameterSymbol or IErrorTypeSymbol)
             return null;
         if (UnsendableSymbols.Reason(type) is { } reason)
             return $"{path}: {reason}";
         if (type is IArrayTypeSymbol array)
-            return Walk(array.ElementType, $"{path} of {Short(array.ElementType)}", seen);
+            return Walk(array.ElementType, $"{path} of {Short(array.ElementType)}", enter);
         if (
             type is not INamedTypeSymbol named
             || named.TypeKind == TypeKind.Enum
@@ -34,22 +35,19 @@ internal static class PayloadRules
             || IsBuiltIn(named)
         )
             return null;
-        string? bad = named
-            .TypeArguments.Select(a => Walk(a, $"{path} of {Short(a)}", seen))
-            .FirstOrDefault(static p => p is not null);
-        if (bad is not null || IsLibrary(named) || IsCollection(named))
-            return bad;
-        AttributeData[] derived =
-        [
-            .. named.GetAttributes().Where(static a => a.AttributeClass?.Name == "JsonDerivedTypeAttribute"),
-        ];
+        if (IsLibrary(named) || IsCollection(named))
+        {
+            return named
+                .TypeArguments.Select(a => Walk(a, $"{path} of {Short(a)}", enter))
+                .FirstOrDefault(static p => p is not null);
+        }
+
+        ITypeSymbol[] derived = [.. TypesIn(named, "JsonDerivedTypeAttribute")];
         if (derived.Length > 0)
         {
-            bad = derived
-                .Select(a => a.ConstructorArguments[0].Value)
-                .OfType<ITypeSymbol>()
+            string? bad = derived
                 .Where(t => !SymbolEqualityComparer.Default.Equals(t, type))
-                .Select(t => Walk(t, $"{path}, derived {Short(t)}", seen))
+                .Select(t => Walk(t, $"{path}, derived {Short(t)}", enter))
                 .FirstOrDefault(static p => p is not null);
             if (bad is not null)
                 return bad;
@@ -63,52 +61,68 @@ internal static class PayloadRules
                     + "name what may by [JsonPolymorphic] and [JsonDerivedType], or send a class";
         }
 
-        return Members(named, path, seen);
+        return Members(named, path, enter);
     }
 
     // Types of Paxtor that write themselves: see IBuiltInPayload in the runtime.
-    private static bool IsBuiltIn(INamedTypeSymbol type) =>
+    public static bool IsBuiltIn(INamedTypeSymbol type) =>
         type.AllInterfaces.Any(static i =>
             i.Name == "IBuiltInPayload" && i.ContainingNamespace.ToDisplayString() == "Paxtor.Processes"
         );
 
-    private static string? Members(INamedTypeSymbol type, string path, HashSet<ITypeSymbol> seen)
+    private static string? Members(INamedTypeSymbol type, string path, Func<ITypeSymbol, bool> enter)
     {
-        if (Constructor(type) is not { } constructor)
+        if (ConstructorProblem(type) is { } problem)
+            return $"{path}: {problem}";
+        foreach (ISymbol member in Stored(type))
         {
-            return $"{path}: it has no public constructor that could be used; give it one without parameters, a single one with parameters named as its properties, or mark one with [JsonConstructor]";
-        }
-
-        List<ISymbol> members = [.. Stored(type)];
-        foreach (IParameterSymbol parameter in constructor.Parameters)
-        {
-            if (!members.Any(m => string.Equals(m.Name, parameter.Name, StringComparison.OrdinalIgnoreCase)))
-                return $"{path}: the parameter '{parameter.Name}' of its constructor has no property of the same name and type, so it could not be read back";
-        }
-
-        foreach (ISymbol member in members)
-        {
-            ITypeSymbol inner = member is IPropertySymbol p ? p.Type : ((IFieldSymbol)member).Type;
+            ITypeSymbol inner = TypeOf(member);
             string where = $"{path}.{member.Name}: {Short(inner)}";
-            bool isMade = constructor.Parameters.Any(a =>
-                string.Equals(a.Name, member.Name, StringComparison.OrdinalIgnoreCase)
-            );
             if (
-                !isMade
+                !IsParameter(type, member)
                 && member is IPropertySymbol { SetMethod: null } property
                 && IsAutomatic(property)
                 && !Has(member, "JsonObjectCreationHandlingAttribute")
+                && !Has(member, "JsonExtensionDataAttribute")
             )
                 return $"{where}: it would be written but not read back; give it init or set, make it a parameter of the constructor, or mark it with [JsonIgnore]";
-            if (!Has(member, "JsonConverterAttribute") && Walk(inner, where, seen) is { } bad)
+            if (!HasConverter(member) && Walk(inner, where, enter) is { } bad)
                 return bad;
         }
 
         return null;
     }
 
+    /// <summary>Returns why the serializer cannot construct a type. Null if it can.</summary>
+    public static string? ConstructorProblem(INamedTypeSymbol type)
+    {
+        if (Constructor(type) is not { } constructor)
+        {
+            return "it has no public constructor that could be used; give it one without parameters, "
+                + "a single one with parameters named as its properties, or mark one with [JsonConstructor]";
+        }
+
+        // A parameter also binds to an ignored member, and then gets its default value.
+        ISymbol[] members =
+        [
+            .. DataMembers(type)
+                .Where(static m => m.DeclaredAccessibility == Accessibility.Public || Has(m, "JsonIncludeAttribute")),
+        ];
+        return constructor.Parameters.FirstOrDefault(p => !members.Any(m => Binds(p, m))) is { } loose
+            ? $"the parameter '{loose.Name}' of its constructor has no property of the same name and type, "
+                + "so it could not be read back"
+            : null;
+    }
+
+    /// <summary>Whether the serializer passes a member to the constructor.</summary>
+    public static bool IsParameter(INamedTypeSymbol type, ISymbol member) =>
+        Constructor(type)?.Parameters.Any(p => Binds(p, member)) == true;
+
+    private static bool Binds(IParameterSymbol parameter, ISymbol member) =>
+        string.Equals(parameter.Name, member.Name, StringComparison.OrdinalIgnoreCase);
+
     // A struct always has a constructor without parameters.
-    private static IMethodSymbol? Constructor(INamedTypeSymbol type)
+    public static IMethodSymbol? Constructor(INamedTypeSymbol type)
     {
         IMethodSymbol[] all = [.. type.InstanceConstructors];
         if (all.FirstOrDefault(static c => Has(c, "JsonConstructorAttribute")) is { } marked)
@@ -121,28 +135,52 @@ internal static class PayloadRules
     public static IEnumerable<ISymbol> Stored(INamedTypeSymbol type)
     {
         HashSet<string> names = new(StringComparer.Ordinal);
-        for (
-            INamedTypeSymbol? t = type;
-            t is not null && t.SpecialType is not (SpecialType.System_Object or SpecialType.System_ValueType);
-            t = t.BaseType
-        )
+        foreach (ISymbol member in DataMembers(type))
         {
-            foreach (ISymbol member in t.GetMembers())
-            {
-                bool isOpen =
-                    member is { IsStatic: false, DeclaredAccessibility: Accessibility.Public }
-                    && member
-                        is IFieldSymbol { IsImplicitlyDeclared: false }
-                            or IPropertySymbol
-                            {
-                                IsIndexer: false,
-                                GetMethod.DeclaredAccessibility: Accessibility.Public
-                            };
-                if (isOpen && !Ignored(member) && names.Add(member.Name))
-                    yield return member;
-            }
+            bool isOpen =
+                member.DeclaredAccessibility == Accessibility.Public
+                && member is IFieldSymbol or IPropertySymbol { GetMethod.DeclaredAccessibility: Accessibility.Public };
+            if (isOpen && !Ignored(member) && names.Add(member.Name))
+                yield return member;
+            else if (isOpen && member.IsOverride)
+                names.Add(member.Name);
         }
     }
+
+    /// <summary>Returns the instance fields and properties of a type, then those of its base types.</summary>
+    public static IEnumerable<ISymbol> DataMembers(INamedTypeSymbol type) =>
+        WithBases(type)
+            .SelectMany(static t => t.GetMembers())
+            .Where(static m =>
+                !m.IsStatic && m is IFieldSymbol { IsImplicitlyDeclared: false } or IPropertySymbol { IsIndexer: false }
+            );
+
+    public static IEnumerable<INamedTypeSymbol> WithBases(INamedTypeSymbol? type)
+    {
+        for (; type is not null; type = type.BaseType)
+            yield return type;
+    }
+
+    public static ITypeSymbol TypeOf(ISymbol member) =>
+        member is IPropertySymbol property ? property.Type : ((IFieldSymbol)member).Type;
+
+    /// <summary>Returns the types that attributes such as <c>[JsonDerivedType(typeof(Dog))]</c> name.</summary>
+    public static IEnumerable<ITypeSymbol> TypesIn(ITypeSymbol type, string attribute) =>
+        type.GetAttributes()
+            .Where(a => a.AttributeClass?.Name == attribute)
+            .Select(static a => a.ConstructorArguments.FirstOrDefault())
+            .Where(static a => a.Kind == TypedConstantKind.Type)
+            .Select(static a => a.Value)
+            .OfType<ITypeSymbol>();
+
+    /// <summary>
+    /// Whether type arguments are nested so deeply that a walk must stop. <c>Node&lt;T&gt;</c> with a member of type
+    /// <c>Node&lt;List&lt;T&gt;&gt;</c> never repeats a type.
+    /// </summary>
+    public static bool IsEndless(ITypeSymbol type, int depth = 0) =>
+        depth > 8
+        || (type is IArrayTypeSymbol array && IsEndless(array.ElementType, depth + 1))
+        || (type is INamedTypeSymbol named && named.TypeArguments.Any(a => IsEndless(a, depth + 1)));
 
     private static bool Ignored(ISymbol member) =>
         member
@@ -152,13 +190,13 @@ internal static class PayloadRules
                 && a.NamedArguments.All(static n => n.Key != "Condition" || n.Value.Value is 1)
             );
 
-    private static bool IsAutomatic(IPropertySymbol property) =>
+    public static bool IsAutomatic(IPropertySymbol property) =>
         property
             .ContainingType.GetMembers()
             .OfType<IFieldSymbol>()
             .Any(f => SymbolEqualityComparer.Default.Equals(f.AssociatedSymbol, property));
 
-    private static bool IsCollection(INamedTypeSymbol type) =>
+    public static bool IsCollection(INamedTypeSymbol type) =>
         type.AllInterfaces.Any(static i => i.SpecialType == SpecialType.System_Collections_IEnumerable);
 
     // The content of the runtime's own types is not checked. Its interfaces that are not collections are as open as all
@@ -169,13 +207,16 @@ internal static class PayloadRules
         while (space is { IsGlobalNamespace: false, ContainingNamespace.IsGlobalNamespace: false })
             space = space.ContainingNamespace;
         return space?.Name is "System" or "Microsoft" or "Paxtor"
-            && !type.Locations.Any(static l => l.IsInSource)
+            && !type.OriginalDefinition.Locations.Any(static l => l.IsInSource)
             && (type.TypeKind != TypeKind.Interface || IsCollection(type) || type.Name is "IEnumerable");
     }
 
-    private static bool HasConverter(ISymbol symbol) => Has(symbol, "JsonConverterAttribute");
+    public static bool HasConverter(ISymbol symbol) =>
+        symbol
+            .GetAttributes()
+            .Any(static a => WithBases(a.AttributeClass).Any(static t => t.Name == "JsonConverterAttribute"));
 
-    private static bool Has(ISymbol symbol, string attribute) =>
+    public static bool Has(ISymbol symbol, string attribute) =>
         symbol.GetAttributes().Any(a => a.AttributeClass?.Name == attribute);
 
     public static string Short(ITypeSymbol type) =>

@@ -178,6 +178,28 @@ internal static class Rules
         State
     );
 
+    public static readonly DiagnosticDescriptor LostData = new(
+        "PAX043",
+        "A state or message holds data that the serializer does not restore",
+        "{0}, so {1}: {2}",
+        State,
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        helpLinkUri: Link("PAX043"),
+        customTags: WellKnownDiagnosticTags.CompilationEnd
+    );
+
+    public static readonly DiagnosticDescriptor StateType = new(
+        "PAX044",
+        "The type of a durable state cannot be stored",
+        "The state of {0} → {1}",
+        State,
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        helpLinkUri: Link("PAX044"),
+        customTags: WellKnownDiagnosticTags.CompilationEnd
+    );
+
     private static string Link(string id) => "docs/processes-analyzers.md#" + id.ToLowerInvariant();
 
     private static DiagnosticDescriptor Error(string id, string title, string message, string category) =>

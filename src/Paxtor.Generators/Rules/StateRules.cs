@@ -28,7 +28,7 @@ internal static class StateRules
 
     private static string? Walk(ITypeSymbol type, string? member, HashSet<ITypeSymbol> seen)
     {
-        if (!seen.Add(type))
+        if (!seen.Add(type) || PayloadRules.IsEndless(type))
             return null;
         if (type is IArrayTypeSymbol array)
             return Walk(array.ElementType, member, seen);

@@ -102,6 +102,7 @@ internal sealed class Compiled
             new LockAnalyzer(),
             new FenceAnalyzer(),
             new StateAnalyzer(),
+            new RoundTripAnalyzer(),
         ]);
         IEnumerable<Diagnostic> found = await analyzed.GetAnalyzerDiagnosticsAsync(
             TestContext.Current.CancellationToken
