@@ -96,16 +96,22 @@ internal static class JsonMembers
                     ? arguments[0].Expression
                     : call.Expression
             ),
+            // A wrapper such as new ReadOnlyCollection<T>(items).
+            BaseObjectCreationExpressionSyntax { ArgumentList.Arguments: { Count: 1 } arguments } creation
+                when creation is not ObjectCreationExpressionSyntax named
+                    || named.Type.ToString().Contains("ReadOnly") => NameIn(arguments[0].Expression),
             MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax } access => NameIn(access.Name),
             IdentifierNameSyntax name => name.Identifier.ValueText,
             _ => null,
         };
 
     private static bool IsView(string method) =>
-        method is "AsReadOnly" or "ToArray" or "ToList" || method.StartsWith("ToImmutable", StringComparison.Ordinal);
+        method is "AsReadOnly" or "AsEnumerable" or "ToArray" or "ToList"
+        || method.StartsWith("ToImmutable", StringComparison.Ordinal);
 
     private static bool IsLocal(ITypeSymbol type) =>
         UnsendableSymbols.Reason(type) is not null
+        || type.Name is "ILogger" or "WeakReference"
         || TypeNames.Of(type).StartsWith("System.Threading.", StringComparison.Ordinal)
         || (type is IArrayTypeSymbol array && IsLocal(array.ElementType))
         || (type is INamedTypeSymbol named && named.TypeArguments.Any(IsLocal));

@@ -223,7 +223,8 @@ internal sealed class PayloadGraph
     {
         if (PayloadRules.HasConverter(member))
             return;
-        if (root.IsState && IsOurs(member) && JsonMembers.HoldsData(member))
+        // A generic type also holds values that are no part of a state.
+        if (root.IsState && IsOurs(member) && !member.ContainingType.IsGenericType && JsonMembers.HoldsData(member))
             StateMembers.Add(member.OriginalDefinition);
         // A computed property is written and never read, so its type loses nothing.
         if (

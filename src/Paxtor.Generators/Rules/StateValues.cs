@@ -60,7 +60,7 @@ internal sealed class StateValues(PayloadGraph graph)
             return;
         value = Values.Plain(value);
         CheckDerived(member, declared, value);
-        if (IsKeyed(declared) && Comparer(value) is { } comparer)
+        if (Values.IsKeyed(declared) && Comparer(value) is { } comparer)
         {
             Report(
                 member,
@@ -96,7 +96,7 @@ internal sealed class StateValues(PayloadGraph graph)
     {
         while (value is IInvocationOperation { TargetMethod.Name: "Add" or "SetItem", Instance: { } instance })
             value = instance;
-        if (value.Type is not INamedTypeSymbol type || !IsKeyed(type) || !PayloadRules.IsLibrary(type))
+        if (value.Type is not INamedTypeSymbol type || !Values.IsKeyed(type) || !PayloadRules.IsLibrary(type))
             return null;
         IEnumerable<IArgumentOperation> arguments = value switch
         {
@@ -112,12 +112,4 @@ internal sealed class StateValues(PayloadGraph graph)
                 && property.Name.EndsWith("IgnoreCase", StringComparison.Ordinal)
             );
     }
-
-    private static bool IsKeyed(ITypeSymbol type) =>
-        type is INamedTypeSymbol named
-        && PayloadRules.IsLibrary(named)
-        && (
-            type.Name.EndsWith("Set", StringComparison.Ordinal)
-            || type.Name.EndsWith("Dictionary", StringComparison.Ordinal)
-        );
 }

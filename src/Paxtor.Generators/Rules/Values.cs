@@ -34,6 +34,7 @@ internal static class Values
             { ConstantValue: { HasValue: true, Value: var constant } } => constant is null or false or "" or '\0'
                 || (constant is not (string or bool or char) && Convert.ToDouble(constant, null) == 0),
             IDefaultValueOperation => true,
+            var plain when MayHaveComparer(plain) => false,
             ICollectionExpressionOperation collection => collection.Elements.IsEmpty,
             IArrayCreationOperation array => array.Initializer?.ElementValues.IsEmpty != false,
             IObjectCreationOperation { Initializer: null } creation => creation.Arguments.All(static a =>
@@ -61,4 +62,26 @@ internal static class Values
             IConditionalAccessOperation access => IsCopy(access.Operation, member),
             var plain => SymbolEqualityComparer.Default.Equals(Member(plain), member),
         };
+
+    public static bool IsKeyed(ITypeSymbol type) =>
+        type is INamedTypeSymbol named
+        && PayloadRules.IsLibrary(named)
+        && (
+            type.Name.EndsWith("Set", StringComparison.Ordinal)
+            || type.Name.EndsWith("Dictionary", StringComparison.Ordinal)
+        );
+
+    // An empty set or dictionary that the application's own code makes.
+    private static bool MayHaveComparer(IOperation value)
+    {
+        ISymbol? source = value switch
+        {
+            IObjectCreationOperation creation => creation.Constructor,
+            IInvocationOperation call => call.TargetMethod,
+            _ => Member(value),
+        };
+        return source is not null
+            && !PayloadRules.IsLibrary(source.ContainingType)
+            && PayloadRules.WithBases(value.Type as INamedTypeSymbol).Any(IsKeyed);
+    }
 }

@@ -86,6 +86,9 @@ internal static class RoundTripCases
         "class S { List<int> x = []; public int[] X { get => x.ToArray(); } void F(int i) => x.Add(i); }",
         "class S { List<int> x = []; public List<int> X => x.ToList(); void F(int i) => x.Add(i); }",
         "class S { List<int> x = []; public IList<int> X => x.ToImmutableList(); void F(int i) => x.Add(i); }",
+        "class S { List<int> x = []; public IEnumerable<int> X => x.AsEnumerable(); void F(int i) => x.Add(i); }",
+        "class S { List<int> x = []; public IList<int> X => new ReadOnlyCollection<int>(x); void F() => x.Add(1); }",
+        "class S { List<int> x = []; public ReadOnlyCollection<int> X => new(x); void F(int i) => x.Add(i); }",
         "class S : B<int> { public int X => x; } class B<T> { protected T? x; void F(T i) => x = i; }",
         "class S { [JsonInclude] int x; void F(int i) => x = i; }",
         "class S(int x) { [JsonInclude] readonly int x = x; }",
@@ -110,6 +113,8 @@ internal static class RoundTripCases
         "class S : List<int> { [JsonIgnore] public int X { get; set; } void F(int i) => X = i; }",
         "class S { Action? x; event Action? E; List<Action> y = []; void F(Action a) { x = a; E += a; y.Add(a); } }",
         "class S { Lazy<int>? x; object? y; Lock? z; void F(Lock l) { x = new(() => 1); y = l; z = l; } }",
+        "class S { Microsoft.Extensions.Logging.ILogger? x; void F(Microsoft.Extensions.Logging.ILogger l) => x = l; }",
+        "class S { WeakReference<S>? x; void F(S s) => x = new(s); }",
         "record S(int A, [property: JsonIgnore] int B);",
         "class S : B { [JsonIgnore] public override Action? X => null; } class B { public virtual Action? X => null; }",
         // Caches.
@@ -153,6 +158,7 @@ internal static class RoundTripCases
         "record S(A X) { S F() => new(new D()); } [JsonDerivedType(typeof(D), 1)] record A; record D : A;",
         "record S(A X) { S F() => new(new A()); A G() => new D(); } record A; record D : A;",
         "record S(HashSet<string> X) { S F() => new(new HashSet<string>(StringComparer.Ordinal)); }",
+        $"record S(B<int> X) {{ B<HashSet<string>> F() => new(new({NoCase})); }} record B<T>(T Value);",
         $"record S(HashSet<string> X) {{ S F() => new(X.Distinct({NoCase}).ToHashSet()); }}",
         $"record S {{ public HashSet<string> X {{ get; init; }} = new({NoCase}); "
             + $"S F() => new() {{ X = new({NoCase}) }}; }}",
@@ -169,6 +175,14 @@ internal static class RoundTripCases
                 public S(HashSet<string> x) => X = new(x, {{NoCase}});
                 public HashSet<string> X { get; init; }
                 S F() => new S(new HashSet<string>({{NoCase}})) with { X = new({{NoCase}}) };
+            }
+            """,
+        $$"""
+            record S
+            {
+                static readonly ImmutableHashSet<string> Empty = ImmutableHashSet.Create<string>({{NoCase}});
+                public ImmutableHashSet<string> X { get; init; } = Empty;
+                S F(string[] all) => this with { X = all.ToImmutableHashSet({{NoCase}}) };
             }
             """,
         // Walks that must end.
