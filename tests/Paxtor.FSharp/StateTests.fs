@@ -31,7 +31,66 @@ type BookKeeper(state: DurableState<Book>, context: ProcessContext) =
             context.Exit()
             Task.CompletedTask
 
+[<Struct>]
+type Size =
+    | Small
+    | Large of width: float
+
+type Everything =
+    { Tags: Set<string>
+      Deep: Map<int, Entry list>
+      Size: Size voption
+      Outcome: Result<ResizeArray<int>, string>
+      Pair: int * struct (string * float)
+      Anonymous: {| Names: string[] |}
+      Query: seq<int>
+      Twice: int option option }
+
+[<ProcessContract("fsharp.tests.shelf")>]
+type IShelf =
+    abstract Keep: all: Everything -> Task<Everything>
+    abstract Spoil: unit -> Task
+
+[<Process("fsharp.tests.shelf")>]
+type Shelf(state: DurableState<Everything>) =
+    interface IShelf with
+        member _.Keep all =
+            task {
+                do! state.SaveAsync { all with Query = seq { yield! all.Query } }
+                return state.Value
+            }
+
+        member _.Spoil() = state.SaveAsync({ state.Value with Twice = Some None }).AsTask()
+
 type StateTests() =
+    [<Fact>]
+    member _.TypesOfFSharp_PassTheVerification_UnlessTheyComeBackChanged() : Task =
+        task {
+            use! node =
+                Paxtor.node (fun options ->
+                    Nodes.settings options
+                    options.Processes.VerifyRoundTrips <- true
+                    options.Processes.Add<Shelf>() |> ignore)
+
+            do! Nodes.ready node.Names node.Processes
+            let shelf = node.Names.Get<IShelf>("ada", CallOptions(Timeout = Paxtor.Tests.Wait.Limit))
+
+            let! kept =
+                shelf.Keep
+                    { Tags = set [ "a"; "B" ]
+                      Deep = Map [ 2, [ Paid 1m; Note None ]; 1, [] ]
+                      Size = ValueSome(Large nan)
+                      Outcome = Ok(ResizeArray [ 1; 2 ])
+                      Pair = 1, struct ("x", 0.5)
+                      Anonymous = {| Names = [| "n" |] |}
+                      Query = seq { 1..3 }
+                      Twice = Some(Some 1) }
+
+            Assert.Equal(6, Seq.sum kept.Query)
+            let! error = Assert.ThrowsAsync<CallFaultedException>(fun () -> shelf.Spoil())
+            Assert.Contains("Everything.Twice comes back as null", error.Message)
+        }
+
     [<Fact>]
     member _.State_OfUnionsAndMaps_IsThereForTheNextProcess() : Task =
         task {
