@@ -167,6 +167,8 @@ public sealed partial class LayeringTests
         "Microsoft.Extensions.Options",
         // Reads cron expressions. It has no dependencies.
         "Cronos",
+        // Has the time zones that a machine lacks. It has no dependencies.
+        "NodaTime",
     ];
 
     /// <summary>
