@@ -1,4 +1,3 @@
-using System.Buffers;
 using Cronos;
 
 namespace Paxtor.State;
@@ -9,36 +8,33 @@ namespace Paxtor.State;
 /// Africa/Casablanca, whose base offset is that of the summer, <c>GetNextOccurrence</c> of Cronos 0.13 returns the time
 /// that it was given when summer time has just begun. A loop over due times would never end.
 /// </remarks>
-internal sealed record CronTimes
+internal sealed class CronTimes
 {
-    private const int MaxLength = 200;
-    private static readonly SearchValues<char> ZoneCharacters = SearchValues.Create(
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/_+-. ()"
-    );
+    /// <summary>The hours of <c>*</c> and of each <c>*/n</c>, as Cronos writes them.</summary>
+    private static readonly HashSet<string> Intervals =
+    [
+        .. Enumerable.Range(1, 23).Select(static n => HoursOf(CronExpression.Parse($"0 */{n} * * *").ToString())),
+    ];
 
     private readonly CronExpression expression;
-    private readonly TimeZoneInfo zone;
+    private readonly CronZone zone;
 
     /// <summary>Whether it is due in each hour, or in each n-th. Then an hour that comes twice counts twice.</summary>
     private readonly bool repeats;
 
-    /// <exception cref="ArgumentException">The expression or the time zone is wrong.</exception>
-    public CronTimes(string expression, string timeZone)
+    /// <exception cref="ArgumentException">The expression is wrong.</exception>
+    public CronTimes(string expression, CronZone zone)
     {
-        string[] fields = expression.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        Expression = string.Join(' ', fields);
-        this.expression = Parse(Expression, fields);
-        zone = Find(timeZone);
-        repeats = (fields.Length == 1 ? this.expression.ToString().Split(' ') : fields)[^4].StartsWith('*');
+        this.expression = CronText.Parse(expression);
+        this.zone = zone;
+        Fields = this.expression.ToString();
+        repeats = Intervals.Contains(HoursOf(Fields));
         if (Next(DateTimeOffset.UnixEpoch) is null)
-            throw new ArgumentException($"The cron expression '{Expression}' is never due: no such day exists.");
+            throw new ArgumentException($"The cron expression '{expression}' is never due: no such day exists.");
     }
 
-    /// <summary>The text of the expression.</summary>
-    public string Expression { get; }
-
-    /// <summary>The name of the time zone.</summary>
-    public string TimeZone => zone.Id;
+    /// <summary>The values of each field, in one spelling for all ways to write them.</summary>
+    public string Fields { get; }
 
     /// <summary>Returns the first due time after a moment.</summary>
     public DateTimeOffset? Next(DateTimeOffset after)
@@ -89,34 +85,6 @@ internal sealed record CronTimes
         }
     }
 
-    private static CronExpression Parse(string text, string[] fields)
-    {
-        const string Remedy =
-            "Give minute, hour, day of month, month and day of week, as in \"0 7 * * MON\": Mondays at 7:00.";
-        if (text.Length > MaxLength)
-            throw new ArgumentException($"A cron expression has {text.Length} characters; at most {MaxLength} can be.");
-        if (fields.Length != 5 && !text.StartsWith('@'))
-            throw new ArgumentException($"'{text}' is not a cron expression: it has {fields.Length} fields. {Remedy}");
-        try
-        {
-            return CronExpression.Parse(text);
-        }
-        catch (Exception e) when (e is CronFormatException or MissingSeedException)
-        {
-            throw new ArgumentException($"'{text}' is not a cron expression. {Remedy} {e.Message}", e);
-        }
-    }
-
-    private static TimeZoneInfo Find(string id)
-    {
-        // The name becomes the path of a file, and a stored one is not trusted.
-        bool isName = !id.AsSpan().ContainsAnyExcept(ZoneCharacters) && !id.StartsWith('/') && !id.Contains("..");
-        if (isName && TimeZoneInfo.TryFindSystemTimeZoneById(id, out TimeZoneInfo? zone))
-            return zone;
-        throw new ArgumentException(
-            TimeZoneInfo.TryFindSystemTimeZoneById("Europe/London", out _)
-                ? $"'{id}' is not a time zone that this machine knows. Give a name such as Europe/Berlin."
-                : $"This machine has no time zones, so it does not know '{id}'. Install the package tzdata, or use UTC."
-        );
-    }
+    // From the end, since @every_second has a field for the seconds.
+    private static string HoursOf(string fields) => fields.Split(' ')[^4];
 }

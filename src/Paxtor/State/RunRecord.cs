@@ -38,7 +38,7 @@ internal sealed record RunRecord(Schedule Schedule, DateTimeOffset Due)
         return writer.Written.ToArray();
     }
 
-    /// <exception cref="WireFormatException">The bytes are malformed, or this machine lacks the time zone.</exception>
+    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static RunRecord Decode(ReadOnlySpan<byte> bytes)
     {
         Schedule? schedule = null;

@@ -14,7 +14,7 @@ public sealed record Schedule
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(36_525);
 
-    private CronTimes? cron;
+    private CronSchedule? cron;
     private TimeSpan? period;
     private DateTimeOffset? time;
     private TimeSpan? delay;
@@ -26,19 +26,31 @@ public sealed record Schedule
     /// are given, both must match, whereas <c>cron</c> takes either.
     /// </summary>
     /// <remarks>
-    /// When summer time begins, a time that the clocks skip is due right after the change. When it ends, a time that
-    /// comes twice is due the first time only. But if the hour is <c>*</c> or <c>*/n</c>, it is due both times.
+    /// <para>When summer time begins, a time that the clocks skip is due right after the change. When it ends, a time
+    /// that comes twice is due the first time only. But if the hours are those of <c>*</c> or <c>*/n</c>, however they
+    /// are written, it is due both times.</para>
+    /// <para>Macros such as <c>@daily</c> are understood. <c>@every 1h30m</c> is the same as <see cref="Every"/>.
+    /// </para>
     /// </remarks>
-    /// <param name="expression">For example <c>0 7 * * MON</c>: each Monday at seven.</param>
-    /// <param name="timeZone">The time zone, for example <c>Europe/Berlin</c>.</param>
+    /// <param name="expression">
+    /// For example <c>0 7 * * MON</c>: each Monday at seven. It may begin with <c>CRON_TZ=Europe/Berlin</c> or
+    /// <c>TZ=Europe/Berlin</c>, which replaces the time zone <c>UTC</c>.
+    /// </param>
+    /// <param name="timeZone">An IANA or Windows id, for example <c>Europe/Berlin</c>.</param>
     /// <exception cref="ArgumentException">
-    /// The expression or the time zone is wrong, or this machine has no time zones.
+    /// The expression or the time zone is wrong, or the expression names another time zone.
     /// </exception>
     public static Schedule Cron(string expression, string timeZone = "UTC")
     {
         ArgumentNullException.ThrowIfNull(expression);
         ArgumentNullException.ThrowIfNull(timeZone);
-        return new Schedule { cron = new CronTimes(expression, timeZone) };
+        (string times, string? prefix) = CronText.Split(expression);
+        CronZone zone = CronSchedule.FindZone(prefix ?? timeZone);
+        if (prefix is not null && timeZone != "UTC" && !CronZone.AreSame(prefix, timeZone))
+            throw new ArgumentException(
+                $"The cron expression has the time zone '{prefix}', but the argument is '{CronText.Show(timeZone)}'. Give only one of them."
+            );
+        return CronText.ReadEvery(times) is { } span ? Every(span) : new() { cron = new CronSchedule(times, zone) };
     }
 
     /// <summary>Again and again after a time span, counted from the first use of the schedule.</summary>
@@ -47,18 +59,30 @@ public sealed record Schedule
     public static Schedule Every(TimeSpan span) => new() { period = Check(span) };
 
     /// <summary>Once, at a time.</summary>
-    /// <param name="time">The time.</param>
+    /// <param name="time">The time. If it has passed, it is due at once. Less than a millisecond is cut off.</param>
     public static Schedule At(DateTimeOffset time) =>
         new() { time = DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds()) };
 
     /// <summary>Once, after a time span, counted from the moment at which the schedule is used.</summary>
-    /// <param name="span">The time span, from a second to 100 years. Less than a millisecond is cut off.</param>
-    /// <exception cref="ArgumentOutOfRangeException">It is shorter or longer.</exception>
-    public static Schedule In(TimeSpan span) => new() { delay = Check(span) };
+    /// <param name="span">
+    /// The time span, up to 100 years. Zero or less is due at once. Less than a millisecond is cut off.
+    /// </param>
+    /// <exception cref="ArgumentOutOfRangeException">It is longer.</exception>
+    public static Schedule In(TimeSpan span) =>
+        new() { delay = span < Shortest ? Cut(span < TimeSpan.Zero ? TimeSpan.Zero : span) : Check(span) };
+
+    /// <summary>The time of a schedule that <see cref="At"/> has made; null for others.</summary>
+    internal DateTimeOffset? Once => time;
+
+    /// <summary>
+    /// Why this node cannot compute the due times of a stored schedule, so that <see cref="Next"/> finds none. Null if
+    /// it can.
+    /// </summary>
+    internal string? Problem => cron?.Problem;
 
     /// <summary>Returns the schedule as text, for example <c>0 7 * * MON (Europe/Berlin)</c>.</summary>
     public override string ToString() =>
-        cron is not null ? $"{cron.Expression} ({cron.TimeZone})"
+        cron is not null ? cron.ToString()
         : period is { } every ? $"every {Text(every)}"
         : time is { } once ? $"at {once.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} UTC"
         : $"in {Text(delay!.Value)}";
@@ -70,7 +94,7 @@ public sealed record Schedule
 
     /// <summary>Returns the first due time after a moment, which is the last due time or the first use.</summary>
     internal DateTimeOffset? Next(DateTimeOffset after) =>
-        cron is not null ? cron.Next(after)
+        cron is not null ? cron.Times?.Next(after)
         : period is { } every ? (after < DateTimeOffset.MaxValue - every ? after + every : null)
         : time is { } once && once > after ? once
         : null;
@@ -84,12 +108,12 @@ public sealed record Schedule
             return due;
         if (period is { } every)
             return due + ((now - due).Ticks / every.Ticks * every);
-        if (cron is null)
+        if (cron?.Times is not { } times)
             return due;
         // Steps of half the time before. So it is quick, although the first missed time may be years ago.
         for (TimeSpan step = now - due; step >= Shortest / 2; step /= 2)
         {
-            if (cron.Next(due + step) is { } later && later <= now)
+            if (times.Next(due + step) is { } later && later <= now)
                 due = later;
         }
 
@@ -111,7 +135,8 @@ public sealed record Schedule
         return writer.Written.ToArray();
     }
 
-    /// <exception cref="WireFormatException">The bytes are malformed, or this machine lacks the time zone.</exception>
+    /// <summary>Reads a stored schedule. The result does not depend on the machine: see <see cref="Problem"/>.</summary>
+    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     internal static Schedule Decode(ReadOnlySpan<byte> bytes)
     {
         string expression = "",
@@ -143,7 +168,7 @@ public sealed record Schedule
 
         try
         {
-            return expression.Length > 0 ? Cron(expression, timeZone)
+            return expression.Length > 0 ? new Schedule { cron = new CronSchedule(expression, timeZone) }
                 : atMs is { } once ? At(DateTimeOffset.FromUnixTimeMilliseconds(StoredTime.Check(once)))
                 : Every(TimeSpan.FromMilliseconds(everyMs));
         }
@@ -155,17 +180,20 @@ public sealed record Schedule
 
     private static TimeSpan Check(TimeSpan span) =>
         span >= Shortest && span <= Longest
-            ? TimeSpan.FromMilliseconds(span.Ticks / TimeSpan.TicksPerMillisecond)
+            ? Cut(span)
             : throw new ArgumentOutOfRangeException(
                 nameof(span),
                 $"The time span {span} of a schedule must be from a second to 100 years."
             );
 
+    private static TimeSpan Cut(TimeSpan span) => TimeSpan.FromMilliseconds(span.Ticks / TimeSpan.TicksPerMillisecond);
+
     /// <summary>Returns a time span in the largest unit that gives a whole number, for example <c>90 min</c>.</summary>
     private static string Text(TimeSpan span)
     {
         (double count, string unit) =
-            span.Ticks % TimeSpan.TicksPerDay == 0 ? (span.TotalDays, "d")
+            span == TimeSpan.Zero ? (0, "s")
+            : span.Ticks % TimeSpan.TicksPerDay == 0 ? (span.TotalDays, "d")
             : span.Ticks % TimeSpan.TicksPerHour == 0 ? (span.TotalHours, "h")
             : span.Ticks % TimeSpan.TicksPerMinute == 0 ? (span.TotalMinutes, "min")
             : (span.TotalSeconds, "s");

@@ -47,9 +47,7 @@ internal sealed record StateRecord
 
     /// <summary>Reads <see cref="Run"/>; null when it is empty.</summary>
     /// <param name="key">The key of this record.</param>
-    /// <exception cref="ForeignValueException">
-    /// It is malformed, or its time zone is missing on this machine.
-    /// </exception>
+    /// <exception cref="ForeignValueException">It is malformed.</exception>
     public RunRecord? ReadRun(StoreKey key)
     {
         try
@@ -87,9 +85,7 @@ internal sealed record StateRecord
         return writer.Written.ToArray();
     }
 
-    /// <exception cref="ForeignValueException">
-    /// The value was not written by Paxtor, or this machine lacks the time zone of a reminder.
-    /// </exception>
+    /// <exception cref="ForeignValueException">The value was not written by Paxtor.</exception>
     public static StateRecord Decode(KeyValue record)
     {
         try
@@ -147,29 +143,6 @@ internal sealed record StateRecord
         return reminders is null ? record : record with { Reminders = reminders.ToImmutable() };
     }
 
-    /// <summary>
-    /// Reads only <see cref="WakeAt"/> and <see cref="Start"/>. So a machine without the time zones of the reminders
-    /// can do it.
-    /// </summary>
-    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
-    public static long? ReadWake(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> start)
-    {
-        long? wakeAt = null;
-        start = default;
-        ProtoReader reader = new(bytes.Span);
-        while (reader.Next(out int field))
-        {
-            if (field == 7)
-                start = Slice(bytes, ref reader);
-            else if (field == 6)
-                wakeAt = Math.Min(wakeAt ?? long.MaxValue, ReminderRecord.ReadDue(reader.Bytes()));
-            else
-                reader.Skip();
-        }
-
-        return wakeAt;
-    }
-
     private static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> bytes, ref ProtoReader reader)
     {
         int length = reader.Bytes().Length;
@@ -210,22 +183,5 @@ internal sealed record ReminderRecord(string Name, Schedule Schedule, long DueMs
         }
 
         return new ReminderRecord(name, schedule ?? throw new WireFormatException("a reminder has no schedule"), due);
-    }
-
-    /// <summary>Reads only <see cref="DueMs"/>.</summary>
-    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
-    public static long ReadDue(ReadOnlySpan<byte> bytes)
-    {
-        long due = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            if (field == 3)
-                due = StoredTime.Check(reader.Int64());
-            else
-                reader.Skip();
-        }
-
-        return due;
     }
 }

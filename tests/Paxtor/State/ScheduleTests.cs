@@ -177,10 +177,8 @@ public sealed class ScheduleTests
     public void TimeSpansOutOfRange_AreRefused()
     {
         foreach (TimeSpan span in (TimeSpan[])[TimeSpan.Zero, TimeSpan.FromMilliseconds(999), TimeSpan.MaxValue])
-        {
             Assert.Throws<ArgumentOutOfRangeException>(() => Schedule.Every(span));
-            Assert.Throws<ArgumentOutOfRangeException>(() => Schedule.In(span));
-        }
+        Assert.Throws<ArgumentOutOfRangeException>(() => Schedule.In(TimeSpan.MaxValue));
     }
 
     /// <summary>A stored due time can be any.</summary>

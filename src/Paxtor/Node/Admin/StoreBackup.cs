@@ -89,7 +89,7 @@ internal static class StoreBackup
             return null;
         try
         {
-            return StateRecord.ReadWake(record.Value, out ReadOnlyMemory<byte> start) is { } due
+            return StateRecord.Decode(record.Value) is { WakeAt: { } due, Start: var start }
                 ? new KeyValue(StateKeys.Wake(due, name), start, record.ModRevision, record.ModRevision, 1, default)
                 : null;
         }
