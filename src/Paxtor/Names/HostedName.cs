@@ -132,7 +132,7 @@ internal class HostedName : SessionResource, IProcessTenure
     }
 
     /// <summary>Replies to all callers that wait for the start.</summary>
-    public void SetStarted(StartNameReply reply)
+    public virtual void SetStarted(StartNameReply reply)
     {
         Started!.Set(reply);
         Started = null;
