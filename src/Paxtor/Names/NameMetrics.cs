@@ -23,6 +23,7 @@ internal sealed class NameMetrics
     private long startFailures;
     private long moved;
     private long conflicts;
+    private long reminderFailures;
 
     static NameMetrics()
     {
@@ -57,6 +58,12 @@ internal sealed class NameMetrics
             "Uses of a key as another kind or class of name than it is, as this node found.",
             static m => m.conflicts
         );
+        Counter(
+            "paxtor.name.reminder.failures",
+            "{reminder}",
+            "Reminders whose handler threw on this node, retries included.",
+            static m => m.reminderFailures
+        );
     }
 
     /// <summary>The number of names that are claimed for processes of this node.</summary>
@@ -85,6 +92,8 @@ internal sealed class NameMetrics
     public void Moved() => Interlocked.Increment(ref moved);
 
     public void Conflicted() => Interlocked.Increment(ref conflicts);
+
+    public void ReminderFailed() => Interlocked.Increment(ref reminderFailures);
 
     private static void Counter(string name, string unit, string description, Func<NameMetrics, long> read) =>
         Meter.CreateObservableCounter(name, () => Measure(n => read(n.Metrics)), unit, description);
