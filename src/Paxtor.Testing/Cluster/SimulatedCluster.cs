@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
@@ -81,6 +83,9 @@ public sealed class SimulatedCluster
         };
 
     internal QuorumStoreOptions StoreOptions { get; init; } = new();
+
+    /// <summary>Gets what the locks, names and processes of all nodes log. For checks.</summary>
+    internal ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
     /// <summary>Puts a decorator between a node's recipes and its store. For checks.</summary>
     internal Func<SimulatedNode, ICoordinationStore, ICoordinationStore> DecorateStore { get; set; } =

@@ -364,6 +364,7 @@ public sealed class SimulatedNode
                 Listens = static () => true,
                 Declarations = cluster.Options.Processes is { } declared ? new ProcessDeclarations(declared) : null,
                 CopiesMessages = true,
+                Loggers = cluster.Loggers,
             }
         );
         locks = new SimulatedLocks(services.Locks);
