@@ -23,6 +23,9 @@ internal sealed class HostedReminders
         timer = loop.CreateTimer(static s => ((HostedReminders)s!).Check(), this);
     }
 
+    /// <summary>The names whose process has ended here with a reminder overdue.</summary>
+    public RestingReminders Resting { get; } = new();
+
     /// <summary>Calls <see cref="StatefulName.RemindIfDue"/> at a time.</summary>
     /// <param name="name">The name.</param>
     /// <param name="dueMs">The time in milliseconds since 1970.</param>

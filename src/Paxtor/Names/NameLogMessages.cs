@@ -65,6 +65,46 @@ internal static partial class NameLogMessages
     public static partial void NotMarked(ILogger log, LockKey key, string reminder, string? reason);
 
     [LoggerMessage(
+        EventId = 640,
+        Level = LogLevel.Error,
+        Message = "The reminder '{Reminder}' of {Key} failed, so its process exits. Unless a save has marked it as handled, it is retried in {Pause}."
+    )]
+    public static partial void ReminderFailed(
+        ILogger log,
+        Exception error,
+        LockKey key,
+        string reminder,
+        TimeSpan pause
+    );
+
+    [LoggerMessage(
+        EventId = 641,
+        Level = LogLevel.Error,
+        Message = "The reminder '{Reminder}' of {Key} is kept, but not delivered on this node, which cannot compute the due times of {Schedule}: {Problem} Update the node's time zones, or set the reminder again with another schedule."
+    )]
+    public static partial void ReminderUnusable(
+        ILogger log,
+        LockKey key,
+        string reminder,
+        Schedule schedule,
+        string problem
+    );
+
+    [LoggerMessage(
+        EventId = 642,
+        Level = LogLevel.Error,
+        Message = "The reminder '{Reminder}' of {Key} is due, but the start of its process failed and will be retried: {Reason}"
+    )]
+    public static partial void ReminderNotStarted(ILogger log, LockKey key, string reminder, ExitReason reason);
+
+    [LoggerMessage(
+        EventId = 643,
+        Level = LogLevel.Debug,
+        Message = "The name {Key} was not restarted for its next reminder, and is left to the search for due reminders: {Reason}"
+    )]
+    public static partial void LeftToWaker(ILogger log, LockKey key, string reason);
+
+    [LoggerMessage(
         EventId = 360,
         Level = LogLevel.Information,
         Message = "This node has {Names} names, and {Nodes} nodes have {Mean:F0} on average. Idle names move to nodes with fewer."

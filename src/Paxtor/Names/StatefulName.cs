@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Numerics;
 using System.Text;
 using Paxtor.Coordination;
 using Paxtor.Loop;
@@ -14,8 +13,14 @@ namespace Paxtor.Names;
 /// </summary>
 internal sealed class StatefulName : HostedName, IStateOwner
 {
-    /// <summary>The longest time between two tries of a reminder that is late, in milliseconds.</summary>
-    private const long LongestPauseMs = 1 << 15;
+    /// <summary>The time after a start in which callers reach the mailbox before a reminder, in milliseconds.</summary>
+    private const long CallsFirstMs = 250;
+
+    /// <summary>
+    /// The same on a node that knows nothing of the name. The reminder may be failing on other nodes, and would end a
+    /// busy process on one node after the other.
+    /// </summary>
+    private const long CallsFirstUnknownMs = 1_000;
 
     private readonly ProcessDeclaration declaration;
     private readonly ExternalState? external;
@@ -23,7 +28,16 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <summary>Writes the record. Null until the name is claimed, and when the record cannot be read.</summary>
     private StateWriter? writer;
     private string? recordedStore;
-    private bool isReminding;
+    private ReminderTurns? turns;
+
+    /// <summary>The reminder that is in the mailbox, in its handler, or being marked as handled.</summary>
+    private volatile ReminderRecord? delivered;
+
+    /// <summary>The last reminder whose handler was called.</summary>
+    private volatile ReminderRecord? begun;
+
+    /// <summary>Whether the first message of the process is a reminder, and that is not handled yet.</summary>
+    private bool startsWithReminder;
     private long? timedMs;
 
     /// <summary>The time before which it gets no reminder, in milliseconds since 1970.</summary>
@@ -52,7 +66,13 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
     /// <inheritdoc/>
     /// <remarks>The next process would handle a reminder again that is not marked as handled yet.</remarks>
-    protected override bool IsBusy => isReminding;
+    protected override bool IsBusy => delivered is not null;
+
+    private ReminderTurns Turns => turns ??= new ReminderTurns();
+
+    private bool RemindersGoFirst => turns?.RemindersGoFirst ?? Request.IsRestart;
+
+    private long NowMs => Host.Loop.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Ends the process if it is idle and not tied to this node. Then the name moves to another one.</summary>
     public bool TryMoveTo(string node)
@@ -95,10 +115,32 @@ internal sealed class StatefulName : HostedName, IStateOwner
             return OtherStore("the coordination store");
         if (writer.Record.Version > declaration.Info.StateVersion)
             return TooOld(writer.Record.Version);
-        if (!Request.IsRestart && writer.Record.WakeAt is { } due)
-            callsUntilMs = NextTry(due, Host.Loop.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        TimeNextReminder();
+        turns = Host.Reminders.Resting.Take(Key);
+        foreach (ReminderRecord reminder in writer.Record.Reminders)
+        {
+            if (reminder.Schedule.Problem is { } problem && Turns.Pause(reminder, long.MaxValue))
+                NameLogMessages.ReminderUnusable(Host.Log, Key, reminder.Name, reminder.Schedule, problem);
+        }
+
+        long now = NowMs;
+        startsWithReminder = RemindersGoFirst && NextReminder(now)?.AtMs <= now;
+        if (RemindersGoFirst)
+            RemindIfDue(now);
+        else
+            callsUntilMs = long.MaxValue;
         return null;
+    }
+
+    /// <inheritdoc/>
+    public override void SetStarted(StartNameReply reply)
+    {
+        base.SetStarted(reply);
+        long now = NowMs;
+        callsUntilMs =
+            !RemindersGoFirst && writer!.Record.WakeAt <= now + CallsFirstMs
+                ? now + (turns?.RemindersGoFirst is null ? CallsFirstUnknownMs : CallsFirstMs)
+                : 0;
+        TimeNextReminder();
     }
 
     /// <inheritdoc/>
@@ -180,12 +222,15 @@ internal sealed class StatefulName : HostedName, IStateOwner
             DateTimeOffset now = Host.Loop.Time.GetUtcNow();
             Schedule fixedInTime = schedule.From(now);
             if (old?.Schedule == fixedInTime)
-                return record;
+                return old.Schedule.ToString() == fixedInTime.ToString()
+                    ? record
+                    : Replace(record, old, old with { Schedule = fixedInTime });
             if (old is null && record.Reminders.Length >= StateRecord.MaxReminders)
                 throw new LimitReachedException(
                     $"{Key} has {StateRecord.MaxReminders} reminders, which is the limit. Remove one by ForgetAsync, or set one reminder for the earliest of several times."
                 );
-            return fixedInTime.Next(now) is { } due
+            // The keys that wake names have no times before 1970.
+            return (fixedInTime.Once ?? fixedInTime.Next(now)) is { } due
                 ? Replace(
                     record with
                     {
@@ -193,7 +238,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
                         Start = EncodeStart(),
                     },
                     old,
-                    new ReminderRecord(name, fixedInTime, due.ToUnixTimeMilliseconds())
+                    new ReminderRecord(name, fixedInTime, Math.Max(0, due.ToUnixTimeMilliseconds()))
                 )
                 : throw new ArgumentException($"{schedule} has no due time after {now:u}.", nameof(schedule));
         });
@@ -204,22 +249,39 @@ internal sealed class StatefulName : HostedName, IStateOwner
             record.Reminders.FirstOrDefault(r => r.Name == name) is { } old ? Replace(record, old, null) : record
         );
 
-    /// <summary>Gives the process its earliest reminder, if that is due. On the loop.</summary>
+    /// <summary>Gives the process its next reminder, if that is due. On the loop.</summary>
     public void RemindIfDue(long nowMs)
     {
         timedMs = null;
-        if (isReminding || !IsClaimed || writer?.Record.WakeAt is not { } at || at > nowMs)
+        if (NextReminder(nowMs) is not (var first, var at) || at > nowMs)
+        {
+            TimeNextReminder();
             return;
-        ReminderRecord first = writer.Record.Reminders.First(r => r.DueMs == at);
-        isReminding = true;
+        }
+
+        delivered = first;
         Reminder reminder = new(first.Name, LatestDue(first, DateTimeOffset.FromUnixTimeMilliseconds(nowMs)));
-        if (!TryPost(new ReminderMessage(reminder, IsSet, OnHandled)))
-            isReminding = false;
+        if (!TryPost(new ReminderMessage(reminder, TryBegin, OnHandled, OnFailed)))
+            delivered = null;
     }
 
-    /// <summary>Whether a due reminder is not removed, replaced or handled. Thread-safe.</summary>
-    private bool IsSet(Reminder reminder) =>
-        writer!.Record.Reminders.Any(r => r.Name == reminder.Name && r.DueMs <= reminder.Due.ToUnixTimeMilliseconds());
+    /// <summary>Whether a reminder is not removed, replaced or handled. Thread-safe.</summary>
+    private bool IsSet(ReminderRecord reminder) => writer!.Record.Reminders.Contains(reminder);
+
+    private bool TryBegin()
+    {
+        if (delivered is not { } reminder || !IsSet(reminder))
+            return false;
+        begun = reminder;
+        return true;
+    }
+
+    private void OnFailed(Exception error)
+    {
+        Host.Metrics.ReminderFailed();
+        TimeSpan pause = TimeSpan.FromMilliseconds(ReminderTurns.PauseAfter(begun!, NowMs));
+        NameLogMessages.ReminderFailed(Host.Log, error, Key, begun!.Name, pause);
+    }
 
     private void OnHandled(Reminder reminder) =>
         Host.Loop.Post(
@@ -248,7 +310,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
             await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
         }
 
-        isReminding = false;
+        delivered = null;
+        startsWithReminder = false;
         TimeNextReminder();
     }
 
@@ -260,18 +323,53 @@ internal sealed class StatefulName : HostedName, IStateOwner
     public async ValueTask<bool> CloseAsync()
     {
         TimeNextReminder();
-        return writer is not null && !Session!.IsLost && await writer.CloseAsync().ConfigureAwait(false);
+        if (writer is null || Session!.IsLost)
+            return false;
+        bool isLeftEmpty = await writer.CloseAsync().ConfigureAwait(false);
+        if (!MovesAtEnd && writer.Record.WakeAt is { } due)
+            Rest(due, NowMs);
+        return isLeftEmpty;
     }
 
-    /// <summary>
-    /// Sets the time of the next reminder. There is none while one is handled, or when the name ends.
-    /// </summary>
+    /// <summary>Leaves what the next process on this node must know about the reminders.</summary>
+    /// <param name="dueMs">The earliest due time.</param>
+    /// <param name="nowMs">The present time.</param>
+    private void Rest(long dueMs, long nowMs)
+    {
+        if (dueMs > nowMs && turns is not { HasPaused: true })
+            return;
+        // It has thrown, or could not be marked as handled.
+        if (begun is { } failed && IsSet(failed))
+            Turns.Pause(failed, nowMs + ReminderTurns.PauseAfter(failed, nowMs));
+        (ReminderRecord Reminder, long AtMs)? next = Turns.Next(writer!.Record, nowMs);
+
+        // A process that does not get as far as its reminder is left to the waker, which pauses between its starts.
+        bool isStuck = begun is null && (Started is not null || startsWithReminder);
+        if (
+            isStuck
+            && Request.IsRestart
+            && next?.AtMs <= nowMs
+            && Host.Runtime.Find(Pid)?.ExitReason is { Kind: ExitKind.Error } reason
+        )
+            NameLogMessages.ReminderNotStarted(Host.Log, Key, next.Value.Reminder.Name, reason);
+        Turns.RemindersGoFirst = begun is null && next?.AtMs <= nowMs;
+        RestingReminders.Wake? wake =
+            isStuck || dueMs > nowMs || next is not (_, var at)
+                ? null
+                : new(Request, TimeSpan.FromMilliseconds(at - nowMs), writer.Store, StateKeys.Wake(dueMs, Key));
+        Host.Reminders.Resting.Add(Host, Key, Turns, wake);
+    }
+
+    /// <summary>Returns the next reminder. There is none while one is handled, or when the name ends.</summary>
+    private (ReminderRecord Reminder, long AtMs)? NextReminder(long nowMs) =>
+        delivered is null && IsClaimed && !IsEnding && writer is { Record.Reminders.IsEmpty: false }
+            ? Turns.Next(writer.Record, nowMs)
+            : null;
+
+    /// <summary>Sets the time of the next reminder.</summary>
     private void TimeNextReminder()
     {
-        long? next =
-            isReminding || !IsClaimed || IsEnding || writer?.Record.WakeAt is not { } due
-                ? null
-                : Math.Max(due, callsUntilMs);
+        long? next = NextReminder(NowMs) is (_, var due) ? Math.Max(due, callsUntilMs) : null;
         if (next == timedMs)
             return;
         if (timedMs is { } before)
@@ -279,20 +377,6 @@ internal sealed class StatefulName : HostedName, IStateOwner
         timedMs = next;
         if (next is { } at)
             Host.Reminders.Add(this, at);
-    }
-
-    /// <summary>Returns when a process that was started by a use of its name gets a reminder that is late.</summary>
-    /// <remarks>
-    /// A reminder that fails ends the process, and stays due. If it came first at each start, no call would ever be
-    /// handled. So there are pauses between the tries, from the due time on, whenever the process starts: a process
-    /// that rests after each call gets its reminder too.
-    /// </remarks>
-    private static long NextTry(long dueMs, long nowMs)
-    {
-        long late = nowMs - dueMs;
-        return late <= 0 ? dueMs
-            : late < LongestPauseMs ? dueMs + (long)BitOperations.RoundUpToPowerOf2((ulong)late + 1)
-            : dueMs + (((late / LongestPauseMs) + 1) * LongestPauseMs);
     }
 
     /// <summary>Returns the latest due time that has passed. Those before it were missed.</summary>
@@ -303,12 +387,15 @@ internal sealed class StatefulName : HostedName, IStateOwner
     }
 
     /// <summary>Sets the next due time of a reminder that was handled.</summary>
-    private static StateRecord WithHandled(StateRecord record, Reminder? handled)
+    private StateRecord WithHandled(StateRecord record, Reminder? handled)
     {
         if (
             handled is null
             || record.Reminders.FirstOrDefault(r => r.Name == handled.Name) is not { } old
             || old.DueMs > handled.Due.ToUnixTimeMilliseconds()
+            || old.Schedule.Problem is not null
+            // It was set again since, perhaps to an earlier time.
+            || (delivered is { } given && given.Name == old.Name && given != old)
         )
             return record;
         DateTimeOffset? next = old.Schedule.Next(handled.Due);

@@ -1,22 +1,41 @@
+using Paxtor.Loop;
+
 namespace Paxtor.Processes;
 
 /// <summary>A reminder in the mailbox of its process.</summary>
 /// <param name="reminder">The reminder.</param>
-/// <param name="isSet">
-/// Whether the reminder is still set. A message before this one may have removed it.
+/// <param name="tryBegin">
+/// Called before the handler. False if the reminder is not set any more: a message before this one has removed it.
 /// </param>
-/// <param name="handled">Called when the handler has returned. Not called when it has thrown.</param>
-internal sealed class ReminderMessage(Reminder reminder, Predicate<Reminder> isSet, Action<Reminder> handled)
-    : HandlerMessage
+/// <param name="handled">Called when the handler has returned.</param>
+/// <param name="failed">Called when the handler has thrown, before that ends the process.</param>
+internal sealed class ReminderMessage(
+    Reminder reminder,
+    Func<bool> tryBegin,
+    Action<Reminder> handled,
+    Action<Exception> failed
+) : HandlerMessage
 {
     public override bool IsLimited => false;
 
-    protected override ValueTask Handle(ProcessCell cell) =>
-        !isSet(reminder) ? default
-        : cell.Target is IReminderHandler handler ? handler.OnReminderAsync(reminder)
-        : throw new ContractException(
-            $"{cell.Kind.Name} has the reminder '{reminder.Name}', but does not implement IReminderHandler any more: implement it, or remove the state with its reminders (paxtor state delete)."
-        );
+    protected override async ValueTask Handle(ProcessCell cell)
+    {
+        if (!tryBegin())
+            return;
+        try
+        {
+            if (cell.Target is not IReminderHandler handler)
+                throw new ContractException(
+                    $"{cell.Kind.Name} has the reminder '{reminder.Name}', but does not implement IReminderHandler any more: implement it, or remove the state with its reminders (paxtor state delete)."
+                );
+            await handler.OnReminderAsync(reminder).ConfigureAwait(OwnContext.IsCurrent);
+        }
+        catch (Exception e)
+        {
+            failed(e);
+            throw;
+        }
+    }
 
     protected override void Handled(ProcessCell cell) => handled(reminder);
 }
