@@ -22,6 +22,9 @@ internal sealed partial class SingletonElector
     /// <summary>The pause after a save that the store has refused.</summary>
     private static readonly TimeSpan SavePause = TimeSpan.FromSeconds(1);
 
+    /// <summary>Outlives a tenure, because a run that fails ends the tenure.</summary>
+    private SingletonPlan? plan;
+
     /// <summary>Runs the work at its due times until the ownership ends.</summary>
     /// <returns>The pause before the next attempt.</returns>
     /// <exception cref="ForeignValueException">The record cannot be read.</exception>
@@ -32,7 +35,8 @@ internal sealed partial class SingletonElector
             this
         );
         RunRecord? last = writer.Record.ReadRun(StateKeys.OfSingleton(registration.Key));
-        SingletonPlan plan = new(schedule, registration.Options);
+        plan ??= new SingletonPlan(schedule, registration.Options);
+        bool isOver = false;
         while (!stopping && hold.IsHeld)
         {
             DateTimeOffset now = locks.Loop.Time.GetUtcNow();
@@ -47,6 +51,9 @@ internal sealed partial class SingletonElector
 
             (DateTimeOffset Due, TimeSpan Wait)? next = plan.Next(last, now);
             SingletonMetrics.DueAt(registration, next?.Due);
+            if (next is null && !isOver)
+                LogOver(schedule, last);
+            isOver = next is null;
             if (next is not { Wait.Ticks: <= 0 })
             {
                 Publish(
@@ -166,6 +173,14 @@ internal sealed partial class SingletonElector
         }
 
         return false;
+    }
+
+    private void LogOver(Schedule schedule, RunRecord last)
+    {
+        if (last.Due == schedule.Once && last.Ended is { } ended)
+            SingletonLogMessages.RanOnce(log, registration.Key, registration.Service.Name, schedule, ended);
+        else
+            SingletonLogMessages.NeverDue(log, registration.Key, registration.Service.Name, schedule);
     }
 
     private void LogCount(CountedFrom reason, DateTimeOffset from)

@@ -122,6 +122,26 @@ internal static partial class SingletonLogMessages
     )]
     public static partial void NotRepeated(ILogger log, Exception? error, LockKey key, string service, long token);
 
+    [LoggerMessage(
+        650,
+        LogLevel.Information,
+        "The singleton {Key} ({Service}) does not run again: its only run, due {Schedule}, completed at {Ended:u}."
+    )]
+    public static partial void RanOnce(
+        ILogger log,
+        LockKey key,
+        string service,
+        Schedule schedule,
+        DateTimeOffset ended
+    );
+
+    [LoggerMessage(
+        651,
+        LogLevel.Warning,
+        "The singleton {Key} ({Service}) does not run for its schedule '{Schedule}': that time was skipped or interrupted, or is before its last run. To run it, give it a later time."
+    )]
+    public static partial void NeverDue(ILogger log, LockKey key, string service, Schedule schedule);
+
     [LoggerMessage(268, LogLevel.Error, "The singleton {Key} ({Service}) cannot be acquired now.")]
     public static partial void NotAsked(ILogger log, Exception error, LockKey key, string service);
 }

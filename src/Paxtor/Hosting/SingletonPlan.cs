@@ -3,8 +3,7 @@ using Paxtor.State;
 namespace Paxtor.Hosting;
 
 /// <summary>
-/// Decides when a singleton with a schedule runs next, from the record of its last run and the time. Has no side
-/// effects.
+/// Decides when a singleton with a schedule runs next, from the record of its last run and the time.
 /// </summary>
 /// <remarks>
 /// At any time there is at most one run to do: that for the latest due time, unless it has returned.
@@ -20,20 +19,33 @@ internal sealed class SingletonPlan(Schedule schedule, ClusterSingletonOptions o
     /// </summary>
     public static readonly TimeSpan MaxSetBack = TimeSpan.FromHours(1);
 
+    /// <summary>When this node found an interrupted run of another schedule, which it has to repeat first.</summary>
+    private DateTimeOffset? changedAt;
+
     /// <summary>Returns the record from which due times are counted, and why it is another one than the last.</summary>
     public (RunRecord Record, CountedFrom Reason) Count(RunRecord? last, DateTimeOffset now)
     {
         // Records have milliseconds, and a due time must be the same on each node.
         DateTimeOffset second = now.AddTicks(-(now.Ticks % TimeSpan.TicksPerSecond));
         if (last is null)
-            return (new RunRecord(schedule, second), CountedFrom.FirstSeen);
+            return (First(second), CountedFrom.FirstSeen);
         if (last.Due > now + MaxSetBack)
             return (last with { Schedule = schedule, Due = second }, CountedFrom.ClockSetBack);
         if (last.Schedule != schedule)
-            return (last with { Schedule = schedule, Due = last.IsOpen ? last.Due : second }, CountedFrom.FirstSeen);
-        return options.WhenMissed == LateRun.Skip && Passed(last, now) is { } missed && missed < now - Grace
+        {
+            // The record keeps the old schedule while its run is repeated. Counted from the due time of that run, the
+            // new one would have times that passed before the change.
+            DateTimeOffset from = changedAt ?? second;
+            bool repeats = Repeats(last) && !IsMissed(Passed(last, now), now) && Passed(First(from), now) is null;
+            changedAt = repeats ? from : null;
+            return repeats ? (last, CountedFrom.Record) : (Change(last, from), CountedFrom.FirstSeen);
+        }
+
+        changedAt = null;
+        return Passed(last, now) is { } missed && IsMissed(missed, now)
             ? (new RunRecord(schedule, missed), CountedFrom.Missed)
-            : (last, CountedFrom.Record);
+            // An equal schedule may be spelled differently, which the next run records.
+            : (last with { Schedule = schedule }, CountedFrom.Record);
     }
 
     /// <summary>Returns the due time of the next run, and the time until it begins. Null when there is none.</summary>
@@ -41,16 +53,32 @@ internal sealed class SingletonPlan(Schedule schedule, ClusterSingletonOptions o
     /// <param name="now">The present time.</param>
     public (DateTimeOffset Due, TimeSpan Wait)? Next(RunRecord last, DateTimeOffset now)
     {
-        if (Passed(last, now) is { } latest)
+        if (last.Schedule == schedule && Passed(last, now) is { } latest)
             return (latest, TimeSpan.Zero);
-        if (last.IsOpen && options.WhenInterrupted == LateRun.Run)
+        if (Repeats(last))
             return (last.Due, TimeSpan.Zero);
-        return schedule.Next(last.Due) is { } next ? (next, next - now) : null;
+        return last.Following is { } next ? (next, next - now) : null;
     }
 
+    /// <summary>Returns the record of a schedule that is first seen at a time.</summary>
+    private RunRecord First(DateTimeOffset seen) =>
+        // A record whose time is that of Schedule.At says that this time is done with.
+        new(schedule, seen == schedule.Once ? seen.AddSeconds(-1) : seen);
+
+    /// <summary>Returns the record of the new schedule, with the last run if that is still of use.</summary>
+    private RunRecord Change(RunRecord last, DateTimeOffset seen) =>
+        schedule.Once is { } once && last.MayHaveRunFor(once) ? last with { Schedule = schedule }
+        : last.IsOpen || schedule.Once <= seen ? First(seen)
+        : last with { Schedule = schedule, Due = seen };
+
+    private bool Repeats(RunRecord last) => last.IsOpen && options.WhenInterrupted == LateRun.Run;
+
+    private bool IsMissed(DateTimeOffset? due, DateTimeOffset now) =>
+        options.WhenMissed == LateRun.Skip && due < now - Grace;
+
     /// <summary>Returns the latest due time after that of the last run, if one has passed.</summary>
-    private DateTimeOffset? Passed(RunRecord last, DateTimeOffset now) =>
-        schedule.Next(last.Due) is { } next && next <= now ? schedule.Latest(next, now) : null;
+    private static DateTimeOffset? Passed(RunRecord last, DateTimeOffset now) =>
+        last.Following is { } next && next <= now ? last.Schedule.Latest(next, now) : null;
 }
 
 /// <summary>Where the due times of a singleton are counted from.</summary>

@@ -24,7 +24,24 @@ internal sealed record RunRecord(Schedule Schedule, DateTimeOffset Due)
     public bool IsOpen => Begun is not null && Ended is null;
 
     /// <summary>The earliest due time without a complete run; null when there is none.</summary>
-    public DateTimeOffset? Next => IsOpen ? Due : Schedule.Next(Due);
+    public DateTimeOffset? Next => IsOpen ? Due : Following;
+
+    /// <summary>
+    /// The first due time after this run; null when there is none. The time of <see cref="Schedule.At"/> counts even if
+    /// it had passed when the schedule was first seen.
+    /// </summary>
+    public DateTimeOffset? Following =>
+        Schedule.Once is not { } once ? Schedule.Next(Due)
+        : Due == once || MayHaveRunFor(once) ? null
+        : once;
+
+    /// <summary>Whether a run has begun for a time, or may have before the one that is recorded.</summary>
+    /// <remarks>
+    /// Only the last run is known. In a rolling upgrade from one <see cref="Schedule.At"/> to a later one, a node with
+    /// the old program must not take its time for one that never had a run.
+    /// </remarks>
+    public bool MayHaveRunFor(DateTimeOffset time) =>
+        Begun >= time && (Due == time || (Due > time && Schedule.Once is not null));
 
     public byte[] Encode()
     {

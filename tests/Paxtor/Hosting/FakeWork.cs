@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Hosting;
 using Paxtor.Loop;
@@ -16,7 +17,8 @@ internal sealed class FakeWork : ISingletonWork
         FakeNode node,
         ClusterSingletonOptions? options = null,
         Schedule? schedule = null,
-        Type? service = null
+        Type? service = null,
+        ILogger? log = null
     )
     {
         this.node = node;
@@ -29,7 +31,7 @@ internal sealed class FakeWork : ISingletonWork
         );
         node.Loop.RunNow(() =>
         {
-            Elector = new SingletonElector(node.Service, registration, this, NullLogger.Instance);
+            Elector = new SingletonElector(node.Service, registration, this, log ?? NullLogger.Instance);
             LoopTasks.Run(node.Loop, Elector.RunAsync());
         });
     }
