@@ -8,7 +8,7 @@ public interface IReminderHandler
 {
     /// <summary>
     /// Called at least once after each due time, and only once when several were missed. If it throws, the process
-    /// ends, and is woken again after a pause.
+    /// exits, and this reminder is retried after a pause. Calls and other reminders are handled meanwhile.
     /// </summary>
     /// <param name="reminder">The reminder, as <see cref="ProcessContext.RemindAsync"/> has set it.</param>
     ValueTask OnReminderAsync(Reminder reminder);

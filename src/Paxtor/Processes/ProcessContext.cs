@@ -105,8 +105,8 @@ public abstract class ProcessContext
     /// nothing, so a process can do it at each start.
     /// </summary>
     /// <param name="name">The name of the reminder. It replaces one with the same name.</param>
-    /// <param name="schedule">The due times.</param>
-    /// <exception cref="ArgumentException">All due times have passed.</exception>
+    /// <param name="schedule">The due times. A single time that has passed is due at once.</param>
+    /// <exception cref="ArgumentException">The name is empty.</exception>
     /// <exception cref="InvalidOperationException">
     /// The process was started without a name, or its class does not implement <see cref="IReminderHandler"/>.
     /// </exception>
