@@ -138,7 +138,8 @@ internal static partial class SingletonLogMessages
     [LoggerMessage(
         651,
         LogLevel.Warning,
-        "The singleton {Key} ({Service}) does not run for its schedule '{Schedule}': that time was skipped or interrupted, or is before its last run. To run it, give it a later time."
+        "The singleton {Key} ({Service}) does not run for its schedule '{Schedule}': "
+            + "that time was skipped or interrupted, or is before its last run. To run it, give it a later time."
     )]
     public static partial void NeverDue(ILogger log, LockKey key, string service, Schedule schedule);
 

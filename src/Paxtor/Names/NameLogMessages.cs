@@ -67,7 +67,8 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 640,
         Level = LogLevel.Error,
-        Message = "The reminder '{Reminder}' of {Key} failed, so its process exits. Unless a save has marked it as handled, it is retried in {Pause}."
+        Message = "The reminder '{Reminder}' of {Key} failed, so its process exits. "
+            + "Unless a save has marked it as handled, it is retried in {Pause}."
     )]
     public static partial void ReminderFailed(
         ILogger log,
@@ -80,7 +81,9 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 641,
         Level = LogLevel.Error,
-        Message = "The reminder '{Reminder}' of {Key} is kept, but not delivered on this node, which cannot compute the due times of {Schedule}: {Problem} Update the node's time zones, or set the reminder again with another schedule."
+        Message = "The reminder '{Reminder}' of {Key} is kept, but not delivered on this node, which cannot compute "
+            + "the due times of {Schedule}: {Problem} Update the node's time zones, or set the reminder again with "
+            + "another schedule."
     )]
     public static partial void ReminderUnusable(
         ILogger log,
@@ -93,14 +96,16 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 642,
         Level = LogLevel.Error,
-        Message = "The reminder '{Reminder}' of {Key} is due, but the start of its process failed and will be retried: {Reason}"
+        Message = "The reminder '{Reminder}' of {Key} is due, but the start of its process failed and will be "
+            + "retried: {Reason}"
     )]
     public static partial void ReminderNotStarted(ILogger log, LockKey key, string reminder, ExitReason reason);
 
     [LoggerMessage(
         EventId = 643,
         Level = LogLevel.Debug,
-        Message = "The name {Key} was not restarted for its next reminder, and is left to the search for due reminders: {Reason}"
+        Message = "The name {Key} was not restarted for its next reminder, and is left to the search for due "
+            + "reminders: {Reason}"
     )]
     public static partial void LeftToWaker(ILogger log, LockKey key, string reason);
 

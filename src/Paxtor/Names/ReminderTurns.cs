@@ -39,7 +39,7 @@ internal sealed class ReminderTurns
         return isNew;
     }
 
-    /// <summary>Returns the reminder to handle next, and the time from which it may be. Null if there is none.</summary>
+    /// <summary>Returns the reminder to handle next, and the time at which it is ready; null for none.</summary>
     public (ReminderRecord Reminder, long AtMs)? Next(StateRecord record, long nowMs)
     {
         if (HasPaused)

@@ -31,7 +31,8 @@ internal static partial class CronText
             return null;
         if (rest is not [var span] || Duration().Match(span) is not { Success: true } parts)
             throw new ArgumentException(
-                $"'{Show(expression)}' has no time span. Write numbers with the units d, h, m, s or ms, as in \"@every 5m\" or \"@every 1h30m\", or use Schedule.Every."
+                $"'{Show(expression)}' has no time span. Write numbers with the units d, h, m, s or ms, as in "
+                    + "\"@every 5m\" or \"@every 1h30m\", or use Schedule.Every."
             );
         double milliseconds = parts
             .Groups["count"]
@@ -50,7 +51,8 @@ internal static partial class CronText
         string wrong = $"'{Show(expression)}' is not a cron expression";
         if (fields is [var first, ..] && Is(first, "@reboot"))
             throw new ArgumentException(
-                $"{wrong} with due times. For work at each start, use AddClusterSingleton without a schedule, or IProcessStart."
+                $"{wrong} with due times. For work at each start, use AddClusterSingleton without a schedule, or "
+                    + "IProcessStart."
             );
         if (fields.Length != (expression.StartsWith('@') ? 1 : 5))
             throw new ArgumentException($"{wrong}: it has {fields.Length} fields. {Instead(fields)}");
@@ -71,10 +73,13 @@ internal static partial class CronText
             && fields is not ([_, _, "?", ..] or [_, _, _, _, "?", _])
             && TryParse(fields[1..6], out _) is not null
         )
-            return $"Seconds and years, as in Quartz, are not supported. Write \"{string.Join(' ', fields[1..6])}\", where Sunday is 0 or SUN. For less than a minute, write for example \"@every 30s\".";
+            return "Seconds and years, as in Quartz, are not supported. "
+                + $"Write \"{string.Join(' ', fields[1..6])}\", where Sunday is 0 or SUN. "
+                + "For less than a minute, write for example \"@every 30s\".";
         string[] times = [.. fields.Take(fields is [['@', ..], ..] ? 1 : 5)];
         return times.Length < fields.Length && TryParse(times, out _) is not null
-            ? $"Write only the times, without a year or the command of a crontab line: \"{string.Join(' ', times)}\", where Sunday is 0 or SUN."
+            ? "Write only the times, without a year or the command of a crontab line: "
+                + $"\"{string.Join(' ', times)}\", where Sunday is 0 or SUN."
             : Remedy;
     }
 

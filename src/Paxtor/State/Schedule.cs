@@ -48,7 +48,8 @@ public sealed record Schedule
         CronZone zone = CronSchedule.FindZone(prefix ?? timeZone);
         if (prefix is not null && timeZone != "UTC" && !CronZone.AreSame(prefix, timeZone))
             throw new ArgumentException(
-                $"The cron expression has the time zone '{prefix}', but the argument is '{CronText.Show(timeZone)}'. Give only one of them."
+                $"The cron expression has the time zone '{prefix}', but the argument is '{CronText.Show(timeZone)}'. "
+                    + "Give only one of them."
             );
         return CronText.ReadEvery(times) is { } span ? Every(span) : new() { cron = new CronSchedule(times, zone) };
     }
@@ -135,7 +136,7 @@ public sealed record Schedule
         return writer.Written.ToArray();
     }
 
-    /// <summary>Reads a stored schedule. The result does not depend on the machine: see <see cref="Problem"/>.</summary>
+    /// <summary>Reads a stored schedule, in the same way on every machine. See <see cref="Problem"/>.</summary>
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     internal static Schedule Decode(ReadOnlySpan<byte> bytes)
     {
