@@ -35,6 +35,7 @@ internal sealed class ScheduleRun
     private readonly LateSaves saves;
     private readonly NameFaults faults;
     private readonly HashSet<(DateTimeOffset Due, long Token)> returned = [];
+    private int failed;
     private ulong applied;
     private long revision;
     private (RunRecord Run, long Token)? last;
@@ -94,8 +95,9 @@ internal sealed class ScheduleRun
 
         saves.IsOver = true;
         faults.End();
-        int before = returned.Count;
-        if (!cluster.Simulation.RunUntil(() => returned.Count >= before + 3, Liveness))
+        // The work fails by chance, which says nothing about the schedule.
+        int before = returned.Count + failed;
+        if (!cluster.Simulation.RunUntil(() => returned.Count + failed >= before + 3, Liveness))
             throw new SimulationException($"All faults were over {Liveness} ago, and the singleton does not run.");
     }
 
@@ -169,6 +171,7 @@ internal sealed class ScheduleRun
             else if (own.Next(5) == 0)
             {
                 run.counts.Add("runs failed");
+                run.failed++;
                 ended(new TenureEnd(TenureEndKind.Faulted, new InvalidOperationException("It fails.")));
             }
             else
