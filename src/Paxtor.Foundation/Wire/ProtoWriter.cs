@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -17,8 +18,17 @@ namespace Paxtor.Foundation.Wire;
 public sealed class ProtoWriter : IBufferWriter<byte>
 {
     private const int LengthBytes = 5;
+
+    /// <summary>Covers what writes reserve for tags and lengths, and what <see cref="EndMessage"/> gives back.</summary>
+    private const int SlackBytes = 1024;
+
+    // A serializer asks for its worst case: up to 6 bytes for each character of a text, or a block of a fixed size.
+    private const int HintFactor = 6;
+    private const int HintBlockBytes = 1 << 20;
+
     private byte[] buffer;
     private int position;
+    private long refusedBytes;
 
     /// <summary>Makes a writer.</summary>
     /// <param name="capacityBytes">The initial size of its buffer in bytes.</param>
@@ -33,8 +43,37 @@ public sealed class ProtoWriter : IBufferWriter<byte>
     /// <summary>The written bytes. They are valid until the next write.</summary>
     public ReadOnlyMemory<byte> WrittenMemory => buffer.AsMemory(0, position);
 
+    /// <summary>
+    /// The size limit of the message. A write that would take the buffer far beyond it throws an
+    /// <see cref="InvalidOperationException"/> instead. For the exact check, call <see cref="ThrowIfOverLimit"/> at
+    /// the end.
+    /// </summary>
+    internal int LimitBytes { get; set; } = Array.MaxLength;
+
+    /// <summary>The least size of the message, including a write that was refused.</summary>
+    internal long NeededBytes => Math.Max(position, refusedBytes);
+
+    /// <summary>
+    /// Whether the message is too large. Use it as an exception filter, since a serializer may wrap the exception.
+    /// </summary>
+    internal bool IsOverLimit => NeededBytes > LimitBytes;
+
+    /// <summary>The size of the buffer.</summary>
+    internal int CapacityBytes => buffer.Length;
+
     /// <summary>Removes the written bytes, and keeps the buffer.</summary>
-    public void Clear() => position = 0;
+    public void Clear()
+    {
+        position = 0;
+        refusedBytes = 0;
+    }
+
+    /// <exception cref="InvalidOperationException">The message is larger than <see cref="LimitBytes"/>.</exception>
+    internal void ThrowIfOverLimit()
+    {
+        if (IsOverLimit)
+            Refuse(NeededBytes);
+    }
 
     /// <summary>Removes the last bytes.</summary>
     /// <param name="length">The new length, not above <see cref="Length"/>.</param>
@@ -128,6 +167,9 @@ public sealed class ProtoWriter : IBufferWriter<byte>
     /// <param name="value">The text.</param>
     public void StringAlways(int field, string value)
     {
+        // The bytes of the longest strings cannot be counted in an int.
+        if (value.Length > LimitBytes)
+            Refuse((long)position + value.Length);
         int length = Encoding.UTF8.GetByteCount(value);
         Reserve(20 + length);
         Varint(((ulong)field << 3) | 2);
@@ -188,14 +230,14 @@ public sealed class ProtoWriter : IBufferWriter<byte>
     /// <inheritdoc/>
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        Reserve(Math.Max(sizeHint, 1));
+        ReserveHint(Math.Max(sizeHint, 1));
         return buffer.AsMemory(position);
     }
 
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0)
     {
-        Reserve(Math.Max(sizeHint, 1));
+        ReserveHint(Math.Max(sizeHint, 1));
         return buffer.AsSpan(position);
     }
 
@@ -218,14 +260,34 @@ public sealed class ProtoWriter : IBufferWriter<byte>
     private void Reserve(int count)
     {
         if (buffer.Length - position < count)
-            Grow(count);
+            Grow(count, count);
     }
 
-    private void Grow(int count)
+    private void ReserveHint(int count)
     {
-        int wanted = position + count;
-        if (wanted < 0 || wanted > Array.MaxLength)
-            throw new InvalidOperationException("A message would be larger than 2 GiB, which is the limit.");
-        Array.Resize(ref buffer, Math.Max(wanted, (int)Math.Min(buffer.Length * 2L, Array.MaxLength)));
+        if (buffer.Length - position < count)
+            Grow(count, Math.Max(0, count - HintBlockBytes) / HintFactor);
+    }
+
+    /// <param name="count">The room that is needed.</param>
+    /// <param name="least">The least part of it that will be written.</param>
+    private void Grow(int count, int least)
+    {
+        long wanted = (long)position + count;
+        if (wanted > Array.MaxLength)
+            Refuse(wanted);
+        long most = Math.Min((long)LimitBytes + SlackBytes, Array.MaxLength);
+        if ((long)position + least > most)
+            Refuse((long)position + least);
+        // The last doubling leaves room for a block, so that the writes near the limit do not each copy the buffer.
+        long doubled = Math.Min(buffer.Length * 2L, Math.Min(most + HintBlockBytes, Array.MaxLength));
+        Array.Resize(ref buffer, (int)Math.Max(wanted, doubled));
+    }
+
+    [DoesNotReturn]
+    private void Refuse(long bytes)
+    {
+        refusedBytes = bytes;
+        throw new InvalidOperationException($"A message would be larger than {LimitBytes} bytes, which is the limit.");
     }
 }
