@@ -248,7 +248,8 @@ internal static class KeyEncoder
         }
         else if (IsList(type, value))
         {
-            List<object?> items = [.. ((IEnumerable)value).Cast<object?>()];
+            // Each item takes a byte or more, so the writer refuses a list that is cut here.
+            List<object?> items = [.. ((IEnumerable)value).Cast<object?>().Take(KeyWriter.HardLimitBytes)];
             writer.Kind(KeyKind.List);
             writer.Count(items.Count);
             foreach (object? item in items)

@@ -7,18 +7,25 @@ namespace Paxtor;
 /// <summary>Reads the text of a key as <see cref="KeyText"/> writes it, by recursive descent.</summary>
 internal struct KeyTextParser(string text)
 {
+    /// <summary>More than the text of the longest key: a list of times takes 15 characters for each byte.</summary>
+    public const int MaxChars = 16 * KeyWriter.HardLimitBytes;
+
+    private const int ShownChars = 200;
+
     private int at;
     private KeyWriter writer = new();
 
     public LockKey ParseAll()
     {
+        if (text.Length > MaxChars)
+            throw new FormatException($"'{Shown}' is not the text of a key: it has more than {MaxChars} characters.");
         try
         {
             Value(0);
         }
         catch (Exception e) when (e is ArgumentException or OverflowException)
         {
-            throw new FormatException($"'{text}' is not the text of a key: {e.Message}", e);
+            throw new FormatException($"'{Shown}' is not the text of a key: {e.Message}", e);
         }
 
         Spaces();
@@ -235,6 +242,8 @@ internal struct KeyTextParser(string text)
             at++;
     }
 
+    private readonly string Shown => text.Length > ShownChars ? $"{text.AsSpan(0, ShownChars)}…" : text;
+
     private readonly FormatException Wrong(string expected) =>
-        new($"'{text}' is not the text of a key: expected {expected} at position {at}.");
+        new($"'{Shown}' is not the text of a key: expected {expected} at position {at}.");
 }

@@ -90,9 +90,9 @@ internal struct KeyWriter()
 
     public Span<byte> Reserve(int count)
     {
-        int wanted = checked(length + count);
-        if (wanted > HardLimitBytes)
-            throw new ArgumentException($"A key takes more than {HardLimitBytes} bytes.");
+        if (count > HardLimitBytes - length)
+            throw new ArgumentException($"A key takes more than {HardLimitBytes} bytes. Use a hash or an id instead.");
+        int wanted = length + count;
         if (wanted > buffer.Length)
             Array.Resize(ref buffer, Math.Max(wanted, buffer.Length * 2));
         Span<byte> target = buffer.AsSpan(length, count);

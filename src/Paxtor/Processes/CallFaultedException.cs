@@ -1,3 +1,5 @@
+using Paxtor.Processes;
+
 namespace Paxtor;
 
 /// <summary>
@@ -9,7 +11,7 @@ namespace Paxtor;
 /// <param name="pid">The process that was called.</param>
 /// <param name="inner">The exception itself, if it was thrown on this node.</param>
 public sealed class CallFaultedException(FaultInfo fault, Pid pid, Exception? inner = null)
-    : ProcessException($"The handler of the call threw {fault.Type}: {fault.Message}", inner)
+    : ProcessException($"The handler of the call threw {fault.Type}: {MessageLimits.Cut(fault.Message)}", inner)
 {
     /// <summary>
     /// The exception that the handler threw: its type, its message, and the stack where it was thrown.

@@ -1,3 +1,5 @@
+using Paxtor.Processes;
+
 namespace Paxtor;
 
 /// <summary>
@@ -74,13 +76,19 @@ public sealed record ExitReason
         return new(ExitKind.Error, null, fault);
     }
 
-    /// <summary>Returns the reason as one line for logs.</summary>
+    /// <summary>Returns a reason that fits into a frame. An exit must be reported, however long its text is.</summary>
+    internal ExitReason Fitted() =>
+        Fault is not null ? Error(Fault.Fitted())
+        : MessageLimits.BytesOf(Info) > MessageLimits.ReportBytes ? new(Kind, MessageLimits.Cut(Info))
+        : this;
+
+    /// <summary>Returns the reason as one line for logs. A very long text is cut.</summary>
     public override string ToString() =>
         Kind switch
         {
-            ExitKind.Shutdown when Info is not null => $"shutdown: {Info}",
-            ExitKind.Custom => Info!,
-            ExitKind.Error => $"error: {Fault!.Type}: {Fault.Message}",
+            ExitKind.Shutdown when Info is not null => $"shutdown: {MessageLimits.Cut(Info)}",
+            ExitKind.Custom => MessageLimits.Cut(Info!),
+            ExitKind.Error => $"error: {Fault!.Type}: {MessageLimits.Cut(Fault.Message)}",
             ExitKind.NoProcess => "no process",
             ExitKind.NoConnection => "no connection",
             _ => Kind == ExitKind.Normal ? "normal"

@@ -1,3 +1,6 @@
+using System.Text;
+using Paxtor.Processes;
+
 namespace Paxtor;
 
 /// <summary>An exception in a form that can be sent to other nodes.</summary>
@@ -8,9 +11,6 @@ namespace Paxtor;
 public sealed record FaultInfo(string Type, string Message, string? StackTrace = null, FaultInfo? Inner = null)
 {
     private const int MaxDepth = 8;
-
-    /// <summary>The longest part of a message or a stack that is sent.</summary>
-    private const int MaxChars = 32 * 1024;
 
     /// <summary>Returns whether the exception was of exactly this type.</summary>
     /// <typeparam name="TException">The type.</typeparam>
@@ -25,6 +25,60 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
         return Of(exception, 0);
     }
 
+    // The members that the compiler makes for a record would recurse along Inner, which can have any depth.
+
+    /// <inheritdoc/>
+    public bool Equals(FaultInfo? other)
+    {
+        FaultInfo? own = this;
+        for (; own is not null && other is not null; own = own.Inner, other = other.Inner)
+        {
+            if (own.Type != other.Type || own.Message != other.Message || own.StackTrace != other.StackTrace)
+                return false;
+        }
+
+        return own is null && other is null;
+    }
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Type, Message, StackTrace);
+
+    private bool PrintMembers(StringBuilder builder)
+    {
+        int depth = 0;
+        for (FaultInfo? fault = this; fault is not null; fault = fault.Inner)
+        {
+            builder.Append(depth++ == 0 ? "" : "FaultInfo { ").Append("Type = ").Append(fault.Type);
+            builder.Append(", Message = ").Append(fault.Message);
+            builder.Append(", StackTrace = ").Append(fault.StackTrace).Append(", Inner = ");
+        }
+
+        builder.Insert(builder.Length, " }", depth - 1);
+        return true;
+    }
+
+    /// <summary>Returns a fault that fits into a frame: this one, or one with fewer levels and shorter texts.</summary>
+    internal FaultInfo Fitted()
+    {
+        long bytes = 0;
+        FaultInfo? fault = this;
+        for (int depth = 0; fault is not null && depth <= FaultCodec.MaxDepth; depth++, fault = fault.Inner)
+        {
+            bytes += MessageLimits.BytesOf(fault.Type) + MessageLimits.BytesOf(fault.Message);
+            bytes += MessageLimits.BytesOf(fault.StackTrace);
+        }
+
+        return fault is null && bytes <= MessageLimits.ReportBytes ? this : Cut(0);
+    }
+
+    private FaultInfo Cut(int depth) =>
+        new(
+            MessageLimits.Cut(Type),
+            MessageLimits.Cut(Message),
+            MessageLimits.Cut(StackTrace),
+            depth < FaultCodec.MaxDepth ? Inner?.Cut(depth + 1) : null
+        );
+
     /// <summary>
     /// Removes the stacks. Their text depends on what the JIT compiler has inlined so far, which would make simulated
     /// runs differ.
@@ -33,7 +87,7 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
 
     private static FaultInfo Of(Exception exception, int depth) =>
         exception is CallFaultedException passed
-            ? passed.Fault
+            ? passed.Fault.Fitted()
             : new(
                 exception.GetType().FullName ?? exception.GetType().Name,
                 Text(exception, static e => e.Message) ?? "",
@@ -47,8 +101,7 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
     {
         try
         {
-            string? text = read(exception);
-            return text is { Length: > MaxChars } ? $"{text.AsSpan(0, MaxChars)} … ({text.Length} characters)" : text;
+            return MessageLimits.Cut(read(exception));
         }
 #pragma warning disable CA1031 // See above.
         catch (Exception e)

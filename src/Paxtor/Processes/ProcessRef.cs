@@ -1,3 +1,5 @@
+using Paxtor.Processes;
+
 namespace Paxtor;
 
 /// <summary>
@@ -43,10 +45,19 @@ public sealed record ProcessRef
     /// <summary>Makes a reference to the process that has a key in a registry.</summary>
     /// <param name="registry">The registry.</param>
     /// <param name="key">The key, of a type that the registry accepts.</param>
+    /// <exception cref="LimitReachedException">The key is a reference, nested more than 1,000 levels deep.</exception>
     public static ProcessRef Via(IProcessRegistry registry, object key)
     {
         ArgumentNullException.ThrowIfNull(registry);
         ArgumentNullException.ThrowIfNull(key);
+        // Equals, GetHashCode and ToString recurse into the key.
+        int depth = 1;
+        for (ProcessRef? inner = key as ProcessRef; inner is not null; inner = inner.Key as ProcessRef)
+            depth++;
+        if (depth > MessageLimits.SpecDepth)
+            throw new LimitReachedException(
+                $"References are nested as each other's keys, deeper than the limit of {MessageLimits.SpecDepth} levels. Use a text or a number as the key."
+            );
         return new() { Registry = registry, Key = key };
     }
 

@@ -58,9 +58,8 @@ internal static class ExitReasonCodec
 /// <summary>Writes and reads an exception: 1 type, 2 message, 3 stack, 4 inner exception.</summary>
 internal static class FaultCodec
 {
-    // More than FaultInfo.Of makes. Deeper exceptions are left out, so that nested ones cannot overflow the reader's
-    // stack.
-    private const int MaxDepth = 16;
+    /// <summary>Deeper exceptions are left out, so that nested ones cannot overflow the reader's stack.</summary>
+    public const int MaxDepth = 16;
 
     public static void Write(ProtoWriter writer, int field, FaultInfo value) => Write(writer, field, value, 0);
 

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
@@ -46,7 +47,7 @@ internal sealed class NamedProcessSpec
         ArgumentNullException.ThrowIfNull(spec);
         NameOptions asked = options ?? NameOptions.Default;
         asked.Validate();
-        return new NamedProcessSpec(key, ProcessClassInfo.Of(spec.Type).Name, spec, null, restart, asked);
+        return new NamedProcessSpec(Checked(key), ProcessClassInfo.Of(spec.Type).Name, spec, null, restart, asked);
     }
 
     /// <summary>
@@ -57,7 +58,7 @@ internal sealed class NamedProcessSpec
     /// <param name="key">The key among the processes of the class.</param>
     /// <param name="options">The options, as far as this node knows them.</param>
     public static NamedProcessSpec OfClass(string className, LockKey key, NameOptions options) =>
-        new(LockKey.Tuple(className, key), className, null, [], null, options);
+        new(Checked(LockKey.Tuple(className, key)), className, null, [], null, options);
 
     /// <summary>Makes a spec that came in a message, with its arguments as they were sent.</summary>
     public static NamedProcessSpec Sent(
@@ -69,18 +70,50 @@ internal sealed class NamedProcessSpec
     ) => new(key, className, null, arguments, restart, options);
 
     /// <summary>Returns the start arguments, as nodes send them.</summary>
+    /// <exception cref="LimitReachedException">They are too large, or nested too deeply.</exception>
     public byte[] Write(IPayloadSerializer serializer)
     {
         if (arguments is not null)
             return arguments;
         ProtoWriter writer = FrameWriter.Take();
-        ProcessClassInfo.Of(spec!.Type).WriteArguments(new PayloadWriter(writer, serializer), spec.Arguments);
-        byte[] written = writer.Written.ToArray();
-        FrameWriter.Return(writer);
-        return written;
+        // Also if this node starts the process: the next start may be on any other.
+        writer.LimitBytes = MessageLimits.FrameBytes;
+        Exception failure;
+        try
+        {
+            ProcessClassInfo.Of(spec!.Type).WriteArguments(new PayloadWriter(writer, serializer), spec.Arguments);
+            writer.ThrowIfOverLimit();
+            byte[] written = writer.Written.ToArray();
+            FrameWriter.Return(writer);
+            return written;
+        }
+#pragma warning disable CA1031 // It is thrown below.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            failure = e;
+        }
+
+        // A catch block runs on top of the stack of its exception. System.Text.Json rethrows in one at each level of
+        // nested names, which would overflow the stack unless it is unwound in between.
+        if (writer.IsOverLimit)
+            throw MessageLimits.TooLarge($"The start of the name {Key} with its arguments", writer);
+        if (failure is LimitReachedException limit)
+            throw limit.Copy();
+        ExceptionDispatchInfo.Throw(failure);
+        return [];
     }
 
     public override string ToString() => Key.ToString();
+
+    // Another node would take a longer key for a malformed frame, and close the connection.
+    private static LockKey Checked(LockKey key) =>
+        key.Encoded.Length <= MaxKeyBytes
+            ? key
+            : throw new ArgumentException(
+                $"The key of a name takes {key.Encoded.Length} bytes; at most {MaxKeyBytes} are allowed. Use a hash or an id instead.",
+                nameof(key)
+            );
 }
 
 /// <summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Paxtor.Processes;
@@ -11,6 +12,10 @@ namespace Paxtor.Processes;
 internal sealed class ProcessClassInfo
 {
     private static readonly ConcurrentDictionary<Type, Lazy<ProcessClassInfo>> Infos = new();
+
+    // Of the thread, because the nesting may pass through the application's serializer.
+    [ThreadStatic]
+    private static int writeDepth;
 
     private ProcessClassInfo(Type type)
     {
@@ -118,11 +123,24 @@ internal sealed class ProcessClassInfo
 
     /// <summary>Writes start arguments as fields, numbered by position.</summary>
     /// <exception cref="ContractException">The number or the types of the arguments do not fit.</exception>
+    /// <exception cref="LimitReachedException">The arguments are nested too deeply.</exception>
     public void WriteArguments(PayloadWriter writer, IReadOnlyList<object?> arguments)
     {
+        if (writeDepth >= MessageLimits.SpecDepth || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            throw new LimitReachedException(
+                $"The start arguments of {this} are nested in those of {writeDepth} other processes. The limit is {MessageLimits.SpecDepth} levels, or fewer on a small stack. Check whether a spec contains itself, or let each process make the specs of its children."
+            );
         object?[] fitting = Fit(arguments);
-        for (int i = 0; i < fitting.Length; i++)
-            StartParameters[i].Codec.Write(ref writer, i + 1, fitting[i]);
+        writeDepth++;
+        try
+        {
+            for (int i = 0; i < fitting.Length; i++)
+                StartParameters[i].Codec.Write(ref writer, i + 1, fitting[i]);
+        }
+        finally
+        {
+            writeDepth--;
+        }
     }
 
     /// <summary>

@@ -1,0 +1,70 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Paxtor.Processes;
+
+/// <summary>
+/// Converters that write long texts and bytes in segments, with the same result as those of System.Text.Json. For a
+/// whole text, that rents 12 bytes for each character from the shared pool before its target can refuse it.
+/// </summary>
+internal static class SegmentedValues
+{
+    /// <summary>A multiple of 3, so that each segment is whole in base64.</summary>
+    private const int Segment = 3 * 1024;
+
+    public static JsonConverter[] Converters { get; } = [new Text(), new ByteArray(), new ByteMemory()];
+
+    private static void WriteBytes(Utf8JsonWriter writer, ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length <= Segment)
+        {
+            writer.WriteBase64StringValue(bytes);
+            return;
+        }
+
+        for (; bytes.Length > Segment; bytes = bytes[Segment..])
+            writer.WriteBase64StringSegment(bytes[..Segment], isFinalSegment: false);
+        writer.WriteBase64StringSegment(bytes, isFinalSegment: true);
+    }
+
+    private sealed class Text : JsonConverter<string>
+    {
+        public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.GetString();
+
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
+        {
+            ReadOnlySpan<char> text = value;
+            if (text.Length <= Segment)
+            {
+                writer.WriteStringValue(text);
+                return;
+            }
+
+            for (; text.Length > Segment; text = text[Segment..])
+                writer.WriteStringValueSegment(text[..Segment], isFinalSegment: false);
+            writer.WriteStringValueSegment(text, isFinalSegment: true);
+        }
+    }
+
+    private sealed class ByteArray : JsonConverter<byte[]>
+    {
+        public override byte[] Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.GetBytesFromBase64();
+
+        public override void Write(Utf8JsonWriter writer, byte[] value, JsonSerializerOptions options) =>
+            WriteBytes(writer, value);
+    }
+
+    private sealed class ByteMemory : JsonConverter<ReadOnlyMemory<byte>>
+    {
+        public override ReadOnlyMemory<byte> Read(
+            ref Utf8JsonReader reader,
+            Type typeToConvert,
+            JsonSerializerOptions options
+        ) => reader.TokenType == JsonTokenType.Null ? default : reader.GetBytesFromBase64();
+
+        public override void Write(Utf8JsonWriter writer, ReadOnlyMemory<byte> value, JsonSerializerOptions options) =>
+            WriteBytes(writer, value.Span);
+    }
+}
