@@ -21,6 +21,8 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IStrictSerialize
     [ThreadStatic]
     private static (JsonPayloadSerializer? Owner, Utf8JsonWriter? Writer) spare;
 
+    private static readonly ArrayBufferWriter<byte> NoTarget = new();
+
     private readonly JsonSerializerOptions options;
     private readonly JsonWriterOptions writerOptions;
     private readonly Lazy<JsonSerializerOptions> strictOptions;
@@ -50,7 +52,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IStrictSerialize
         this.options = new JsonSerializerOptions(options);
         foreach (
             JsonConverter converter in (JsonConverter[])
-                [new ExitReasonJsonConverter(), new ProcessRefJsonConverter(this)]
+                [new ExitReasonJsonConverter(), new ProcessRefJsonConverter(this), .. SegmentedValues.Converters]
         )
             this.options.Converters.Add(converter);
         this.options.MakeReadOnly(populateMissingResolver: true);
@@ -82,7 +84,8 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IStrictSerialize
         Utf8JsonWriter json = Take(writer);
         JsonSerializer.Serialize(json, value, TypeInfo<T>());
         json.Flush();
-        // The writer keeps its target until the next use. After an exception it is not kept.
+        // Otherwise the thread would keep the target with its buffer. After an exception the writer is not kept.
+        json.Reset(NoTarget);
         spare = (this, json);
     }
 
@@ -144,7 +147,7 @@ internal sealed class ExitReasonJsonConverter : JsonConverter<ExitReason>
 
     public override void Write(Utf8JsonWriter writer, ExitReason value, JsonSerializerOptions options)
     {
-        ProtoWriter bytes = new(64);
+        ProtoWriter bytes = new(64) { LimitBytes = MessageLimits.FrameBytes };
         ExitReasonCodec.Write(bytes, 1, value);
         writer.WriteBase64StringValue(bytes.Written);
     }
@@ -161,7 +164,7 @@ internal sealed class ProcessRefJsonConverter(IPayloadSerializer serializer) : J
 
     public override void Write(Utf8JsonWriter writer, ProcessRef value, JsonSerializerOptions options)
     {
-        ProtoWriter bytes = new(64);
+        ProtoWriter bytes = new(64) { LimitBytes = MessageLimits.FrameBytes };
         ProcessRefCodec.Write(bytes, 1, value, serializer);
         writer.WriteBase64StringValue(bytes.Written);
     }
