@@ -24,9 +24,11 @@ internal static class FrameWriter
     /// <summary>Returns the writer. After an exception it need not be returned.</summary>
     public static void Return(ProtoWriter writer)
     {
-        if (writer.Length > KeptBytes)
+        // Doubling and the size hints of serializers make a buffer longer than its frame.
+        if (writer.Length > KeptBytes || writer.CapacityBytes > 4 * KeptBytes)
             return;
         writer.Clear();
+        writer.LimitBytes = Array.MaxLength;
         spare = writer;
     }
 }

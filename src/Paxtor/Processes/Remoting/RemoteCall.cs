@@ -52,8 +52,6 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
         {
             RequestId id = NextId();
             to.Write(writer, ProcessFrameKind.Call, id, called, to.TimeoutMs, request);
-            if (writer.Length > to.Link.MaxFrameBytes)
-                throw to.Link.TooLarge(writer.Length, to.Link.MaxFrameBytes);
         }
         catch
         {

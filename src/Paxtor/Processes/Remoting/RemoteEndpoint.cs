@@ -137,8 +137,6 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
     {
         ProtoWriter writer = FrameWriter.Take();
         target.Write(writer, ProcessFrameKind.Send, default, method, 0, request);
-        if (writer.Length > target.Link.MaxFrameBytes)
-            throw target.Link.TooLarge(writer.Length, target.Link.MaxFrameBytes);
         return writer;
     }
 

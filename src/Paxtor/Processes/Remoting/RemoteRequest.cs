@@ -49,15 +49,17 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
     )
     {
         ProtoWriter writer = FrameWriter.Take();
+        writer.LimitBytes = link.MaxFrameBytes;
         try
         {
             write(writer, NextId());
-            if (writer.Length > link.MaxFrameBytes)
-                throw link.TooLarge(writer.Length, link.MaxFrameBytes);
+            writer.ThrowIfOverLimit();
         }
         catch
         {
             ReleaseSlot();
+            if (writer.IsOverLimit)
+                throw MessageLimits.TooLarge(What, writer);
             throw;
         }
 

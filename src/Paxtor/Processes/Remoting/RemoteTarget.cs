@@ -67,11 +67,20 @@ internal sealed class RemoteTarget
                 ? TraceBytes.Write(traced.Context, trace)
                 : default,
         };
-        int mark = frame.Begin(writer, kind);
-        PayloadWriter payload = new(writer, remoting.Serializer);
-        TRequest copy = request;
-        copy.Write(ref payload);
-        writer.EndMessage(mark);
+        writer.LimitBytes = Link.MaxFrameBytes;
+        try
+        {
+            int mark = frame.Begin(writer, kind);
+            PayloadWriter payload = new(writer, remoting.Serializer);
+            TRequest copy = request;
+            copy.Write(ref payload);
+            writer.EndMessage(mark);
+            writer.ThrowIfOverLimit();
+        }
+        catch (Exception) when (writer.IsOverLimit)
+        {
+            throw MessageLimits.TooLarge($"The call of {method}", writer);
+        }
     }
 
     public override string ToString() => Name is null ? Pid.ToString() : $"{Name} on {Link.Name}";

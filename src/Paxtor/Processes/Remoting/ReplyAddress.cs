@@ -22,11 +22,18 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
     public void Ok<T>(T value, ContractMethod method, Pid pid)
     {
         ProtoWriter writer = FrameWriter.Take();
+        writer.LimitBytes = Link.MaxFrameBytes;
         try
         {
             int mark = ReplyFrame.BeginOk(writer, Id);
             new PayloadWriter(writer, Remoting.Serializer).Write(1, value);
             writer.EndMessage(mark);
+            writer.ThrowIfOverLimit();
+        }
+        catch (Exception) when (writer.IsOverLimit)
+        {
+            Faulted(MessageLimits.TooLarge($"The call of {method} was handled, but its result", writer), pid);
+            return;
         }
 #pragma warning disable CA1031 // The caller gets it.
         catch (Exception e)
@@ -42,15 +49,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
             return;
         }
 
-        if (writer.Length > Link.MaxFrameBytes)
-            Faulted(
-                new LimitReachedException(
-                    $"The call was handled, but its result cannot be sent: {method}. {Link.TooLarge(writer.Length, Link.MaxFrameBytes).Message}"
-                ),
-                pid
-            );
-        else
-            Link.SendOnConnection(writer.Written, Epoch);
+        Link.SendOnConnection(writer.Written, Epoch);
         FrameWriter.Return(writer);
     }
 

@@ -50,9 +50,9 @@ internal readonly ref struct ReplyFrame
         writer.Bytes(PayloadField, Payload);
         if (Fault is { } fault)
             FaultCodec.Write(writer, 5, fault);
-        writer.String(6, Message ?? "");
+        writer.String(6, MessageLimits.Cut(Message) ?? "");
         if (Reason is { } reason)
-            ExitReasonCodec.Write(writer, 7, reason);
+            ExitReasonCodec.Write(writer, 7, reason.Fitted());
         writer.Int64(8, Number);
     }
 

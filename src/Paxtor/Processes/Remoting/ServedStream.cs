@@ -66,11 +66,19 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
     protected override void OnItem(TItem item)
     {
         ProtoWriter writer = FrameWriter.Take();
-        int mark = StreamFrame.BeginItem(writer, address.Id);
-        new PayloadWriter(writer, address.Remoting.Serializer).Write(1, item);
-        writer.EndMessage(mark);
-        if (writer.Length > address.Link.MaxFrameBytes)
-            throw address.Link.TooLarge(writer.Length, address.Link.MaxFrameBytes);
+        writer.LimitBytes = address.Link.MaxFrameBytes;
+        try
+        {
+            int mark = StreamFrame.BeginItem(writer, address.Id);
+            new PayloadWriter(writer, address.Remoting.Serializer).Write(1, item);
+            writer.EndMessage(mark);
+            writer.ThrowIfOverLimit();
+        }
+        catch (Exception) when (writer.IsOverLimit)
+        {
+            throw MessageLimits.TooLarge($"An item of {served.Method}", writer);
+        }
+
         address.Link.SendOnConnection(writer.Written, address.Epoch);
         FrameWriter.Return(writer);
     }

@@ -17,7 +17,7 @@ internal static class SignalFrame
         writer.Int64(3, signal.To.Number);
         writer.Int64(4, signal.Reference);
         if (signal.Reason is { } reason)
-            ExitReasonCodec.Write(writer, 5, reason);
+            ExitReasonCodec.Write(writer, 5, reason.Fitted());
         writer.String(6, signal.Name ?? "");
     }
 

@@ -113,7 +113,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
     /// <summary>Called when the process has ended before it had started.</summary>
     public void Fail(ExitReason reason, Exception? error)
     {
-        string why = error is null ? reason.ToString() : $"{error.GetType().FullName}: {error.Message}";
+        string why = error is null ? $"{reason}" : $"{error.GetType().FullName}: {MessageLimits.Cut(error.Message)}";
         TrySetException(new ProcessStartException($"The process {cell.Kind.Name} did not start: {why}", reason, error));
     }
 

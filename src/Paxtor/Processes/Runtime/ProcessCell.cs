@@ -350,7 +350,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem
 
     public override ValueTask RemindAsync(string name, Schedule schedule)
     {
-        ArgumentException.ThrowIfNullOrEmpty(name);
+        MessageLimits.CheckReminderName(name);
         ArgumentNullException.ThrowIfNull(schedule);
         return Reminded().RemindAsync(name, schedule);
     }
