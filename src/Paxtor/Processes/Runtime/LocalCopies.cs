@@ -11,17 +11,16 @@ internal static class LocalCopies
     public static TRequest Copy<TRequest>(ProcessRuntime runtime, in TRequest request)
         where TRequest : struct, IProcessRequest<TRequest>
     {
-        ProtoWriter bytes = new(256);
-        PayloadWriter writer = new(bytes, runtime.Serializer);
-        request.Write(ref writer);
+        ProtoWriter bytes = MessageLimits.Write("The call", runtime.Serializer, request, static (w, r) =>
+            r.Write(ref w)
+        );
         PayloadReader reader = new(bytes.Written, runtime.Serializer);
         return TRequest.Read(ref reader);
     }
 
     public static T CopyValue<T>(ProcessRuntime runtime, T value)
     {
-        ProtoWriter bytes = new(256);
-        new PayloadWriter(bytes, runtime.Serializer).Write(1, value);
+        ProtoWriter bytes = MessageLimits.Write("The value", runtime.Serializer, value, static (w, v) => w.Write(1, v));
         PayloadReader reader = new(bytes.Written, runtime.Serializer);
         return reader.Next(out _) ? reader.Read<T>() : default!;
     }

@@ -468,8 +468,13 @@ internal sealed partial class ProcessRuntime
     /// <summary>Writes and reads the start arguments, as if they went to another node.</summary>
     private ProcessSpec Copy(ProcessKind kind, ProcessSpec spec)
     {
-        ProtoWriter bytes = new(256);
-        kind.Declaration!.Info.WriteArguments(new PayloadWriter(bytes, Serializer), spec.Arguments);
+        ProcessClassInfo info = kind.Declaration!.Info;
+        ProtoWriter bytes = MessageLimits.Write(
+            $"The start of {info}",
+            Serializer,
+            spec.Arguments,
+            info.WriteArguments
+        );
         return Declarations.ReadSpec(kind.Name, bytes.Written);
     }
 
