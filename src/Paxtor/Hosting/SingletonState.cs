@@ -14,9 +14,6 @@ internal sealed class SingletonState(
     StateWriter writer
 ) : IStateOwner
 {
-    /// <summary>The limit of a named process, by default.</summary>
-    private const int MaxBytes = 64 << 10;
-
     private readonly ReadOnlyMemory<byte>? first = writer.Record.Value;
 
     /// <summary>
@@ -33,6 +30,15 @@ internal sealed class SingletonState(
     /// <inheritdoc/>
     public int ClassVersion => registration.Options.StateVersion;
 
+    /// <summary>The limit of a named process, by default.</summary>
+    public int MaxBytes => 64 << 10;
+
+    /// <inheritdoc/>
+    public LimitReachedException TooLarge(string size) =>
+        new(
+            $"The state of the singleton {hold.Key} has {size} bytes, but may have {MaxBytes:N0}. The old state stands. Keep less in it, and the rest in a database."
+        );
+
     /// <inheritdoc/>
     public ValueTask OpenAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
@@ -42,10 +48,8 @@ internal sealed class SingletonState(
     /// <inheritdoc/>
     public async ValueTask SaveAsync(ReadOnlyMemory<byte>? value, Reminder? handled)
     {
-        if (value is { Length: > MaxBytes and var size })
-            throw new LimitReachedException(
-                $"The state of the singleton {hold.Key} has {size:N0} bytes, but may have {MaxBytes:N0}. The old state stands. Keep less in it, and the rest in a database."
-            );
+        if (value is { Length: var size } && size > MaxBytes)
+            throw TooLarge($"{size:N0}");
         SaveResult result;
         try
         {

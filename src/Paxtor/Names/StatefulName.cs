@@ -76,6 +76,15 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <inheritdoc/>
     public int ClassVersion => declaration.Info.StateVersion;
 
+    /// <inheritdoc/>
+    public int MaxBytes => declaration.Names.MaxStateBytes;
+
+    /// <inheritdoc/>
+    public LimitReachedException TooLarge(string size) =>
+        new(
+            $"The state of {Key} has {size} bytes, but {declaration.Name} may have {MaxBytes:N0}. The old state stands. Keep less in it, or raise NameOptions.MaxStateBytes."
+        );
+
     /// <summary>Takes what was read in the transaction that has claimed the name.</summary>
     /// <returns>Why this node cannot start the process; null when it can.</returns>
     public string? Read(ICoordinationStore store, OperationResult[] read)
@@ -127,10 +136,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
             throw new InvalidOperationException(
                 "A method that streams cannot save: other messages run while it waits, and it would undo their saves. Call a method of the process that saves."
             );
-        if (value is { Length: var size } && size > declaration.Names.MaxStateBytes)
-            throw new LimitReachedException(
-                $"The state of {Key} has {size:N0} bytes, but {declaration.Name} may have {declaration.Names.MaxStateBytes:N0}. The old state stands. Keep less in it, or raise NameOptions.MaxStateBytes."
-            );
+        if (value is { Length: var size } && size > MaxBytes)
+            throw TooLarge($"{size:N0}");
         if (external is not null)
         {
             try

@@ -22,6 +22,13 @@ internal interface IStateOwner
     /// <summary>The <see cref="ProcessAttribute.StateVersion"/> of the class.</summary>
     int ClassVersion { get; }
 
+    /// <summary>The size limit of the state, as the serializer writes it.</summary>
+    int MaxBytes { get; }
+
+    /// <summary>Makes the exception for a state above <see cref="MaxBytes"/>.</summary>
+    /// <param name="size">What is known of its size in bytes, such as "at least 70,000".</param>
+    LimitReachedException TooLarge(string size);
+
     /// <summary>Saves the state. Completes when it is durable.</summary>
     /// <param name="value">The state as the serializer writes it; null to delete it, and the reminders with it.</param>
     /// <param name="handled">The reminder that this save completes; null for none.</param>
