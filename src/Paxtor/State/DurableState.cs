@@ -113,8 +113,18 @@ public sealed class DurableState<T>
 
     private ReadOnlyMemory<byte> Write(T value)
     {
-        ProtoWriter writer = new(256);
-        serializer!.Serialize(writer, value);
+        ProtoWriter writer = new(256) { LimitBytes = owner!.MaxBytes };
+        try
+        {
+            serializer!.Serialize(writer, value);
+        }
+        catch (Exception) when (writer.IsOverLimit)
+        {
+            throw owner.TooLarge($"at least {writer.NeededBytes:N0}");
+        }
+
+        if (writer.IsOverLimit)
+            throw owner.TooLarge($"{writer.NeededBytes:N0}");
         return writer.WrittenMemory;
     }
 
