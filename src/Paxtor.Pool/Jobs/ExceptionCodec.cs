@@ -29,9 +29,10 @@ internal static class ExceptionCodec
     public static ReadOnlyMemory<byte> Write(Exception exception, FaultInfo fault, IPayloadSerializer serializer)
     {
         ProtoWriter writer = FrameWriter.Take();
+        writer.LimitBytes = BytesMax;
         try
         {
-            return TryWrite(writer, exception, fault, serializer) && writer.Length <= BytesMax
+            return TryWrite(writer, exception, fault, serializer) && !writer.IsOverLimit
                 ? writer.Written.ToArray()
                 : default;
         }

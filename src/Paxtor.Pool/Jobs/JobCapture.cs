@@ -45,7 +45,7 @@ internal static class JobCapture
 
     /// <summary>Returns the method call of a lambda.</summary>
     public static MethodCallExpression CallOf(LambdaExpression lambda) =>
-        Plain(lambda.Body) switch
+        Plain(ExpressionDepth.Checked(lambda.Body)) switch
         {
             MethodCallExpression call when typeof(Delegate).IsAssignableFrom(call.Method.DeclaringType) =>
                 throw NoDelegate(call),

@@ -244,7 +244,14 @@ internal sealed class JobMethod
         if (resultCodec is null)
             return Result.Nothing;
         PayloadReader reader = new(bytes, serializer);
-        return reader.Next(out _) ? resultCodec.Read(ref reader) : null;
+        try
+        {
+            return reader.Next(out _) ? resultCodec.Read(ref reader) : null;
+        }
+        catch (OutOfMemoryException)
+        {
+            throw ValueMemory.Exhausted($"The job {Name} ran, and its result of {bytes.Length} bytes");
+        }
     }
 
     /// <summary>Returns the error for an unmarked method when only members are left that run marked methods.</summary>
@@ -285,7 +292,11 @@ internal sealed class JobMethod
             PayloadWriter payload = new(writer, serializer);
             codec.Write(ref payload, field, value);
         }
-        catch (Exception e) when (e is not OutOfMemoryException)
+        catch (OutOfMemoryException)
+        {
+            throw ValueMemory.Exhausted($"The job {Name} was not sent: {what}");
+        }
+        catch (Exception e)
         {
             throw new JobCaptureException($"The job {Name} was not sent: {what} could not be written: {e.Message}", e);
         }

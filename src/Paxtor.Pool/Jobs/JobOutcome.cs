@@ -53,7 +53,7 @@ internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
         if (Fault is not null)
             writer.Write(5, Fault);
         if (Reason is not null)
-            writer.Write(6, Reason);
+            writer.Write(6, Reason.Fitted());
         writer.Write(7, Load);
         writer.Write(8, Ran);
         if (Remark is not null)

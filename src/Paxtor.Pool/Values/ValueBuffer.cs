@@ -12,7 +12,7 @@ internal sealed class ValueBuffer(int length)
     /// </summary>
     private const int TrustedBytesMax = 16 << 20;
     private const int Factor = 16;
-    private readonly ProtoWriter bytes = new(Math.Clamp(length, 0, TrustedBytesMax));
+    private readonly ProtoWriter bytes = new(Math.Clamp(length, 0, TrustedBytesMax)) { LimitBytes = length };
 
     /// <summary>The number of bytes that have come.</summary>
     public int Count => bytes.Length;
@@ -23,14 +23,22 @@ internal sealed class ValueBuffer(int length)
 
     /// <summary>Adds a piece.</summary>
     /// <returns>False if the value would be longer than its length.</returns>
+    /// <exception cref="LimitReachedException">There is no memory for the value.</exception>
     public bool Add(ReadOnlySpan<byte> piece)
     {
         int left = length - Count;
         if (piece.Length > left)
             return false;
-        if (Count >= TrustedBytesMax)
-            bytes.GetSpan((int)Math.Min(left, Count * (long)Factor));
-        bytes.Raw(piece);
-        return true;
+        try
+        {
+            if (Count >= TrustedBytesMax)
+                bytes.GetSpan((int)Math.Min(left, Count * (long)Factor));
+            bytes.Raw(piece);
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            throw ValueMemory.Exhausted($"A value of {length} bytes");
+        }
     }
 }

@@ -290,7 +290,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
                 {
                     return job.Method.DecodeResult(outcome.Result.Span, Serializer);
                 }
-                catch (Exception e) when (e is not OutOfMemoryException)
+                catch (Exception e) when (e is not LimitReachedException)
                 {
                     throw new PoolException(
                         $"The job {job.Method} ran, and its result could not be read: {e.Message}",

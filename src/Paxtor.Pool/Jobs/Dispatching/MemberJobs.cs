@@ -126,9 +126,20 @@ internal sealed class PendingJob(long number, CapturedJob job, bool isAlone = fa
             pieces = new ValueBuffer(length);
         if (Task.IsCompleted)
             return false;
-        if (pieces?.Count == offset && pieces.Add(piece))
-            return true;
-        FailIncomplete();
+        try
+        {
+            if (pieces?.Count == offset && pieces.Add(piece))
+                return true;
+            FailIncomplete();
+        }
+        catch (LimitReachedException e)
+        {
+            pieces = null;
+            TrySetException(
+                new LimitReachedException($"The job {Job.Method} ran, and its result was not received: {e.Message}")
+            );
+        }
+
         return false;
     }
 

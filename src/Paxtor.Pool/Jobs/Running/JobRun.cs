@@ -104,7 +104,11 @@ internal sealed class JobRun(
         {
             return method.EncodeResult(result, runner.PayloadSerializer);
         }
-        catch (Exception e) when (e is not OutOfMemoryException)
+        catch (OutOfMemoryException)
+        {
+            throw ValueMemory.Exhausted($"The job {method} ran, and its result");
+        }
+        catch (Exception e)
         {
             throw new InvalidOperationException(
                 $"The job {method} ran, and its result could not be written: {e.Message}",
@@ -136,6 +140,10 @@ internal sealed class JobRun(
                 return method.ReadReceiver(value, runner.PayloadSerializer);
             method.ReadArgument(value, runner.PayloadSerializer, arguments);
             return receiver;
+        }
+        catch (OutOfMemoryException)
+        {
+            throw ValueMemory.Exhausted($"An argument of {method} of {reference.Length} bytes");
         }
         finally
         {
