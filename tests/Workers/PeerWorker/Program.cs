@@ -1,6 +1,13 @@
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Paxtor;
 using Paxtor.Workers;
+
+if (args is ["oversized", var port, var bytes])
+{
+    await new Oversized(int.Parse(bytes, CultureInfo.InvariantCulture)).RunAsync(port);
+    return;
+}
 
 // A node of its own for the tests of processes between nodes: starts a Peer under the name "peer", says READY, and ends
 // when its standard input does.
