@@ -125,7 +125,8 @@ public sealed class DurableState<T>
 
         if (writer.IsOverLimit)
             throw owner.TooLarge($"{writer.NeededBytes:N0}");
-        return writer.WrittenMemory;
+        // The owner keeps the bytes, and System.Text.Json asks for 4 KiB even for a small state.
+        return writer.CapacityBytes > 2L * writer.Length ? writer.Written.ToArray() : writer.WrittenMemory;
     }
 
     private sealed class Saved(T value)
