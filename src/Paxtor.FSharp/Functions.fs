@@ -158,6 +158,8 @@ type internal PartWriter(used: ResizeArray<FieldInfo>) =
     let stream = new MemoryStream()
     let writer = new BinaryWriter(stream)
     let written = ResizeArray<obj>()
+    let maxDepth = 1000
+    let mutable depth = 0
 
     let cannotSend (name: string) reason remedy cause =
         let name = name.Split('@')[0]
@@ -196,6 +198,11 @@ type internal PartWriter(used: ResizeArray<FieldInfo>) =
             let remedy = "Put it into a project, or into a library that the script refers to."
             raise (JobCaptureException $"A function of F# Interactive has no file that workers could load. {remedy}")
 
+        if depth >= maxDepth || not (RuntimeHelpers.TryEnsureSufficientExecutionStack()) then
+            let remedy = "Loop over a list of values instead of composing a function for each."
+            raise (JobCaptureException $"The function holds functions more than {depth} levels deep. {remedy}")
+
+        depth <- depth + 1
         written.Add work
         TopLevelValues.usedBy made |> Seq.filter (used.Contains >> not) |> Seq.toArray |> used.AddRange
         writer.Write made.AssemblyQualifiedName
@@ -203,6 +210,8 @@ type internal PartWriter(used: ResizeArray<FieldInfo>) =
 
         for field in Parts.fieldsOf made do
             this.Write(field.Name, field.FieldType, field.GetValue work)
+
+        depth <- depth - 1
 
     member _.Bytes =
         writer.Flush()

@@ -164,5 +164,7 @@ type PoolTests(fixture: PoolFixture) =
             do! refused (fun () -> Pool.run pool (fun () -> counter.Value <- 1)) "uses 'counter'"
             do! refused (fun () -> Pool.run pool (fun () -> Task.FromResult 1)) "Pool.runTask"
             do! refused (fun () -> Pool.run pool (fun () -> new MemoryStream())) "The result of the function"
+            let composed = List.replicate 100_000 ((+) 1) |> List.reduce (>>)
+            do! refused (fun () -> Pool.run pool (fun () -> composed 0)) "more than 1000 levels deep"
             do! refused (fun () -> [ file ] |> Pool.map pool _.Length) "The input of the function"
         }
