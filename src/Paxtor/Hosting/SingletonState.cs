@@ -36,7 +36,8 @@ internal sealed class SingletonState(
     /// <inheritdoc/>
     public LimitReachedException TooLarge(string size) =>
         new(
-            $"The state of the singleton {hold.Key} has {size} bytes, but may have {MaxBytes:N0}. The old state stands. Keep less in it, and the rest in a database."
+            $"The state of the singleton {hold.Key} has {size} bytes, but may have {MaxBytes:N0}. "
+                + "The old state stands. Keep less in it, and the rest in a database."
         );
 
     /// <inheritdoc/>

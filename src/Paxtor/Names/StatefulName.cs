@@ -82,7 +82,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <inheritdoc/>
     public LimitReachedException TooLarge(string size) =>
         new(
-            $"The state of {Key} has {size} bytes, but {declaration.Name} may have {MaxBytes:N0}. The old state stands. Keep less in it, or raise NameOptions.MaxStateBytes."
+            $"The state of {Key} has {size} bytes, but {declaration.Name} may have {MaxBytes:N0}. "
+                + "The old state stands. Keep less in it, or raise NameOptions.MaxStateBytes."
         );
 
     /// <summary>Takes what was read in the transaction that has claimed the name.</summary>
