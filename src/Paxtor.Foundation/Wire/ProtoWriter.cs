@@ -19,7 +19,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
 {
     private const int LengthBytes = 5;
 
-    /// <summary>Covers what writes reserve for tags and lengths, and what <see cref="EndMessage"/> gives back.</summary>
+    /// <summary>What writes reserve for tags and lengths, and what <see cref="EndMessage"/> gives back.</summary>
     private const int SlackBytes = 1024;
 
     // A serializer asks for its worst case: up to 6 bytes for each character of a text, or a block of a fixed size.

@@ -7,6 +7,7 @@ public sealed record Parcel(
     string? Text = null,
     byte[]? Bytes = null,
     List<string>? Lines = null,
+    Dictionary<string, int>? Map = null,
     ExitReason? Reason = null,
     ProcessRef? Process = null
 );
@@ -65,6 +66,7 @@ public class Bulk : IBulk
     public virtual ValueTask RemindAsync() => ValueTask.CompletedTask;
 }
 
+#pragma warning disable PAX040 // The state has the same arrays and lists as the messages, and never changes.
 [Process("bulk.saved")]
 public sealed class SavedBulk(DurableState<Parcel> state, ProcessContext context) : Bulk, IReminderHandler
 {
@@ -81,6 +83,8 @@ public sealed class StoredBulk(DurableState<Parcel> state) : Bulk
 {
     public override ValueTask SaveAsync() => state.SaveAsync(Value);
 }
+
+#pragma warning restore PAX040
 
 /// <summary>Takes every kind of start argument that can nest.</summary>
 [Process("bulk.started")]

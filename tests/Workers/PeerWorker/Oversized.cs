@@ -82,6 +82,7 @@ internal sealed class Oversized(int bytes)
         await TryAsync("key text", () => a.Locks.AcquireAsync(text));
         await TryAsync("parse", () => Task.FromResult(LockKey.Parse(text)));
         await TryAsync("embedded", () => far.TakeAsync(null, null, new(Reason: ExitReason.Custom(text))).AsTask());
+        await TryAsync("dictionary", () => far.TakeAsync(null, null, new(Map: new() { [text] = 1 })).AsTask());
         await ExitAsync("exit text", ExitReason.Custom(text));
         await ExitAsync("exit fault", ExitReason.Error(new FaultInfo("Error", text)));
     }
@@ -132,6 +133,7 @@ internal sealed class Oversized(int bytes)
             await TryAsync($"nested {kind} by name", () => CallAsync(a.Names.Name("nested", spec)));
         }
 
+        await TryAsync("prefixed", () => CallAsync(a.Names.Name(Text(4_090), ProcessSpec.For<Bulk>())));
         await TryAsync("key name", () => CallAsync(a.Names.Name(Text(5_000), ProcessSpec.For<Bulk>())));
     }
 

@@ -111,7 +111,8 @@ internal sealed class NamedProcessSpec
         key.Encoded.Length <= MaxKeyBytes
             ? key
             : throw new ArgumentException(
-                $"The key of a name takes {key.Encoded.Length} bytes; at most {MaxKeyBytes} are allowed. Use a hash or an id instead.",
+                $"The key of a name takes {key.Encoded.Length} bytes; at most {MaxKeyBytes} are allowed. "
+                    + "Use a hash or an id instead.",
                 nameof(key)
             );
 }

@@ -128,7 +128,9 @@ internal sealed class ProcessClassInfo
     {
         if (writeDepth >= MessageLimits.SpecDepth || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
             throw new LimitReachedException(
-                $"The start arguments of {this} are nested in those of {writeDepth} other processes. The limit is {MessageLimits.SpecDepth} levels, or fewer on a small stack. Check whether a spec contains itself, or let each process make the specs of its children."
+                $"The start arguments of {this} are nested in those of {writeDepth} other processes. "
+                    + $"The limit is {MessageLimits.SpecDepth} levels, or fewer on a small stack. "
+                    + "Check whether a spec contains itself, or let each process make the specs of its children."
             );
         object?[] fitting = Fit(arguments);
         writeDepth++;

@@ -45,6 +45,17 @@ internal static class SegmentedValues
                 writer.WriteStringValueSegment(text[..Segment], isFinalSegment: false);
             writer.WriteStringValueSegment(text, isFinalSegment: true);
         }
+
+        // A name cannot be written in segments.
+        public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
+        {
+            if (value.Length > MessageLimits.FrameBytes)
+                throw new LimitReachedException(
+                    $"A key of a dictionary has {value.Length} characters, but may have "
+                        + $"{MessageLimits.FrameBytes}. Use a hash or an id instead."
+                );
+            base.WriteAsPropertyName(writer, value, options);
+        }
     }
 
     private sealed class ByteArray : JsonConverter<byte[]>

@@ -25,11 +25,13 @@ public sealed class OversizedTests
         ["constructor"] = [nameof(ProcessStartException), "00 characters)"],
         ["reminder"] = [Limit, "Use a short name"],
         ["key"] = [nameof(ArgumentException), "Use a hash"],
+        ["prefixed"] = [nameof(ContractException), "the limit is 4096"],
+        ["dictionary"] = [Limit, "Use a hash"],
         ["parse"] = [nameof(FormatException), "more than 1048576 characters"],
         ["embedded"] = [nameof(ContractException), "TakeAsync", "larger than 16777216 bytes"],
         ["exit"] = ["xxx … (", "00 characters)"],
         ["nested"] = [Limit, "The limit is 1000 levels"],
-        ["permanent"] = ["1048576"],
+        ["permanent"] = [nameof(ContractException), "the limit is 1048576"],
         ["below"] = ["passed"],
     };
 
