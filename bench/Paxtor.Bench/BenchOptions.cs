@@ -40,6 +40,9 @@ internal sealed record BenchOptions
     /// <summary>Numbers of locks that are held while the suite <c>held</c> measures.</summary>
     public int[] Held { get; init; } = [1_000, 1_000_000];
 
+    /// <summary>The heap limit of each node of the suite <c>limits</c>, in MiB. Null for that of each part.</summary>
+    public int? Heap { get; init; }
+
     /// <summary>The file for the JSON. Null for standard output.</summary>
     public string? JsonFile { get; init; }
 
@@ -125,6 +128,9 @@ internal sealed record BenchOptions
                     break;
                 case "--held":
                     options = options with { Held = Numbers(args[++i]) };
+                    break;
+                case "--heap":
+                    options = options with { Heap = Number(args[++i]) };
                     break;
                 case "--names":
                     options = options with { Names = Numbers(args[++i]) };
