@@ -50,14 +50,25 @@ internal sealed partial class StateSerializer(
     }
 
     /// <exception cref="ContractException">The bytes would not read back to an equal value.</exception>
+    /// <exception cref="LimitReachedException">The state is too large.</exception>
     public ReadOnlyMemory<byte> Write<T>(IStateOwner owner, T value)
     {
-        ProtoWriter writer = new(256);
+        ProtoWriter writer = new(256) { LimitBytes = owner.MaxBytes };
         bool isDoubtful = false;
-        if (serializer is IJsonSerializer json)
-            isDoubtful = json.Write(writer, value);
-        else
-            serializer.Serialize(writer, value);
+        try
+        {
+            if (serializer is IJsonSerializer json)
+                isDoubtful = json.Write(writer, value);
+            else
+                serializer.Serialize(writer, value);
+        }
+        catch (Exception) when (writer.IsOverLimit)
+        {
+            throw owner.TooLarge($"at least {writer.NeededBytes:N0}");
+        }
+
+        if (writer.IsOverLimit)
+            throw owner.TooLarge($"{writer.NeededBytes:N0}");
 
         StrongBox<long> left = owed.GetOrAdd(typeof(T), static _ => new(FirstSaves));
         bool isOwed = left.Value > 0 && Interlocked.Decrement(ref left.Value) >= 0;
@@ -74,7 +85,8 @@ internal sealed partial class StateSerializer(
             );
         }
 
-        return writer.WrittenMemory;
+        // The owner keeps the bytes, and System.Text.Json asks for 4 KiB even for a small state.
+        return writer.CapacityBytes > 2L * writer.Length ? writer.Written.ToArray() : writer.WrittenMemory;
     }
 
     // JSON has U+FFFD for half of a surrogate pair.

@@ -176,6 +176,7 @@ public sealed partial class RoundTripTests
         Assert.Equal(7, (await saves.SaveAsync(new PrivateInit<int>().With(7))).Balance);
         Assert.Equal([3, 2, 1], (await saves.SaveAsync(new Box<ImmutableStack<int>>([.. Numbers]))).Value.ToList());
         Assert.Equal(Numbers, (await saves.SaveAsync(new Box<IReadOnlySet<int>>(Numbers.ToHashSet()))).Value);
+        Assert.Equal(1, (await saves.SaveAsync(new Dictionary<string, int>(StringComparer.Ordinal) { ["a"] = 1 }))["a"]);
         // A context leaves out fields unless it is told otherwise.
         Exception error = await Assert.ThrowsAsync<ContractException>(() =>
             saves.SaveAsync(new Box<(int, int)>((1, 2)))
@@ -304,6 +305,7 @@ public sealed partial class RoundTripTests
     }
 
     [JsonSerializable(typeof(Behind<int>))]
+    [JsonSerializable(typeof(Dictionary<string, int>))]
     [JsonSerializable(typeof(PrivateInit<int>))]
     [JsonSerializable(typeof(Box<ImmutableStack<int>>))]
     [JsonSerializable(typeof(Box<IReadOnlySet<int>>))]

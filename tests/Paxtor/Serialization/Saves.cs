@@ -32,6 +32,10 @@ internal sealed class Saves : TimeProvider, IStateOwner
 
     public int ClassVersion { get; init; }
 
+    public int MaxBytes => 16 << 20;
+
+    public LimitReachedException TooLarge(string size) => new(size);
+
     public override long GetTimestamp() => Seconds * TimestampFrequency;
 
     /// <summary>Saves a state, and returns it as the next start reads it.</summary>
