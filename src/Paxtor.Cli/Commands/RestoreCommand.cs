@@ -69,11 +69,10 @@ internal static class RestoreCommand
                         IReadOnlyList<ReadOnlyMemory<byte>> state,
                         bool hasSmallTokens
                     ) = BackupFile.Read(path);
-                    RestoredTokens tokens = new(
-                        TimeProvider.System.GetUtcNow(),
-                        parsed.GetValue(above),
-                        hasSmallTokens
-                    );
+                    RestoredTokens tokens = new(TimeProvider.System.GetUtcNow(), parsed.GetValue(above), hasSmallTokens)
+                    {
+                        TakenAt = takenAt,
+                    };
                     (UInt128 id, long tokensAbove) = ClusterRestore.Make(
                         state,
                         voters,
@@ -96,6 +95,14 @@ internal static class RestoreCommand
                         await Console
                             .Out.WriteLineAsync(
                                 $"  {Path.Combine(directory, voter.Name)} is the data directory of {voter.Name}"
+                            )
+                            .ConfigureAwait(false);
+                    if (tokens.Now < takenAt && tokens.Above == 0)
+                        await Console
+                            .Error.WriteLineAsync(
+                                "paxtor: warning: this machine's clock is behind the time of the backup, so an "
+                                    + "earlier restore may have given greater tokens. If there was one, restore "
+                                    + "again with the right time, or with --above."
                             )
                             .ConfigureAwait(false);
                     return ExitCodes.Ok;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text;
 using Paxtor.Foundation.Files;
 using Paxtor.Node;
 using Paxtor.Transport;
@@ -78,7 +79,9 @@ internal static class SecretCommand
                         )
                         : ClusterSecret.New().Reveal();
                     if (parsed.GetValue(file) is { } given && Variables.PathOf(given) is var path)
-                        await WriteAsync(path, secret).ConfigureAwait(false);
+                        NewFile.Write(path, stream =>
+                            stream.Write(Encoding.UTF8.GetBytes(secret + Environment.NewLine))
+                        );
                     else if (parsed.GetValue(json))
                         Output.Json(new { Secret = secret });
                     else
@@ -102,12 +105,5 @@ internal static class SecretCommand
         {
             throw new PaxtorConfigurationException($"--from '{source}': {e.Message}", e);
         }
-    }
-
-    private static async Task WriteAsync(string path, string secret)
-    {
-        StreamWriter writer = new(OwnerOnly.OpenFile(path, FileMode.CreateNew, FileAccess.Write, FileShare.None));
-        await using (writer.ConfigureAwait(false))
-            await writer.WriteLineAsync(secret).ConfigureAwait(false);
     }
 }

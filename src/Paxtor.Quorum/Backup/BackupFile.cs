@@ -30,18 +30,15 @@ internal static class BackupFile
         IReadOnlyList<ReadOnlyMemory<byte>> state
     )
     {
-        if (File.Exists(path))
-            throw new IOException($"The file {path} exists already; a backup does not replace another.");
         ProtoWriter body = new(64);
         body.Int64(1, takenAt.ToUnixTimeMilliseconds());
         body.Int64(2, revision);
         body.Bool(3, true);
         byte[] header = new byte[SnapshotFormat.HeaderBytes + body.Length];
         SnapshotFormat.WritePrefix(header, Magic, Version, body.Written);
-        string temporary = path + ".tmp";
-        // The rest of an interrupted backup, or a file by which another user could read this one.
-        File.Delete(temporary);
-        using (FileStream file = OwnerOnly.OpenFile(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None))
+        NewFile.Write(path, Content);
+
+        void Content(Stream file)
         {
             file.Write(header);
             uint crc = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(12));
@@ -54,11 +51,7 @@ internal static class BackupFile
                 file.Write(head);
                 file.Write(chunk.Span);
             }
-
-            file.Flush(flushToDisk: true);
         }
-
-        File.Move(temporary, path, overwrite: false);
     }
 
     /// <summary>Reads a backup.</summary>

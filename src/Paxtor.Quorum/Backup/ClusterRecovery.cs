@@ -28,8 +28,8 @@ internal static class ClusterRecovery
     )
     {
         using IDisk owned = disk;
-        disk.Lock();
-        VoterDirectory old = VoterDirectoryReader.Read(new PrefixedDisk(disk, ""), options);
+        VoterDirectoryReader.Lock(disk, options);
+        VoterDirectory old = VoterDirectoryReader.ReadLocked(disk, options);
         string names = string.Join(", ", FindLost(old, lost));
         QuorumMember self = old.Members.Find(old.Identity.NodeId)
             ?? throw new StorageMismatchException($"The members of the cluster in {disk.Directory} lack its own node.");

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Paxtor.Foundation.Files;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
@@ -12,7 +13,10 @@ namespace Paxtor.Quorum.Backup;
 /// </summary>
 internal static class ClusterRestore
 {
-    /// <summary>Writes the data directories. Each has the name of its voter.</summary>
+    /// <summary>
+    /// Writes the data directories. Each gets the name of its voter when all are complete and durable: a voter would
+    /// start on an incomplete one, with an empty store and tokens from 1. A failure leaves none of them.
+    /// </summary>
     /// <param name="state">The state in the backup.</param>
     /// <param name="voters">The voters of the new cluster.</param>
     /// <param name="directory">The parent directory. It must not exist, or must be empty.</param>
@@ -37,19 +41,40 @@ internal static class ClusterRestore
             );
         (IReadOnlyList<ReadOnlyMemory<byte>> begin, long tokensAbove) = Begin(state, tokens);
         UInt128 id = NewClusterId();
-        foreach (VoterAddress voter in voters)
+        string staging = Path.Combine(directory, $"incomplete-{id:x32}");
+        List<string> made = [staging];
+        try
         {
-            string own = Path.Combine(directory, voter.Name);
-            VoterDirectoryWriter.Make(
-                PhysicalDisk.OpenDirectory(own),
-                new StorageOptions(),
-                voter.Name,
-                voters,
-                id,
-                begin
-            );
-            using PhysicalDisk disk = PhysicalDisk.OpenDirectory(own);
-            RestoreNote.Write(disk, tokens.Now, source);
+            foreach (VoterAddress voter in voters)
+            {
+                string own = Path.Combine(staging, voter.Name);
+                VoterDirectoryWriter.Make(
+                    PhysicalDisk.OpenDirectory(own),
+                    new StorageOptions(),
+                    voter.Name,
+                    voters,
+                    id,
+                    begin
+                );
+                using PhysicalDisk disk = PhysicalDisk.OpenDirectory(own);
+                RestoreNote.Write(disk, tokens.Now, source);
+            }
+
+            // Of two restores into one directory, the slower one fails here.
+            foreach (string name in voters.Select(static v => v.Name).Order(StringComparer.Ordinal))
+            {
+                Directory.Move(Path.Combine(staging, name), Path.Combine(directory, name));
+                made.Add(Path.Combine(directory, name));
+            }
+
+            Directory.Delete(staging);
+            DiskSync.Directory(directory);
+        }
+        catch
+        {
+            foreach (string path in made.Where(Directory.Exists))
+                Directory.Delete(path, recursive: true);
+            throw;
         }
 
         return (id, tokensAbove);

@@ -26,7 +26,9 @@ internal sealed record VoterDirectory(
     public IEnumerable<string> Voters => Members.Members.Where(static m => m.IsVoter).Select(static m => m.Name);
 }
 
-/// <summary>Reads the data directory of a stopped voter.</summary>
+/// <summary>
+/// Reads the data directory of a stopped voter. It changes no file, unless it must finish an interrupted recovery.
+/// </summary>
 internal static class VoterDirectoryReader
 {
     /// <summary>
@@ -48,22 +50,31 @@ internal static class VoterDirectoryReader
     public static VoterDirectory Read(IDisk disk, StorageOptions options)
     {
         using IDisk owned = disk;
-        disk.Lock();
-        disk.SyncDirectory();
+        Lock(disk, options);
+        return ReadLocked(disk, options);
+    }
+
+    /// <summary>Locks a directory, unless it is refused before it has a lock file.</summary>
+    public static void Lock(IDisk disk, StorageOptions options)
+    {
+        VoterStorage.Lock(disk, () => ReadLocked(disk, options));
         DirectoryReplacement.Finish(disk);
+    }
+
+    /// <summary>Reads a directory after <see cref="Lock"/>.</summary>
+    public static VoterDirectory ReadLocked(IDisk disk, StorageOptions options)
+    {
         if (IdentityStore.Load(disk) is not { State: FormationState.Formed, IsRemoved: false } identity)
             throw new StorageException(
                 $"The directory {disk.Directory} is not that of a member of a cluster: it has no data."
             );
-        using VoterStorage storage = VoterStorage.Open(new PrefixedDisk(disk, ""), options, identity);
-        RecoveredState recovered = storage.Recovered
-            ?? throw new InvalidOperationException("A formed voter has recovered nothing.");
+        StoredLog recovered = new(disk, options, identity);
         StoreStateMachine machine = new(new StoreStateMachineOptions());
         if (recovered.Snapshot is { } snapshot)
             machine.Restore(snapshot.Chunks);
         try
         {
-            foreach (RaftEntry entry in recovered.Entries.Span)
+            foreach (RaftEntry entry in recovered.Entries)
                 Apply(machine, entry);
         }
         catch (UnsupportedCommandException e)
@@ -74,19 +85,19 @@ internal static class VoterDirectoryReader
             );
         }
 
-        (ulong term, ulong index) = recovered.Entries.Span is [.., var last]
+        (ulong term, ulong index) = recovered.Entries is [.., var last]
             ? (last.Term, last.Index)
             : (recovered.Snapshot?.Meta.Term ?? 0, recovered.Snapshot?.Meta.Index ?? 0);
         return new VoterDirectory(identity, MembersOf(identity, recovered), term, index, machine.Capture());
     }
 
-    private static QuorumMembers MembersOf(StoredIdentity identity, RecoveredState recovered)
+    private static QuorumMembers MembersOf(StoredIdentity identity, StoredLog recovered)
     {
         RaftConfiguration first = identity.Joined.IsEmpty
             ? new RaftConfiguration(identity.Voters.Select(static v => v.Id))
             : QuorumMembers.ReadConfiguration(identity.Joined);
         RaftConfiguration newest = recovered.Snapshot?.Meta.Configuration ?? first;
-        foreach (RaftEntry entry in recovered.Entries.Span)
+        foreach (RaftEntry entry in recovered.Entries)
         {
             if (entry.Kind == RaftEntryKind.Configuration)
                 newest = QuorumMembers.ReadConfiguration(entry.Data);

@@ -4,7 +4,7 @@ using System.Text;
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>
-/// Replaces all files of a data directory at once, and keeps the old ones beside the new ones under other names.
+/// Replaces all files of a voter at once, and keeps the old ones beside the new ones under other names.
 /// </summary>
 /// <remarks>
 /// A crash at any time leaves the old files or the new ones in use. First the new files are written with the prefix
@@ -16,6 +16,7 @@ internal static class DirectoryReplacement
     private const string Plan = "replace";
     private const string Temporary = "replace.tmp";
     private const string NewPrefix = "new-";
+    private const int PlanBytesMax = 1 << 20;
 
     /// <summary>The prefix of old files. The time of the replacement follows.</summary>
     private const string OldPrefix = "before-";
@@ -24,7 +25,14 @@ internal static class DirectoryReplacement
     /// <param name="disk">The directory. It must be locked.</param>
     public static IDisk Begin(IDisk disk)
     {
+        disk.SyncDirectory();
         Finish(disk);
+        if (disk.Exists(Plan))
+            throw new StorageException(
+                $"{disk.Directory} has a file '{Plan}' of another program, and a recovery needs that name. "
+                    + "Move it away."
+            );
+        DeleteUnused(disk);
         return new PrefixedDisk(disk, NewPrefix);
     }
 
@@ -41,9 +49,7 @@ internal static class DirectoryReplacement
             prefix = string.Create(CultureInfo.InvariantCulture, $"{OldPrefix}{time}.{i}-");
 
         // The list is needed after a crash: then some of these names may belong to new files already.
-        IEnumerable<string> old = names.Where(static n =>
-            !n.StartsWith(NewPrefix, StringComparison.Ordinal) && !n.StartsWith(OldPrefix, StringComparison.Ordinal)
-        );
+        IEnumerable<string> old = names.Where(VoterFiles.IsOwn);
         using (IDiskFile file = disk.Create(Temporary))
         {
             file.Write(0, Encoding.UTF8.GetBytes(string.Join('\n', [prefix, .. old])));
@@ -53,30 +59,37 @@ internal static class DirectoryReplacement
         // The new files must have their names before the plan has its own.
         disk.SyncDirectory();
         disk.Rename(Temporary, Plan);
-        disk.SyncDirectory();
         Finish(disk);
         return prefix;
     }
 
-    /// <summary>
-    /// Continues a replacement that was interrupted after its plan was durable. Deletes the new files of one that was
-    /// interrupted before. Without one it does nothing.
-    /// </summary>
-    /// <param name="disk">The directory. It must be locked, and its names durable.</param>
-    /// <returns>Whether it continued a replacement.</returns>
-    public static bool Finish(IDisk disk)
+    /// <summary>The identity in the new files, if a replacement was interrupted after its plan was written.</summary>
+    public static StoredIdentity? FindNewIdentity(IDisk disk)
     {
-        string[] added = [.. disk.List().Where(static n => n.StartsWith(NewPrefix, StringComparison.Ordinal))];
-        if (!disk.Exists(Plan))
-        {
-            foreach (string name in added)
-                disk.Delete(name);
-            if (disk.Exists(Temporary))
-                disk.Delete(Temporary);
-            return false;
-        }
+        if (ReadPlan(disk) is null)
+            return null;
+        using PrefixedDisk added = new(disk, NewPrefix);
+        return IdentityStore.Load(added) ?? IdentityStore.Load(disk);
+    }
 
-        string[] plan = Read(disk).Split('\n');
+    /// <summary>Deletes the new files of an interrupted replacement. Call <see cref="Finish"/> first.</summary>
+    /// <param name="disk">The directory. It must be locked, and its names durable.</param>
+    public static void DeleteUnused(IDisk disk)
+    {
+        foreach (string name in disk.List().Where(static n => n == Temporary || IsNew(n)))
+            disk.Delete(name);
+    }
+
+    /// <summary>
+    /// Continues a replacement that was interrupted after its plan was written. Without one it does nothing.
+    /// </summary>
+    /// <param name="disk">The directory. It must be locked.</param>
+    public static void Finish(IDisk disk)
+    {
+        if (ReadPlan(disk) is not { } plan)
+            return;
+        disk.SyncDirectory();
+        string[] added = [.. disk.List().Where(IsNew)];
         foreach (string name in plan.AsSpan(1))
         {
             // If the old file has its new name, the file with this name is a new one.
@@ -90,13 +103,29 @@ internal static class DirectoryReplacement
         disk.SyncDirectory();
         disk.Delete(Plan);
         disk.SyncDirectory();
-        return true;
     }
 
-    private static string Read(IDisk disk)
+    private static bool IsNew(string name) =>
+        name.StartsWith(NewPrefix, StringComparison.Ordinal) && VoterFiles.IsOwn(name[NewPrefix.Length..]);
+
+    /// <summary>Returns the prefix of the old files, then their names. Null if there is no plan.</summary>
+    private static string[]? ReadPlan(IDisk disk)
     {
+        if (!disk.Exists(Plan))
+            return null;
         using IDiskFile file = disk.Open(Plan);
-        byte[] bytes = new byte[file.Length];
-        return Encoding.UTF8.GetString(bytes, 0, file.Read(0, bytes));
+        byte[] bytes = new byte[Math.Min(file.Length, PlanBytesMax)];
+        string[] lines = Encoding.UTF8.GetString(bytes, 0, file.Read(0, bytes)).Split('\n');
+        if (
+            file.Length <= PlanBytesMax
+            && lines[0].StartsWith(OldPrefix, StringComparison.Ordinal)
+            && lines[0][^1] == '-'
+        )
+            return lines;
+
+        // Without new files, it is a file of another program that happens to have this name.
+        return disk.List().Any(IsNew)
+            ? throw new StorageDamagedException(disk.Directory, Plan, 0, "it is not the plan of a recovery")
+            : null;
     }
 }

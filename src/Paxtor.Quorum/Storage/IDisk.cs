@@ -22,6 +22,9 @@ internal interface IDisk : IDisposable
     /// </summary>
     long FreeBytes { get; }
 
+    /// <summary>Whether <see cref="Lock"/> would create a file. Then no process has the lock.</summary>
+    bool LockAddsFile => false;
+
     /// <summary>Locks the directory until <see cref="IDisposable.Dispose"/>.</summary>
     /// <exception cref="StorageInUseException">This or another process uses the directory.</exception>
     void Lock();

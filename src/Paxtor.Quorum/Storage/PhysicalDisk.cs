@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Files;
 using Paxtor.Foundation.Unix;
@@ -7,10 +5,6 @@ using Paxtor.Foundation.Unix;
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>A directory of the file system. Other users cannot read it or its files.</summary>
-/// <remarks>
-/// Linux: fdatasync, and fsync of the directory. macOS: .NET's flush, which also empties the cache of the drive, and
-/// fsync of the directory. Windows: FlushFileBuffers. A directory cannot be synced there; NTFS has a journal for names.
-/// </remarks>
 internal sealed class PhysicalDisk : IDisk
 {
     /// <summary>
@@ -49,10 +43,8 @@ internal sealed class PhysicalDisk : IDisk
         OwnerOnly.CreateDirectory(full);
         foreach (string child in made)
         {
-            if (OperatingSystem.IsWindows() || Path.GetDirectoryName(child) is not { } parent)
-                continue;
-            using var handle = new PosixDirectory(parent);
-            handle.Sync();
+            if (Path.GetDirectoryName(child) is { } parent)
+                DiskSync.Directory(parent);
         }
 
         return new PhysicalDisk(full);
@@ -76,38 +68,35 @@ internal sealed class PhysicalDisk : IDisk
     }
 
     /// <inheritdoc/>
+    public bool LockAddsFile => !Exists(LockName);
+
+    /// <inheritdoc/>
     public void Lock()
     {
         if (lockFile is not null)
             throw new StorageInUseException($"The data directory {Directory} is in use by this process.");
-        string path = PathOf(LockName);
+        bool isNew = LockAddsFile;
         try
         {
             // FileShare.None is an advisory flock on Unix, and a share mode on Windows. Both end with the process.
-            lockFile = OwnerOnly.OpenFile(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            owner?.Take(lockFile.SafeFileHandle);
+            lockFile = OwnerOnly.OpenFile(
+                PathOf(LockName),
+                FileMode.OpenOrCreate,
+                FileAccess.ReadWrite,
+                FileShare.None
+            );
         }
-        catch (IOException e)
-            when (e is not (FileNotFoundException or DirectoryNotFoundException or PathTooLongException))
+        catch (IOException e) when (FileErrors.IsInUse(e))
         {
             throw new StorageInUseException(
-                $"The data directory {Directory} is in use by another process{Owner(path)} ({e.Message}). Each node needs a data directory of its own.",
+                $"The data directory {Directory} is in use by another process ({e.Message}). "
+                    + "Each node needs a data directory of its own.",
                 e
             );
         }
 
-        try
-        {
-            lockFile.SetLength(0);
-            lockFile.Write(
-                System.Text.Encoding.ASCII.GetBytes(Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n")
-            );
-            lockFile.Flush();
-        }
-        catch (IOException)
-        {
-            // The id is only for people. The node must also start if a full disk has no space for it.
-        }
+        if (isNew)
+            owner?.Take(lockFile.SafeFileHandle);
     }
 
     /// <inheritdoc/>
@@ -138,10 +127,7 @@ internal sealed class PhysicalDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public IDiskFile Open(string name) =>
-        new PhysicalFile(
-            File.OpenHandle(PathOf(name), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete)
-        );
+    public IDiskFile Open(string name) => new PhysicalFile(PathOf(name));
 
     /// <inheritdoc/>
     public void Delete(string name)
@@ -153,7 +139,7 @@ internal sealed class PhysicalDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => File.Move(PathOf(from), PathOf(to), overwrite: true);
+    public void Rename(string from, string to) => FileReplacement.Move(PathOf(from), PathOf(to));
 
     /// <inheritdoc/>
     public void SyncDirectory() => posix?.Sync();
@@ -168,31 +154,15 @@ internal sealed class PhysicalDisk : IDisk
 
     private string PathOf(string name) => Path.Combine(Directory, name);
 
-    /// <summary>Returns the process id in the lock file, if it can be read. On Windows it cannot.</summary>
-    private static string Owner(string path)
+    private sealed class PhysicalFile(string path) : IDiskFile
     {
-        try
-        {
-            using SafeFileHandle handle = File.OpenHandle(
-                path,
-                FileMode.Open,
-                FileAccess.Read,
-                FileShare.ReadWrite | FileShare.Delete
-            );
-            Span<byte> bytes = stackalloc byte[16];
-            int count = RandomAccess.Read(handle, bytes, 0);
-            return int.TryParse(bytes[..count].TrimEnd((byte)'\n'), CultureInfo.InvariantCulture, out int id)
-                ? $" (process {id})"
-                : "";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return "";
-        }
-    }
+        private readonly SafeFileHandle handle = File.OpenHandle(
+            path,
+            FileMode.Open,
+            FileAccess.ReadWrite,
+            FileShare.ReadWrite | FileShare.Delete
+        );
 
-    private sealed class PhysicalFile(SafeFileHandle handle) : IDiskFile
-    {
         public long Length => RandomAccess.GetLength(handle);
 
         public void Write(long offset, ReadOnlySpan<byte> bytes) => RandomAccess.Write(handle, bytes, offset);
@@ -211,66 +181,8 @@ internal sealed class PhysicalDisk : IDisk
             return total;
         }
 
-        public void DataSync()
-        {
-            if (OperatingSystem.IsLinux())
-                PosixDirectory.DataSync(handle);
-            else
-                RandomAccess.FlushToDisk(handle);
-        }
+        public void DataSync() => DiskSync.Data(handle, path);
 
         public void Dispose() => handle.Dispose();
     }
-}
-
-/// <summary>The system calls that .NET does not have: fdatasync, and fsync of a directory.</summary>
-internal sealed partial class PosixDirectory : IDisposable
-{
-    private const int ReadOnly = 0;
-
-    private readonly SafeFileHandle handle;
-    private readonly string directory;
-
-    public PosixDirectory(string directory)
-    {
-        this.directory = directory;
-        int closeOnExec =
-            OperatingSystem.IsLinux() ? 0x80000
-            : OperatingSystem.IsMacOS() ? 0x1000000
-            : 0;
-        int descriptor = Libc.Open(directory, ReadOnly | closeOnExec);
-        if (descriptor < 0)
-            throw Error($"The directory {directory} cannot be opened");
-        handle = new SafeFileHandle(descriptor, ownsHandle: true);
-    }
-
-    /// <summary>The owner of the directory.</summary>
-    public FileOwner? Owner => FileOwner.Of(handle);
-
-    public void Sync()
-    {
-        if (NativeSync(handle) != 0)
-            throw Error($"fsync of the directory {directory} failed");
-    }
-
-    public static void DataSync(SafeFileHandle file)
-    {
-        // Never repeated: after a failure the kernel may have marked the pages as clean.
-        if (NativeDataSync(file) != 0)
-            throw Error("fdatasync failed");
-    }
-
-    public void Dispose() => handle.Dispose();
-
-    private static IOException Error(string what)
-    {
-        int code = Marshal.GetLastPInvokeError();
-        return new IOException($"{what}: {Marshal.GetPInvokeErrorMessage(code)} (errno {code}).");
-    }
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int NativeSync(SafeFileHandle file);
-
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int NativeDataSync(SafeFileHandle file);
 }

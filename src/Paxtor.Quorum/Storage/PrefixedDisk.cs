@@ -5,7 +5,7 @@ namespace Paxtor.Quorum.Storage;
 /// directory can be written beside the files of the first one. The owner of the other disk locks and disposes that.
 /// </summary>
 /// <param name="inner">The other disk.</param>
-/// <param name="prefix">The prefix. With an empty one, this disk has all files.</param>
+/// <param name="prefix">The prefix.</param>
 internal sealed class PrefixedDisk(IDisk inner, string prefix) : IDisk
 {
     /// <inheritdoc/>

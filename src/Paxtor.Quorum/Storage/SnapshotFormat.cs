@@ -48,7 +48,8 @@ internal static class SnapshotFormat
                 NumberStyles.AllowHexSpecifier,
                 CultureInfo.InvariantCulture,
                 out term
-            );
+            )
+            && name == Name(index, term);
     }
 
     public static byte[] Header(SnapshotData snapshot, UInt128 clusterId)

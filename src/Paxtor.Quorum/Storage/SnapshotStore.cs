@@ -9,8 +9,7 @@ namespace Paxtor.Quorum.Storage;
 /// </remarks>
 internal sealed class SnapshotStore
 {
-    /// <summary>A file that reserves space for a snapshot. Its content has no meaning.</summary>
-    private const string Reserve = "reserve";
+    private const string Reserve = VoterFiles.Reserve;
 
     private readonly IDisk disk;
     private readonly StorageOptions options;

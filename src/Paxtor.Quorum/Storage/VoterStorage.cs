@@ -15,6 +15,9 @@ namespace Paxtor.Quorum.Storage;
 /// </remarks>
 internal sealed class VoterStorage : IDisposable
 {
+    /// <summary>Enough space for the identity and the key on any file system.</summary>
+    private const long SmallFilesBytes = 1 << 20;
+
     private readonly IDisk disk;
     private readonly StorageOptions options;
     private WriteAheadLog? log;
@@ -78,34 +81,54 @@ internal sealed class VoterStorage : IDisposable
     /// <summary>Whether there is a log.</summary>
     public bool IsFormed => log is not null;
 
-    /// <summary>Locks the directory, checks that it belongs to the configured node, and recovers its data.</summary>
+    /// <summary>
+    /// Locks the directory, checks that it belongs to the configured node, and recovers its data. It reads everything
+    /// before it writes, so a directory that it refuses is unchanged. A formed voter needs no free space.
+    /// </summary>
     /// <param name="disk">The directory. It is disposed with the storage, also if this method throws.</param>
     /// <param name="options">The limits.</param>
     /// <param name="configured">The configured node and voters. Its cluster id and state are ignored.</param>
+    /// <param name="check">Sees the identity that the voter will have, and may refuse it by throwing.</param>
     /// <exception cref="StorageInUseException">Another process uses the directory.</exception>
     /// <exception cref="StorageMismatchException">
     /// The directory belongs to another node, or was made for other voters.
     /// </exception>
     /// <exception cref="StorageDamagedException">Durable data is damaged or missing.</exception>
     /// <exception cref="IOException">The operating system reports an error.</exception>
-    public static VoterStorage Open(IDisk disk, StorageOptions options, StoredIdentity configured)
+    public static VoterStorage Open(
+        IDisk disk,
+        StorageOptions options,
+        StoredIdentity configured,
+        Action<StoredIdentity>? check = null
+    )
     {
         VoterStorage? storage = null;
         try
         {
             options.Validate();
-            disk.Lock();
+            Lock(disk, () => Read(disk, options, configured, check));
+            if (DirectoryReplacement.FindNewIdentity(disk) is { } recovered)
+                IdentityCheck.Require(disk.Directory, recovered, configured);
 
             // A file that a killed process renamed may not be durable yet. Recovery relies on it.
             disk.SyncDirectory();
             DirectoryReplacement.Finish(disk);
-            MoveRemovedAside(disk);
-            StoredIdentity identity = LoadIdentity(disk, configured);
-            storage = new VoterStorage(disk, options, identity)
+            Content found = Read(disk, options, configured, check);
+            DirectoryReplacement.DeleteUnused(disk);
+            foreach (string name in disk.List().Where(VoterFiles.IsTemporary))
+                disk.Delete(name);
+
+            // A directory of an older version, or of a removed member, cannot do without a new key.
+            if (found.Key is null && disk.FreeBytes < SmallFilesBytes && disk.Exists(VoterFiles.Reserve))
+                disk.Delete(VoterFiles.Reserve);
+            List<string> notes = [];
+            Adopt(disk, found, notes);
+            storage = new VoterStorage(disk, options, found.Identity)
             {
-                Key = MemberKey.LoadOrCreate(disk, options.FillRandom),
+                Key = found.Key ?? MemberKey.LoadOrCreate(disk, options.FillRandom),
             };
-            storage.Recover();
+            if (found.Log is { } stored)
+                storage.Recover(stored, notes);
             return storage;
         }
         catch
@@ -116,6 +139,24 @@ internal sealed class VoterStorage : IDisposable
                 disk.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Locks a directory, but leaves no lock file in one that will be refused.</summary>
+    /// <param name="disk">The directory.</param>
+    /// <param name="refuse">Throws if the directory is refused. It must change nothing.</param>
+    public static void Lock(IDisk disk, Action refuse)
+    {
+        try
+        {
+            if (disk.LockAddsFile && DirectoryReplacement.FindNewIdentity(disk) is null)
+                refuse();
+        }
+        catch (Exception e) when (e is StorageException or IOException && !disk.LockAddsFile)
+        {
+            // Another process has begun to write meanwhile. The caller checks again under the lock.
+        }
+
+        disk.Lock();
     }
 
     /// <summary>Makes a change of identity durable. The change to formed first creates the log.</summary>
@@ -200,9 +241,6 @@ internal sealed class VoterStorage : IDisposable
     public SnapshotReader? BeginLoadNewest() =>
         Log.MarkIndex == 0 ? null : Snapshots.BeginLoad(Log.MarkIndex, Log.MarkTerm);
 
-    /// <summary>Reads the latest durable snapshot; null if there is none.</summary>
-    private SnapshotData? LoadNewest() => Log.MarkIndex == 0 ? null : Snapshots.Load(Log.MarkIndex, Log.MarkTerm);
-
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -225,14 +263,77 @@ internal sealed class VoterStorage : IDisposable
         }
     }
 
+    /// <summary>Reads and checks the directory, and changes nothing.</summary>
+    private static Content Read(
+        IDisk disk,
+        StorageOptions options,
+        StoredIdentity configured,
+        Action<StoredIdentity>? check
+    )
+    {
+        StoredIdentity? stored = IdentityStore.Load(disk);
+        bool isRemoved = stored is { IsRemoved: true };
+        if (!isRemoved)
+            RequireMatchingFiles(disk, stored);
+        StoredIdentity identity;
+        if (stored is { State: not FormationState.Empty } && !isRemoved)
+        {
+            IdentityCheck.Require(disk.Directory, stored, configured);
+            identity = stored with { Voters = [.. stored.Voters.Select(f => Moved(f, configured.Voters))] };
+        }
+        else
+        {
+            identity = configured with
+            {
+                ClusterId = 0,
+                State = FormationState.Empty,
+                OnlyJoins = isRemoved || stored is { OnlyJoins: true },
+            };
+        }
+
+        check?.Invoke(identity);
+        return new Content(
+            stored,
+            identity,
+            !isRemoved && disk.Exists(MemberKey.FileName) ? MemberKey.Load(disk) : null,
+            identity.State == FormationState.Formed ? new StoredLog(disk, options, identity) : null
+        );
+    }
+
+    /// <summary>Stores the identity with which the voter starts, if it differs from the stored one.</summary>
+    private static void Adopt(IDisk disk, Content found, List<string> notes)
+    {
+        if (found.Stored is { IsRemoved: true } removed)
+            MoveAside(disk, removed);
+        else if (
+            found.Stored is { } stored
+            && stored.NodeName == found.Identity.NodeName
+            && Addresses(stored).SequenceEqual(Addresses(found.Identity))
+        )
+            return;
+        try
+        {
+            IdentityStore.Save(disk, found.Identity);
+        }
+        catch (IOException e) when (found.Identity.State == FormationState.Formed)
+        {
+            // Only addresses differ, as they always do at the first restart of a voter that joined later.
+            notes.Add(
+                $"The addresses in Paxtor:Quorum are used, but could not be stored; "
+                    + $"the next start tries again. {e.Message}"
+            );
+        }
+
+        static IEnumerable<(string, ulong, string)> Addresses(StoredIdentity identity) =>
+            identity.Voters.Select(static v => (v.Name, v.Id, v.EndPoint));
+    }
+
     /// <summary>
     /// Renames the files of a member that the cluster has removed. The directory is then like a new one. The identity
-    /// is replaced last, so that a crash only repeats this.
+    /// is replaced afterwards, so that a crash only repeats this.
     /// </summary>
-    private static void MoveRemovedAside(IDisk disk)
+    private static void MoveAside(IDisk disk, StoredIdentity removed)
     {
-        if (IdentityStore.Load(disk) is not { IsRemoved: true } removed)
-            return;
         foreach (string name in disk.List())
         {
             if (
@@ -240,32 +341,14 @@ internal sealed class VoterStorage : IDisposable
                 || WalFileNames.TryParse(name, out _)
                 || SnapshotFormat.TryParse(name, out _, out _)
             )
-                disk.Rename(name, Aside(name));
+                disk.Rename(name, $"removed-{removed.NodeId:x}-{name}");
         }
 
         disk.SyncDirectory();
-        IdentityStore.Save(
-            disk,
-            new StoredIdentity
-            {
-                NodeName = removed.NodeName,
-                NodeId = 0,
-                Voters = [],
-                OnlyJoins = true,
-            }
-        );
-        string Aside(string name) => $"removed-{removed.NodeId:x}-{name}";
     }
 
-    private static StoredIdentity LoadIdentity(IDisk disk, StoredIdentity configured)
+    private static void RequireMatchingFiles(IDisk disk, StoredIdentity? stored)
     {
-        foreach (string name in disk.List())
-        {
-            if (name.EndsWith(".tmp", StringComparison.Ordinal) && name != WalFileNames.Spare)
-                disk.Delete(name);
-        }
-
-        StoredIdentity? stored = IdentityStore.Load(disk);
         bool used = SnapshotStore.Exists(disk) || !IsLogUnused(disk);
         if (stored is null && (used || WalRecovery.Exists(disk)))
             throw new StorageDamagedException(
@@ -281,26 +364,6 @@ internal sealed class VoterStorage : IDisposable
                 0,
                 $"it says that the voter is {stored.State}, and there is a log or snapshot that was used"
             );
-        if (stored is not null && stored.State != FormationState.Empty)
-        {
-            IdentityCheck.Require(disk.Directory, stored, configured);
-            StoredVoter[] founders = [.. stored.Voters.Select(f => Moved(f, configured.Voters))];
-            if (stored.Voters.SequenceEqual(founders))
-                return stored;
-            stored = stored with { Voters = founders };
-        }
-        else
-        {
-            stored = configured with
-            {
-                ClusterId = 0,
-                State = FormationState.Empty,
-                OnlyJoins = stored?.OnlyJoins ?? false,
-            };
-        }
-
-        IdentityStore.Save(disk, stored);
-        return stored;
     }
 
     /// <summary>Returns a founder with the address that the settings have for it now.</summary>
@@ -349,62 +412,27 @@ internal sealed class VoterStorage : IDisposable
         disk.SyncDirectory();
     }
 
-    private void Recover()
+    private void Recover(StoredLog found, List<string> notes)
     {
-        if (Identity.State != FormationState.Formed)
-            return;
-        WalRecovery.Result found = WalRecovery.Open(disk, options, Identity.ClusterId, Identity.NodeId);
-        log = found.Log;
+        log = found.Wal.Continue(options, notes);
         snapshots = new SnapshotStore(disk, options, Identity.ClusterId);
-        var notes = new List<string>(found.Notes);
-        SnapshotData? snapshot = LoadSnapshot(found, notes);
-        snapshotBytes = Log.KeptFreeBytes = snapshot?.LengthBytes ?? 0;
-        snapshots.KeepReserve();
-        ulong from = snapshot?.Meta.Index ?? 0;
-        RaftEntry[] entries = found.Entries.Where(e => e.Index > from).ToArray();
-        if (entries.Length > 0 && entries[0].Index != from + 1)
-            throw new StorageDamagedException(
-                disk.Directory,
-                WalFileNames.Segment(1),
-                0,
-                $"the log begins with entry {entries[0].Index}, and the snapshot ends with {from}"
-            );
-        Recovered = new RecoveredState(found.HardState, snapshot, entries, notes);
-    }
-
-    private SnapshotData? LoadSnapshot(WalRecovery.Result found, List<string> notes)
-    {
-        ulong marked = Log.MarkIndex;
-        (ulong Index, ulong Term)? older = null;
-        foreach ((ulong index, ulong term) in Snapshots.List())
-        {
-            if (index < marked && found.FirstIndex <= index + 1)
-                older = (index, term);
-        }
-
-        SnapshotData? snapshot;
-        try
-        {
-            snapshot = LoadNewest();
-        }
-        catch (StorageDamagedException damage) when (older is not null || found.FirstIndex == 1)
-        {
-            snapshot = older is { } stand ? Snapshots.Load(stand.Index, stand.Term) : null;
-            notes.Add(
-                $"{damage.Message} The log still covers it, so recovery used {(older is null ? "the whole log" : $"the snapshot of {older.Value.Index}")} instead."
-            );
-            olderSnapshot = older?.Index ?? 0;
-            isNewestDamaged = true;
-            return snapshot;
-        }
+        olderSnapshot = found.OlderSnapshot;
+        isNewestDamaged = found.Damage is not null;
 
         // A snapshot that is newer than the mark was never used.
-        Snapshots.KeepOnly(older is null ? [marked] : [marked, older.Value.Index]);
-        olderSnapshot = older?.Index ?? (found.FirstIndex == 1 ? 0 : marked);
-        return snapshot;
+        if (found.Damage is null)
+            snapshots.KeepOnly([log.MarkIndex, olderSnapshot]);
+        else
+            notes.Add(found.Damage);
+        snapshotBytes = log.KeptFreeBytes = found.Snapshot?.LengthBytes ?? 0;
+        snapshots.KeepReserve();
+        Recovered = new RecoveredState(found.Wal.Replay.HardState, found.Snapshot, found.Entries, notes);
     }
 
     private static InvalidOperationException NotFormed() => new("The voter has not formed: it has no log.");
+
+    /// <summary>What a directory holds, and the identity with which the voter starts in it.</summary>
+    private sealed record Content(StoredIdentity? Stored, StoredIdentity Identity, MemberKey? Key, StoredLog? Log);
 }
 
 /// <summary>The durable state of a voter.</summary>

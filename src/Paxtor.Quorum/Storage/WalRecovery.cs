@@ -1,37 +1,29 @@
-using Paxtor.Raft;
-
 namespace Paxtor.Quorum.Storage;
 
-/// <summary>Recovers a log: reads and checks all of it, and cuts a torn end.</summary>
-internal static class WalRecovery
+/// <summary>Recovers a log: first reads and checks all of it without a change, then repairs its end.</summary>
+internal sealed class WalRecovery
 {
     private const int TornCopiesMax = 4;
     private const int RewriteBytes = 1 << 20;
 
-    /// <summary>The recovered log.</summary>
-    /// <param name="Log">The log. More can be appended.</param>
-    /// <param name="HardState">Term and vote.</param>
-    /// <param name="FirstIndex">The index of the first entry.</param>
-    /// <param name="Entries">The entries.</param>
-    /// <param name="Notes">See <see cref="RecoveredState.Notes"/>.</param>
-    public sealed record Result(
-        WriteAheadLog Log,
-        RaftHardState HardState,
-        ulong FirstIndex,
-        IReadOnlyList<RaftEntry> Entries,
-        IReadOnlyList<string> Notes
-    );
+    private readonly IDisk disk;
+    private readonly UInt128 clusterId;
+    private readonly ulong nodeId;
+    private readonly List<(ulong Sequence, ulong MaxIndex)> older = [];
+    private readonly WalSegmentReader last;
+    private readonly WalSegmentReader? beforeLast;
+    private readonly bool lacksSeal;
 
-    /// <summary>Recovers the log of a directory.</summary>
+    /// <summary>Reads the log of a directory.</summary>
     /// <exception cref="StorageDamagedException">Durable data is damaged or missing.</exception>
-    public static Result Open(IDisk disk, StorageOptions options, UInt128 clusterId, ulong nodeId)
+    public WalRecovery(IDisk disk, UInt128 clusterId, ulong nodeId)
     {
+        this.disk = disk;
+        this.clusterId = clusterId;
+        this.nodeId = nodeId;
         List<ulong> sequences = Sequences(disk);
-        var notes = new List<string>();
-        var replay = new WalReplay();
-        var older = new List<(ulong Sequence, ulong MaxIndex)>();
+        WalReplay replay = Replay;
         WalSegmentReader? previous = null;
-        WalSegmentReader? beforeLast = null;
         for (int i = 0; i < sequences.Count; i++)
         {
             bool isLast = i == sequences.Count - 1;
@@ -47,7 +39,7 @@ internal static class WalRecovery
                         previous.End,
                         "the log goes on in a later segment, and this one is not sealed"
                     );
-                Seal(disk, previous, segment);
+                lacksSeal = true;
             }
 
             if (replay.SegmentWasReset)
@@ -63,13 +55,26 @@ internal static class WalRecovery
             previous = segment;
         }
 
-        if (previous!.TornBytes > 0)
-            notes.Add(CutTail(disk, previous));
+        last = previous!;
+    }
+
+    /// <summary>The content of the log.</summary>
+    public WalReplay Replay { get; } = new();
+
+    /// <summary>Cuts a torn end, and makes the log durable as it was read. That needs no free space.</summary>
+    /// <param name="options">The limits.</param>
+    /// <param name="notes">Gets the sentences of <see cref="RecoveredState.Notes"/>.</param>
+    /// <returns>The log. More can be appended.</returns>
+    public WriteAheadLog Continue(StorageOptions options, List<string> notes)
+    {
+        if (lacksSeal)
+            Seal(disk, beforeLast!, last);
+        if (last.TornBytes > 0)
+            notes.Add(CutTail(disk, last));
         if (beforeLast is not null)
-            Rewrite(disk, beforeLast, previous.Synced);
-        Rewrite(disk, previous, previous.Synced);
-        WriteAheadLog log = WriteAheadLog.Continue(disk, options, clusterId, nodeId, replay, previous, older);
-        return new Result(log, replay.HardState, replay.FirstIndex, replay.Entries, notes);
+            Rewrite(disk, beforeLast, last.Synced);
+        Rewrite(disk, last, last.Synced);
+        return WriteAheadLog.Continue(disk, options, clusterId, nodeId, Replay, last, older);
     }
 
     /// <summary>Whether a directory has a segment.</summary>
@@ -187,9 +192,7 @@ internal static class WalRecovery
         {
             if (disk.FreeBytes < 2L * cut)
                 return "The disk has no room for a copy.";
-            List<string> copies = disk.List()
-                .Where(static name => name.StartsWith(WalFileNames.TornPrefix, StringComparison.Ordinal))
-                .ToList();
+            List<string> copies = [.. disk.List().Where(WalFileNames.IsTorn)];
             for (int i = 0; i <= copies.Count - TornCopiesMax; i++)
                 disk.Delete(copies[i]);
             if (disk.Exists(copy))

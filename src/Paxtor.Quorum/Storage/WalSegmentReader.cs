@@ -360,6 +360,12 @@ internal static class WalFileNames
 
     public static string Torn(ulong sequence, long offset) => $"{TornPrefix}{sequence:x16}-{offset:x8}.bin";
 
+    public static bool IsTorn(string name) =>
+        name.Split('-', '.') is [_, var first, var second, _]
+        && ulong.TryParse(first, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong sequence)
+        && long.TryParse(second, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long offset)
+        && name == Torn(sequence, offset);
+
     public static bool TryParse(string name, out ulong sequence)
     {
         sequence = 0;
@@ -371,6 +377,7 @@ internal static class WalFileNames
                 NumberStyles.AllowHexSpecifier,
                 CultureInfo.InvariantCulture,
                 out sequence
-            );
+            )
+            && name == Segment(sequence);
     }
 }

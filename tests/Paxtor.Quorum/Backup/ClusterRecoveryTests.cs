@@ -51,6 +51,10 @@ public sealed class ClusterRecoveryTests
                 {
                     old++;
                     Assert.Equal((StorageRun.Cluster, 7), (found.Identity.ClusterId, found.State.Revision));
+                    if (seed != 1)
+                        VoterStorage.Open(disk, Options, found.Identity).Dispose();
+                    else
+                        DirectoryReplacement.Begin(disk);
                     Assert.DoesNotContain(disk.List(), static n => n.StartsWith("new-", StringComparison.Ordinal));
                     Recover(disk, "n2@b", "n2@c");
                     disk.Crash();

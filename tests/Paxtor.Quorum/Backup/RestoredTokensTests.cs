@@ -62,6 +62,61 @@ public sealed class RestoredTokensTests
         Assert.True(First(Now, 0, 1_000, hasSmallTokens: false) > restoredBefore + 1_000_000);
     }
 
+    /// <summary>
+    /// Backups of this version and of the first release, and of clusters whose tokens are ahead of the clock: by 100
+    /// seconds, which the clock makes up for during the test, or by years.
+    /// </summary>
+    public static TheoryData<bool, long, long> Backups =>
+        new()
+        {
+            { true, 0, 0 },
+            { false, 0, 0 },
+            { true, First(Now.AddSeconds(100), 0, 0), 0 },
+            { false, First(Now.AddSeconds(100), 0, 0, hasSmallTokens: false), 0 },
+            { true, 1L << 50, 0 },
+            { true, 1L << 60, 0 },
+            { true, 0, 1L << 50 },
+            { false, 0, 1L << 60 },
+        };
+
+    [Theory]
+    [MemberData(nameof(Backups))]
+    public void LaterRestoreOfOneBackup_LeavesRoomForTheEarlierCluster(bool hasSmallTokens, long oldBase, long above)
+    {
+        long earlier = Math.Max(above, oldBase + 1_000);
+        for (int step = 0; step < 3_000; step++)
+        {
+            RestoredTokens tokens = new(Now.AddMilliseconds(step * 250), above, hasSmallTokens) { TakenAt = Now };
+            long first = tokens.BaseOver(oldBase, 1_000) + 1_001;
+            Assert.True(first > earlier + 100_000, $"{first} after {earlier} in step {step}");
+            earlier = first;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Backups))]
+    public void RestoresAtOneInstant_Differ_AlsoWithAClockSetBack(bool hasSmallTokens, long oldBase, long above)
+    {
+        foreach (DateTimeOffset at in new[] { Now.AddHours(1), Now.AddDays(-1), DateTimeOffset.UnixEpoch })
+        {
+            long[] bases =
+            [
+                .. Enumerable
+                    .Range(0, 20)
+                    .Select(_ => new RestoredTokens(at, above, hasSmallTokens) { TakenAt = Now })
+                    .Select(tokens => tokens.BaseOver(oldBase, 1_000)),
+            ];
+            Assert.All(bases, b => Assert.True(b > oldBase && b + 1_000 > above));
+
+            // They are random, so a few may meet.
+            Assert.InRange(bases.Distinct().Count(), 15, 20);
+        }
+    }
+
+    [Fact]
+    public void TokensThatNoSessionAccepts_AreRefused() =>
+        Assert.Throws<OverflowException>(static () => First(Now, 0, 1_000, above: long.MaxValue / 2));
+
     /// <summary>The first token of a restored cluster.</summary>
     private static long First(
         DateTimeOffset at,

@@ -1,3 +1,4 @@
+using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
 using Paxtor.Testing.Disks;
 
@@ -106,6 +107,58 @@ public sealed class IdentityTests
         disk.Crash();
         Assert.Equal("moved:1", IdentityStore.Load(disk)!.Voters[0].EndPoint);
         Assert.Equal(FormationState.Formed, IdentityStore.Load(disk)!.State);
+    }
+
+    /// <summary>The invitation has no addresses, so the first restart finds others in the settings.</summary>
+    [Fact]
+    public void VoterThatJoinedLater_RestartsOnAFullDisk()
+    {
+        SimulatedDisk disk = NewDisk();
+        StoredIdentity joiner = Configured with { NodeName = "d", NodeId = 0 };
+        Open(disk, joiner).Dispose();
+        disk.Faults.OthersTakeAll = true;
+        disk.Faults.FreeBytes = 0;
+        using (VoterStorage waiting = Open(disk, joiner))
+        {
+            disk.Faults.FreeBytes = null;
+            waiting.SaveIdentity(
+                waiting.Identity with
+                {
+                    NodeId = waiting.Key.Id,
+                    ClusterId = StorageRun.Cluster,
+                    State = FormationState.Formed,
+                    Voters = [.. Configured.Voters.Select(static v => v with { EndPoint = "" })],
+                }
+            );
+        }
+
+        disk.Faults.FreeBytes = 0;
+        using (VoterStorage full = Open(disk, joiner))
+        {
+            Assert.Equal("host1:1", full.Identity.Voters[0].EndPoint);
+            Assert.Contains("No space left", Assert.Single(full.Recovered!.Notes), StringComparison.Ordinal);
+        }
+
+        disk.Crash();
+        disk.Faults.FreeBytes = null;
+        Assert.Empty(Open(disk, joiner).Recovered!.Notes);
+        Assert.Equal("host1:1", IdentityStore.Load(disk)!.Voters[0].EndPoint);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void NewKeyOnAFullDisk_TakesTheReserve(bool isRemoved)
+    {
+        SimulatedDisk disk = Formed();
+        if (isRemoved)
+            IdentityStore.Save(disk, IdentityStore.Load(disk)! with { IsRemoved = true });
+        else
+            disk.Delete(MemberKey.FileName); // as the first release left it
+        disk.Faults.FreeBytes = 0;
+        using VoterStorage storage = Open(disk, Configured);
+        Assert.Equal(storage.Key.Id, MemberKey.Load(disk).Id);
+        Assert.Equal(!isRemoved, storage.IsFormed);
     }
 
     [Fact]

@@ -65,12 +65,6 @@ public sealed class PhysicalDiskTests : IDisposable
             StringComparison.Ordinal
         );
         Assert.Throws<FileNotFoundException>(() => disk.Delete("nothing-here"));
-        if (!OperatingSystem.IsWindows())
-        {
-            IOException e = Assert.Throws<IOException>(() => new PosixDirectory(folder["no-such-directory"]));
-            Assert.Contains("no-such-directory", e.Message, StringComparison.Ordinal);
-            Assert.Contains("errno 2", e.Message, StringComparison.Ordinal);
-        }
     }
 
     [Fact]
