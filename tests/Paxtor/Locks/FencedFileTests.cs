@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 
 namespace Paxtor.Tests.Locks;
@@ -24,6 +25,52 @@ public sealed class FencedFileTests : IDisposable
         Assert.Equal(["report.json", "report.json.fence"], Names());
     }
 
+    [Theory]
+    [InlineData("StreamWriter")]
+    [InlineData("await using")]
+    [InlineData("BinaryWriter")]
+    [InlineData("GZipStream")]
+    [InlineData("Close")]
+    public async Task FunctionThatDisposesTheStream_WritesTheFile(string how)
+    {
+        Stream? lent = null;
+        await FencedFile.WriteAsync(path, (file, _) => WriteAsync(lent = file), 7);
+
+        using MemoryStream expected = new();
+        await WriteAsync(expected);
+        Assert.Equal(expected.ToArray(), await File.ReadAllBytesAsync(path));
+        Assert.False(lent!.CanWrite);
+        Assert.Equal(["report.json", "report.json.fence"], Names());
+
+        async Task WriteAsync(Stream file)
+        {
+            switch (how)
+            {
+                case "StreamWriter":
+                    using (StreamWriter writer = new(file))
+                        writer.Write("new");
+                    break;
+                case "await using":
+                    await using (file)
+                    await using (StreamWriter writer = new(file))
+                        await writer.WriteAsync(Content(1));
+                    break;
+                case "BinaryWriter":
+                    using (BinaryWriter writer = new(file))
+                        writer.Write(42);
+                    break;
+                case "GZipStream":
+                    await using (GZipStream zip = new(file, CompressionLevel.Fastest))
+                        await zip.WriteAsync("new"u8.ToArray());
+                    break;
+                default:
+                    file.Write("new"u8);
+                    file.Close();
+                    break;
+            }
+        }
+    }
+
     [Fact]
     public async Task WriteThatFails_LeavesTheFileAsItWas()
     {
@@ -48,12 +95,19 @@ public sealed class FencedFileTests : IDisposable
     [Fact]
     public async Task NextOwner_RemovesWhatACrashHasLeft_AndNothingElse()
     {
-        File.WriteAllText(path + ".0000000000000000006.abcd", "half");
-        File.WriteAllText(path + ".0000000000000000007.abcd", "still written");
+        File.WriteAllText(path + ".0000000000000000006.abcd0123.xyz", "half");
+        File.WriteAllText(path + ".0000000000000000007.abcd0123.xyz", "still written");
+        File.WriteAllText(path + ".0000000000000000006.json", "of the user");
         File.WriteAllText(path + ".6.backup", "of the user");
         await WriteAsync("new", 7);
         Assert.Equal(
-            ["report.json", "report.json.0000000000000000007.abcd", "report.json.6.backup", "report.json.fence"],
+            [
+                "report.json",
+                "report.json.0000000000000000006.json",
+                "report.json.0000000000000000007.abcd0123.xyz",
+                "report.json.6.backup",
+                "report.json.fence",
+            ],
             Names()
         );
     }

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Foundation.Files;
 using Paxtor.Locks;
-using Paxtor.Quorum.Storage;
 
 namespace Paxtor;
 
@@ -16,6 +16,8 @@ namespace Paxtor;
 /// the task has completed, the content is on the disk.</para>
 /// <para>The token is kept beside the file, in <c>name.fence</c>. That file is also locked during the replacement. So
 /// the storage must support file locks, as NFS from version 4 on does.</para>
+/// <para>On Windows, a write waits up to 10 s for readers that have opened the file without
+/// <see cref="FileShare.Delete"/>.</para>
 /// <para>Symbolic links are followed: the file that they lead to is replaced, and its token is kept beside it.</para>
 /// </remarks>
 public static partial class FencedFile
@@ -66,7 +68,7 @@ public static partial class FencedFile
 
     /// <summary>Replaces a file by what a function writes, or creates it.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="write">Writes the new content.</param>
+    /// <param name="write">Writes the new content. It may dispose the stream.</param>
     /// <param name="held">The lock that guards the file. It must be exclusive.</param>
     /// <param name="cancellationToken">Cancels the write, until the file is replaced.</param>
     /// <exception cref="StaleTokenException">
@@ -76,7 +78,10 @@ public static partial class FencedFile
     /// <exception cref="TimeoutException">
     /// Another process has been replacing the file for 30 s. The file is unchanged.
     /// </exception>
-    /// <exception cref="IOException">The file system refuses it.</exception>
+    /// <exception cref="IOException">
+    /// The file system refuses the write, or cannot make it durable. The file is unchanged, unless the message says
+    /// otherwise.
+    /// </exception>
     public static Task WriteAsync(
         string path,
         Func<Stream, CancellationToken, Task> write,
@@ -98,7 +103,7 @@ public static partial class FencedFile
     /// Replaces a file, or creates it, for an owner on another machine that has sent its <see cref="LockFence"/>.
     /// </summary>
     /// <param name="path">The file.</param>
-    /// <param name="write">Writes the new content.</param>
+    /// <param name="write">Writes the new content. It may dispose the stream.</param>
     /// <param name="token">The fencing token of the owner.</param>
     /// <param name="cancellationToken">Cancels the write, until the file is replaced.</param>
     /// <exception cref="StaleTokenException">
@@ -107,7 +112,10 @@ public static partial class FencedFile
     /// <exception cref="TimeoutException">
     /// Another process has been replacing the file for 30 s. The file is unchanged.
     /// </exception>
-    /// <exception cref="IOException">The file system refuses it.</exception>
+    /// <exception cref="IOException">
+    /// The file system refuses the write, or cannot make it durable. The file is unchanged, unless the message says
+    /// otherwise.
+    /// </exception>
     public static async Task WriteAsync(
         string path,
         Func<Stream, CancellationToken, Task> write,
@@ -125,13 +133,7 @@ public static partial class FencedFile
         List<FileStream> fences = [];
         try
         {
-            FileStream file = CreateDraft(draft, target.File);
-            await using (file.ConfigureAwait(false))
-            {
-                await write(file, cancellationToken).ConfigureAwait(false);
-                await file.FlushAsync(cancellationToken).ConfigureAwait(false);
-                RandomAccess.FlushToDisk(file.SafeFileHandle);
-            }
+            await DraftStream.CreateAsync(draft, target.File, write, cancellationToken).ConfigureAwait(false);
 
             // The long part is done. A process that is suspended from here on blocks the next owner.
             foreach (string fence in FencesOf(target))
@@ -140,7 +142,9 @@ public static partial class FencedFile
                 throw new IOException(
                     $"A symbolic link has changed during the write, so {path} no longer leads to {target.File}. No file was replaced. Repeat the write."
                 );
-            Replace(target.File, draft, fences, token);
+            RaiseFences(target.File, fences, token);
+            await FileReplacement.MoveAsync(draft, target.File, cancellationToken).ConfigureAwait(false);
+            SyncReplacement(target.File);
         }
         finally
         {
@@ -162,21 +166,8 @@ public static partial class FencedFile
             .Distinct(StringComparer.Ordinal)
             .Order(StringComparer.Ordinal);
 
-    /// <summary>Creates a file with the rights of the one that it will replace.</summary>
-    private static FileStream CreateDraft(string draft, string path)
-    {
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (OperatingSystem.IsWindows() || !File.Exists(path))
-            return new FileStream(draft, options);
-        UnixFileMode mode = File.GetUnixFileMode(path);
-        options.UnixCreateMode = mode;
-        FileStream file = new(draft, options);
-        // The umask may have removed some.
-        File.SetUnixFileMode(file.SafeFileHandle, mode);
-        return file;
-    }
-
-    private static void Replace(string path, string draft, List<FileStream> fences, long token)
+    /// <summary>Stores the token durably, or throws if it is stale.</summary>
+    private static void RaiseFences(string path, List<FileStream> fences, long token)
     {
         long[] tokens = [.. fences.Select(ReadToken)];
         long last = tokens.Max();
@@ -191,14 +182,16 @@ public static partial class FencedFile
         long greatest = Math.Max(token, last);
         for (int i = 0; i < fences.Count; i++)
         {
-            if (tokens[i] == greatest)
+            // An accepted token is written even if it stands there: an earlier write may have failed to sync it.
+            if (token < last && tokens[i] == last)
                 continue;
+            // The name first, so that a fence with a token is known to have a durable name.
+            if (tokens[i] == 0)
+                DiskSync.Directory(Path.GetDirectoryName(fences[i].Name)!);
             fences[i].Position = 0;
             fences[i].Write(Encoding.ASCII.GetBytes(Digits(greatest)));
             // Before the file changes. Otherwise an earlier owner could replace it after a crash of the machine.
-            fences[i].Flush(flushToDisk: true);
-            if (tokens[i] == 0)
-                SyncDirectory(fences[i].Name);
+            DiskSync.All(fences[i]);
         }
 
         if (token < last)
@@ -206,17 +199,22 @@ public static partial class FencedFile
                 $"The file {path} was written with the token {last}, so a write with token {token} is refused: another owner has got the lock.",
                 token
             );
-        File.Move(draft, path, overwrite: true);
-        SyncDirectory(path);
     }
 
-    /// <summary>Makes new names durable. Windows cannot, but its file system has a journal for them.</summary>
-    private static void SyncDirectory(string path)
+    private static void SyncReplacement(string path)
     {
-        if (OperatingSystem.IsWindows())
-            return;
-        using PosixDirectory directory = new(Path.GetDirectoryName(path)!);
-        directory.Sync();
+        try
+        {
+            DiskSync.Directory(Path.GetDirectoryName(path)!);
+        }
+        catch (IOException e)
+        {
+            throw new IOException(
+                $"{path} has the new content, but a crash of the machine may bring back the old one. "
+                    + $"Repeat the write. {e.Message}",
+                e
+            );
+        }
     }
 
     /// <summary>Opens the file of the token, and locks it until it is closed.</summary>
@@ -229,7 +227,7 @@ public static partial class FencedFile
             {
                 return OpenLocked(path);
             }
-            catch (IOException e) when (IsInUse(e))
+            catch (IOException e) when (FileErrors.IsInUse(e))
             {
                 if (TimeProvider.System.GetElapsedTime(begun) > LongestWait)
                     throw new TimeoutException(
@@ -255,9 +253,6 @@ public static partial class FencedFile
             code
         );
     }
-
-    /// <summary>Whether another process has the file open: EAGAIN of Linux or macOS, or a sharing violation.</summary>
-    private static bool IsInUse(IOException error) => error.HResult is 11 or 35 or unchecked((int)0x80070020);
 
     /// <summary>Returns the token of the last write. 0 if there was none.</summary>
     private static long ReadToken(FileStream fence)
@@ -288,11 +283,22 @@ public static partial class FencedFile
             if (
                 rest.Length > TokenDigits
                 && rest[TokenDigits] == '.'
+                && IsRandomName(rest[(TokenDigits + 1)..])
                 && long.TryParse(rest[..TokenDigits], NumberStyles.None, CultureInfo.InvariantCulture, out long old)
                 && old < token
             )
                 File.Delete(left);
         }
+    }
+
+    /// <summary>Whether a text has the form of <see cref="Path.GetRandomFileName"/>.</summary>
+    private static bool IsRandomName(ReadOnlySpan<char> text)
+    {
+        const string Letters = "abcdefghijklmnopqrstuvwxyz012345";
+        return text.Length == 12
+            && text[8] == '.'
+            && text[..8].TrimStart(Letters).IsEmpty
+            && text[9..].TrimStart(Letters).IsEmpty;
     }
 
     /// <summary>A text of fixed length. So the next token replaces it in place, also if the machine crashes.</summary>
