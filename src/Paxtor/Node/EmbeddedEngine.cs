@@ -82,10 +82,9 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
             VoterStorage opened = VoterStorage.Open(
                 disk,
                 options,
-                VoterIdentity.Configured(settings.Name, settings.Voters)
+                VoterIdentity.Configured(settings.Name, settings.Voters),
+                identity => RequireFounder(settings, identity)
             );
-            if (settings.Voters.Count == 1 && opened.Identity.State == FormationState.Empty)
-                RequireFounder(settings, opened);
             EmbeddedEngine engine = new(settings, opened, failure, loggers);
             if (settings.DataDirectory is { } own)
             {
@@ -122,15 +121,16 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
     }
 
     /// <summary>Refuses the only voter of a cluster if it may not found one. It would wait for ever.</summary>
-    private static void RequireFounder(NodeSettings settings, VoterStorage opened)
+    private static void RequireFounder(NodeSettings settings, StoredIdentity identity)
     {
-        if ((settings.MayFound && !opened.Identity.OnlyJoins) || settings.Voters[0].Name != settings.Name)
+        if (settings.Voters.Count != 1 || identity.State != FormationState.Empty)
             return;
-        opened.Dispose();
+        if ((settings.MayFound && !identity.OnlyJoins) || settings.Voters[0].Name != settings.Name)
+            return;
         throw new PaxtorConfigurationException(
             $"Paxtor:Quorum is '{PaxtorOptions.SingleQuorum}' and Paxtor:DataDirectory '{settings.DataDirectory}' is empty, but this node may not found a cluster: "
                 + (
-                    opened.Identity.OnlyJoins
+                    identity.OnlyJoins
                         ? "the directory knows a cluster that goes on without it. Name the present voters in Paxtor:Quorum. For a new cluster, use another directory."
                         : "Paxtor:Found is false. If the data is lost, restore a backup ('paxtor restore'). If this is a new cluster, set Paxtor:Found to true."
                 )

@@ -35,6 +35,19 @@ public sealed class PrivateFilesTests : IDisposable
     }
 
     [Fact]
+    public async Task DataDirectoryOfANodeThatMayNotFound_StaysEmpty()
+    {
+        PaxtorOptions options = new()
+        {
+            Quorum = { PaxtorOptions.SingleQuorum },
+            DataDirectory = folder.Path,
+            Found = false,
+        };
+        await Assert.ThrowsAsync<PaxtorConfigurationException>(() => PaxtorNode.StartAsync(options));
+        Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
+    }
+
+    [Fact]
     public async Task DataDirectoryThatIsOpen_IsNarrowed_AndThatIsLogged()
     {
         File.SetUnixFileMode(folder.Path, Usual);
