@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Foundation.Files;
 
 namespace Paxtor.Cli.Demo;
 
@@ -81,7 +82,7 @@ internal sealed class DemoWorker(PaxtorOptions options, string file, int seed)
                         cancellationToken
                     )
                     .ConfigureAwait(false);
-                File.Move(beside, file, overwrite: true);
+                await FileReplacement.MoveAsync(beside, file, cancellationToken).ConfigureAwait(false);
                 DemoEvent.Write(DemoEventKind.Wrote, held.Token, count + 1);
                 DemoEvent.Write(DemoEventKind.Releasing, held.Token);
             }

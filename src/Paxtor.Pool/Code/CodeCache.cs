@@ -124,7 +124,7 @@ internal sealed class CodeCache
                     throw Changed(file);
             }
 
-            File.Move(temporary, path, overwrite: true);
+            await FileReplacement.MoveAsync(temporary, path, cancellationToken).ConfigureAwait(false);
         }
         catch
         {

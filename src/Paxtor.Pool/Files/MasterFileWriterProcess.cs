@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Files;
+
 namespace Paxtor.Pool.Files;
 
 /// <summary>
@@ -42,7 +44,7 @@ internal sealed class MasterFileWriterProcess(
                 target,
                 FileMode.Open,
                 FileAccess.Read,
-                FileShare.ReadWrite,
+                FileShare.ReadWrite | FileShare.Delete,
                 FileChunks.Bytes,
                 FileOptions.Asynchronous
             );
@@ -69,7 +71,7 @@ internal sealed class MasterFileWriterProcess(
         long length = file.Length;
         await file.DisposeAsync().ConfigureAwait(false);
         // Resolved again, because a link may have been created on the way meanwhile.
-        File.Move(temporary, root.Resolve(path), overwrite: true);
+        await FileReplacement.MoveAsync(temporary, root.Resolve(path), CancellationToken.None).ConfigureAwait(false);
         complete = true;
         context.Exit();
         return length;
