@@ -65,14 +65,14 @@ command -v dotnet >/dev/null 2>&1 || { echo "The .NET SDK 10 is needed: https://
 # What each of the tests calls, as COMMAND or COMMAND:PACKAGE of Debian.
 declare -A needs=(
     [Bugs]='patch'
-    [Cli]='etcd:etcd-server script:bsdutils'
+    [Cli]='etcd:etcd-server script:bsdutils strace'
     [Contexts]='postgres:postgresql'
     [Dashboard]='chromium etcd:etcd-server'
     [EntityFrameworkCore]='postgres:postgresql'
     [Etcd]='etcd:etcd-server etcdctl:etcd-client'
     [Formats]='postgres:postgresql'
     [Lint]='shellcheck node:nodejs npm'
-    [Paxtor]='busybox'
+    [Paxtor]='busybox strace'
     [Pool]='sshd:openssh-server ssh:openssh-client'
     [PostgreSql]='postgres:postgresql'
     [Quorum]='etcd:etcd-server'
