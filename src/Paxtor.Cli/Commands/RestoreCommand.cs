@@ -97,11 +97,11 @@ internal static class RestoreCommand
                                 $"  {Path.Combine(directory, voter.Name)} is the data directory of {voter.Name}"
                             )
                             .ConfigureAwait(false);
-                    if (tokens.Now < takenAt && tokens.Above == 0)
+                    if (tokens.Above == 0 && (tokens.Now < takenAt || tokens.IsAheadOfClock(tokensAbove)))
                         await Console
                             .Error.WriteLineAsync(
-                                "paxtor: warning: this machine's clock is behind the time of the backup, so an "
-                                    + "earlier restore may have given greater tokens. If there was one, restore "
+                                "paxtor: warning: this machine's clock is behind the time or the tokens of the backup, "
+                                    + "so an earlier restore may have given greater tokens. If there was one, restore "
                                     + "again with the right time, or with --above."
                             )
                             .ConfigureAwait(false);

@@ -68,11 +68,14 @@ internal sealed class MasterFileWriterProcess(
     public async ValueTask<long> CompleteAsync()
     {
         await file!.FlushAsync().ConfigureAwait(false);
+        DiskSync.All(file);
         long length = file.Length;
         await file.DisposeAsync().ConfigureAwait(false);
         // Resolved again, because a link may have been created on the way meanwhile.
-        await FileReplacement.MoveAsync(temporary, root.Resolve(path), CancellationToken.None).ConfigureAwait(false);
+        string target = root.Resolve(path);
+        await FileReplacement.MoveAsync(temporary, target, CancellationToken.None).ConfigureAwait(false);
         complete = true;
+        DiskSync.Directory(Path.GetDirectoryName(target)!);
         context.Exit();
         return length;
     }

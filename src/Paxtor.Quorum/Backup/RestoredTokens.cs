@@ -76,6 +76,9 @@ internal readonly record struct RestoredTokens(DateTimeOffset Now, long Above, b
         return first <= MaxFirst ? first - revision : throw new OverflowException();
     }
 
+    /// <summary>Whether a first token is ahead of the clock, which then cannot order this restore and others.</summary>
+    public bool IsAheadOfClock(long first) => first > Clock(Now + MaxJitter, HasSmallTokens && first < JsonLimit) + 1;
+
     private static long Clock(DateTimeOffset time, bool isSmall)
     {
         Int128 ticks = Math.Max(0, (time - Epoch).Ticks);

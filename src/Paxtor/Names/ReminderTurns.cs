@@ -18,6 +18,9 @@ internal sealed class ReminderTurns
     /// <summary>The reminders that must wait beyond their due time. An entry ends when its reminder changes.</summary>
     private readonly List<(ReminderRecord Reminder, long UntilMs)> paused = [];
 
+    /// <summary>The last reminder that has failed, with its first due time. Setting it again resets no pause.</summary>
+    private volatile ReminderRecord? failing;
+
     /// <summary>
     /// Whether the next process gets a due reminder before any call; null if this node has not had one. A call and a
     /// reminder may each end the process, so they take turns.
@@ -26,9 +29,27 @@ internal sealed class ReminderTurns
 
     public bool HasPaused => paused.Count > 0;
 
-    /// <summary>Returns the pause after a failure. It is as long as the reminder is late, so it doubles.</summary>
-    public static long PauseAfter(ReminderRecord reminder, long nowMs) =>
-        Math.Clamp(nowMs - reminder.DueMs, ShortestPauseMs, LongestPauseMs);
+    /// <summary>
+    /// Returns the pause after a failure. It is as long as the reminder is late, so it doubles. Thread-safe.
+    /// </summary>
+    public long PauseAfter(ReminderRecord reminder, long nowMs) =>
+        Math.Clamp(nowMs - LateSince(reminder), ShortestPauseMs, LongestPauseMs);
+
+    /// <summary>Holds back a reminder that has failed.</summary>
+    /// <param name="failed">The reminder as it was delivered.</param>
+    /// <param name="due">The reminder of that name now, which its handler may have set again.</param>
+    /// <param name="nowMs">The present time.</param>
+    public void Fail(ReminderRecord failed, ReminderRecord due, long nowMs)
+    {
+        Pause(due, nowMs + PauseAfter(failed, nowMs));
+        failing = failed with { DueMs = LateSince(failed) };
+    }
+
+    public void Succeed(string name)
+    {
+        if (failing?.Name == name)
+            failing = null;
+    }
 
     /// <summary>Holds a reminder back until a time; with <see cref="long.MaxValue"/>, until it is replaced.</summary>
     /// <returns>False if it was held back before.</returns>
@@ -61,6 +82,9 @@ internal sealed class ReminderTurns
 
         return next;
     }
+
+    private long LateSince(ReminderRecord reminder) =>
+        failing is { } last && last.Name == reminder.Name ? Math.Min(last.DueMs, reminder.DueMs) : reminder.DueMs;
 
     private long? PausedUntil(ReminderRecord reminder)
     {

@@ -35,6 +35,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
     /// <summary>The last reminder whose handler was called.</summary>
     private volatile ReminderRecord? begun;
+    private volatile bool hasThrown;
 
     /// <summary>Whether the first message of the process is a reminder, and that is not handled yet.</summary>
     private bool startsWithReminder;
@@ -286,8 +287,9 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
     private void OnFailed(Exception error)
     {
+        hasThrown = true;
         Host.Metrics.ReminderFailed();
-        TimeSpan pause = TimeSpan.FromMilliseconds(ReminderTurns.PauseAfter(begun!, NowMs));
+        TimeSpan pause = TimeSpan.FromMilliseconds(turns!.PauseAfter(begun!, NowMs));
         NameLogMessages.ReminderFailed(Host.Log, error, Key, begun!.Name, pause);
     }
 
@@ -318,6 +320,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
             await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
         }
 
+        Turns.Succeed(reminder.Name);
         delivered = null;
         startsWithReminder = false;
         TimeNextReminder();
@@ -347,8 +350,12 @@ internal sealed class StatefulName : HostedName, IStateOwner
         if (dueMs > nowMs && turns is not { HasPaused: true })
             return;
         // It has thrown, or could not be marked as handled.
-        if (begun is { } failed && IsSet(failed))
-            Turns.Pause(failed, nowMs + ReminderTurns.PauseAfter(failed, nowMs));
+        if (
+            begun is { } failed
+            && writer!.Record.Reminders.FirstOrDefault(r => r.Name == failed.Name && r.DueMs <= nowMs) is { } due
+            && (hasThrown || due == failed)
+        )
+            Turns.Fail(failed, due, nowMs);
         (ReminderRecord Reminder, long AtMs)? next = Turns.Next(writer!.Record, nowMs);
 
         // A process that does not get as far as its reminder is left to the waker, which pauses between its starts.

@@ -37,11 +37,10 @@ internal sealed record RunRecord(Schedule Schedule, DateTimeOffset Due)
 
     /// <summary>Whether a run has begun for a time, or may have before the one that is recorded.</summary>
     /// <remarks>
-    /// Only the last run is known. In a rolling upgrade from one <see cref="Schedule.At"/> to a later one, a node with
-    /// the old program must not take its time for one that never had a run.
+    /// Only the last run is known. After a rollback, or in a rolling upgrade from <see cref="Schedule.At"/> to another
+    /// schedule, a node with the old program must not take its time for one that never had a run.
     /// </remarks>
-    public bool MayHaveRunFor(DateTimeOffset time) =>
-        Begun >= time && (Due == time || (Due > time && Schedule.Once is not null));
+    public bool MayHaveRunFor(DateTimeOffset time) => Begun >= time;
 
     public byte[] Encode()
     {

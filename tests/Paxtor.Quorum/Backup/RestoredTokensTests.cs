@@ -113,6 +113,14 @@ public sealed class RestoredTokensTests
         }
     }
 
+    [Theory]
+    [MemberData(nameof(Backups))]
+    public void TokensAheadOfTheClock_AreRecognized(bool hasSmallTokens, long oldBase, long above)
+    {
+        RestoredTokens tokens = new(Now, above, hasSmallTokens) { TakenAt = Now.AddHours(-1) };
+        Assert.Equal(oldBase + above > 0, tokens.IsAheadOfClock(tokens.BaseOver(oldBase, 1_000) + 1_000));
+    }
+
     [Fact]
     public void TokensThatNoSessionAccepts_AreRefused() =>
         Assert.Throws<OverflowException>(static () => First(Now, 0, 1_000, above: long.MaxValue / 2));

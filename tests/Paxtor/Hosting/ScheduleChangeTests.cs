@@ -49,11 +49,13 @@ public sealed class ScheduleChangeTests
     }
 
     [Fact]
-    public void TimeBeforeTheLastRunOfARecurringSchedule_HasItsRun()
+    public void RollbackFromARecurringSchedule_DoesNotRepeatTheOneRun()
     {
         DateTimeOffset time = Now.AddHours(-1);
-        Assert.NotEmpty(RunAndStop(Schedule.Every(TimeSpan.FromSeconds(4))));
         Assert.Equal([time], RunAndStop(Schedule.At(time)));
+        Assert.NotEmpty(RunAndStop(Schedule.Every(TimeSpan.FromSeconds(4))));
+        Assert.Empty(RunAndStop(Schedule.At(time)));
+        Assert.True(log.Has("Warning: The singleton \"k\" (BackgroundService) does not run for"), log.ToString());
     }
 
     /// <summary>The new schedule has a time between the last run and the change.</summary>

@@ -49,6 +49,26 @@ public sealed class ReminderFaultTests : IDisposable
         Assert.Equal("good", Assert.Single(Stored().Value.Reminders).Name);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ReminderThatIsSetAgainAndThrows_BacksOff(bool atStart)
+    {
+        Start(6);
+        Set(("bad", Soon));
+        static ValueTask AgainAsync(ProcessContext context) => context.RemindAsync("bad", Schedule.In(TimeSpan.Zero));
+        if (atStart)
+            script.OnStart = AgainAsync;
+        script.OnReminder = async (e, _) =>
+        {
+            if (!atStart)
+                await AgainAsync(e.Context);
+            throw new IOException("no mail");
+        };
+        RunFor(60);
+        Assert.InRange(Got("bad").Count, 4, 20);
+    }
+
     [Fact]
     public void ReminderWhoseSaveFails_DoesNotHoldUpTheOthers()
     {
