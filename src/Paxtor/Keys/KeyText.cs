@@ -7,6 +7,10 @@ using System.Text.Unicode;
 namespace Paxtor;
 
 /// <summary>Writes the text of a key, and checks canonical bytes. <see cref="KeyTextParser"/> reads the text.</summary>
+/// <remarks>
+/// The text of a key never changes: it is the primary key in PostgreSQL and in the state stores of applications. What
+/// prints it for people passes it through <see cref="Foundation.Text.VisibleText"/>.
+/// </remarks>
 internal static class KeyText
 {
     public static LockKey Parse(string text) => new KeyTextParser(text).ParseAll();
@@ -116,12 +120,14 @@ internal static class KeyText
     /// <summary>Returns the parts of a valid key that is a tuple, each as a key. Null for other keys.</summary>
     public static LockKey[]? Parts(ReadOnlySpan<byte> encoded) => Parts(encoded, KeyKind.Tuple);
 
-    /// <summary>Returns the parts of a valid key of a kind, tuple or list. Null for keys of other kinds.</summary>
+    /// <summary>Returns the parts of a valid key of a kind: tuple, list or record. Null for other keys.</summary>
     public static LockKey[]? Parts(ReadOnlySpan<byte> encoded, KeyKind kind)
     {
         if ((KeyKind)encoded[0] != kind)
             return null;
         int at = 1;
+        if (kind == KeyKind.Record)
+            Take(encoded, ref at, Count(encoded, ref at));
         LockKey[] parts = new LockKey[Count(encoded, ref at)];
         for (int i = 0; i < parts.Length; i++)
         {

@@ -1,24 +1,35 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor;
 
 /// <summary>Reads the text of a key as <see cref="KeyText"/> writes it, by recursive descent.</summary>
 internal struct KeyTextParser(string text)
 {
+    /// <summary>More than the text of any key. A longer number would take minutes to read.</summary>
+    private const int MaxLength = 8 * KeyWriter.HardLimitBytes;
+
+    /// <summary>How much of the text an error repeats.</summary>
+    private const int ShownLength = 200;
+
     private int at;
     private KeyWriter writer = new();
 
+    private readonly string Shown => VisibleText.Line(text.Length > ShownLength ? $"{text[..ShownLength]}…" : text);
+
     public LockKey ParseAll()
     {
+        if (text.Length > MaxLength)
+            throw Wrong($"at most {MaxLength} characters");
         try
         {
             Value(0);
         }
         catch (Exception e) when (e is ArgumentException or OverflowException)
         {
-            throw new FormatException($"'{text}' is not the text of a key: {e.Message}", e);
+            throw new FormatException($"'{Shown}' is not the text of a key: {e.Message}", e);
         }
 
         Spaces();
@@ -236,5 +247,5 @@ internal struct KeyTextParser(string text)
     }
 
     private readonly FormatException Wrong(string expected) =>
-        new($"'{text}' is not the text of a key: expected {expected} at position {at}.");
+        new($"'{Shown}' is not the text of a key: expected {expected} at position {at}.");
 }
