@@ -1,13 +1,15 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor;
 
 /// <summary>The base of the exceptions that report a problem of the cluster, not a wrong argument.</summary>
 public abstract class PaxtorException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What happened.</param>
+    /// <param name="message">What happened. Invisible characters, such as those of a key, are escaped.</param>
     /// <param name="innerException">The cause, if it is known.</param>
     protected PaxtorException(string message, Exception? innerException = null)
-        : base(message, innerException) { }
+        : base(message is null ? null : VisibleText.Lines(message), innerException) { }
 
     /// <summary>
     /// Makes an exception with the same content. Each caller that waits for a shared result gets its own exception.

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Locks;
 using Paxtor.Loop;
+using Paxtor.Node;
 using Paxtor.State;
 
 namespace Paxtor.Hosting;
@@ -32,7 +33,10 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     {
         this.registration = registration;
         this.services = services;
-        log = (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger("Paxtor.Singletons");
+        log = VisibleLogger.Create(
+            services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance,
+            "Paxtor.Singletons"
+        );
         work = new ServiceWork(registration, services.GetRequiredService<IServiceScopeFactory>(), log);
         // The node is made before this object, so that the container disposes it later.
         Node = services.GetKeyedService<HostedNode>(registration.Cluster)?.Node

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor;
 using Paxtor.Hosting;
+using Paxtor.Node;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -64,6 +65,6 @@ public static class SupervisorServiceCollectionExtensions
             make,
             s.GetRequiredKeyedService<HostedNode>(cluster ?? Options.Options.DefaultName).ProcessesFor(null),
             s.GetService<IHostApplicationLifetime>(),
-            (s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger("Paxtor.Processes")
+            VisibleLogger.Create(s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance, "Paxtor.Processes")
         ));
 }

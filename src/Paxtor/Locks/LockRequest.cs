@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Locks;
 
@@ -279,9 +280,12 @@ internal abstract class LockRequest : LoopItem
 
     private TimeoutException TimedOut() =>
         service.Store.HasQuorum && (isSeenHeld || Acquisition is not { IsWithoutQuorum: true })
-            ? new TimeoutException($"The lock {Key} was not acquired within {Options.Timeout}.")
+            ? new TimeoutException(
+                $"The lock {VisibleText.Line(Key.ToString())} was not acquired within {Options.Timeout}."
+            )
             : new TimeoutException(
-                $"The lock {Key} was not acquired within {Options.Timeout}: there is no quorum.",
+                $"The lock {VisibleText.Line(Key.ToString())} was not acquired within {Options.Timeout}: "
+                    + "there is no quorum.",
                 WithoutQuorum()
             );
 

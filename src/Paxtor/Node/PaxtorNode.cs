@@ -307,7 +307,7 @@ public sealed class PaxtorNode : IAsyncDisposable
 /// </summary>
 internal sealed class GuardedLoggerFactory(ILoggerFactory inner) : ILoggerFactory
 {
-    public ILogger CreateLogger(string categoryName) => new GuardedLogger(inner.CreateLogger(categoryName));
+    public ILogger CreateLogger(string categoryName) => new GuardedLogger(VisibleLogger.Create(inner, categoryName));
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
