@@ -151,7 +151,7 @@ internal static class SettingNames
     /// Returns how many letters must be inserted, deleted or replaced to turn one text into the other (Levenshtein
     /// distance).
     /// </summary>
-    private static int Distance(string a, string b)
+    internal static int Distance(string a, string b)
     {
         int[] row = [.. Enumerable.Range(0, b.Length + 1)];
         for (int i = 1; i <= a.Length; i++)
