@@ -15,7 +15,7 @@ internal static class ExitCodes
     /// <summary>The command line is wrong.</summary>
     public const int Usage = 64;
 
-    /// <summary>The cluster refuses a change, such as one of its voters or a state that is too large.</summary>
+    /// <summary>The cluster refuses a change, such as a state that is too large; or data cannot be read.</summary>
     public const int Refused = 65;
 
     /// <summary>There is no such name, state or pool.</summary>
@@ -27,7 +27,7 @@ internal static class ExitCodes
     /// </summary>
     public const int NoQuorum = 69;
 
-    /// <summary>The node ended because of an error that it must not survive, such as a failing disk.</summary>
+    /// <summary>A file or the output cannot be written, or the node ended because of such an error.</summary>
     public const int Fatal = 74;
 
     /// <summary>

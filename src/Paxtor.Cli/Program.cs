@@ -28,5 +28,24 @@ InvocationConfiguration invocation = new()
 {
     ProcessTerminationTimeout = guards ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(10),
 };
+
+// The other commands print their progress, or the output of other programs.
+if (
+    args
+    is [
+        "state"
+        or "names"
+        or "whereis"
+        or "locks"
+        or "status"
+        or "quorum"
+        or "tokens"
+        or "secret"
+        or "backup"
+        or "restore",
+        ..,
+    ]
+)
+    StandardOutput.Bytes.Install();
 int code = await parsed.InvokeAsync(invocation).ConfigureAwait(false);
-return parsed.Errors.Count > 0 ? ExitCodes.Usage : code;
+return parsed.Errors.Count > 0 ? ExitCodes.Usage : StandardOutput.Bytes.ExitCodeFor(code);

@@ -177,7 +177,10 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
     private async Task<object> ReadServicesAsync(CancellationToken cancellationToken)
     {
         List<object> services = [];
-        await foreach (StateInfo info in node.Admin.States.ListSingletonsAsync(cancellationToken).ConfigureAwait(false))
+        SkippedRecords skipped = new();
+        await foreach (
+            StateInfo info in node.Admin.States.ListSingletonsAsync(skipped, cancellationToken).ConfigureAwait(false)
+        )
         {
             if (info.Run is { } run)
                 services.Add(
@@ -193,6 +196,13 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
                 );
         }
 
+        services.AddRange(
+            skipped.All.Select(static s => new
+            {
+                key = StateAddress.Read(s.Key)?.Key.ToString() ?? s.Key.ToString(),
+                problem = s.Reason,
+            })
+        );
         return services;
     }
 

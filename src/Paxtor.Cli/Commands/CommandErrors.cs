@@ -1,3 +1,4 @@
+using Paxtor.Coordination;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Commands;
@@ -20,20 +21,15 @@ internal static class CommandErrors
             string hint = e.Message.Contains("Paxtor:", StringComparison.Ordinal)
                 ? " On the command line, settings are options: see --help."
                 : "";
-            await Console.Error.WriteLineAsync($"paxtor: {e.Message}{hint}").ConfigureAwait(false);
-            return ExitCodes.Configuration;
+            return Output.Fail(ExitCodes.Configuration, $"{e.Message}{hint}");
         }
         catch (QuorumUnavailableException e)
         {
-            await Console
-                .Error.WriteLineAsync($"paxtor: {e.Message} See which voters can be reached: paxtor status")
-                .ConfigureAwait(false);
-            return ExitCodes.NoQuorum;
+            return Output.Fail(ExitCodes.NoQuorum, $"{e.Message} See which voters can be reached: paxtor status");
         }
         catch (AccessDeniedException e)
         {
-            await Console.Error.WriteLineAsync($"paxtor: {e.Message}").ConfigureAwait(false);
-            return ExitCodes.Denied;
+            return Output.Fail(ExitCodes.Denied, e.Message);
         }
         catch (Exception e)
             when (e
@@ -42,15 +38,14 @@ internal static class CommandErrors
                         or ForeignValueException
                         or NodeUnreachableException
                         or ContractException
+                        or InvalidStoreRequestException
             )
         {
-            await Console.Error.WriteLineAsync($"paxtor: {e.Message}").ConfigureAwait(false);
-            return ExitCodes.Refused;
+            return Output.Fail(ExitCodes.Refused, e.Message);
         }
         catch (TimeoutException e)
         {
-            await Console.Error.WriteLineAsync($"paxtor: {e.Message}").ConfigureAwait(false);
-            return ExitCodes.Busy;
+            return Output.Fail(ExitCodes.Busy, e.Message);
         }
         catch (OperationCanceledException)
         {

@@ -3,6 +3,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Running;
 using Paxtor.Locks;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
@@ -34,11 +35,20 @@ internal static class LockCommand
           paxtor lock nightly-report --engine etcd --endpoints https://10.0.0.1:2379 -- ./report.sh
         """;
 
+    /// <summary>
+    /// How long the command waits for <see cref="WarnOfTwinAsync"/>, which reads while the lock is requested.
+    /// </summary>
+    private static readonly TimeSpan MaxWarningDelay = TimeSpan.FromMilliseconds(200);
+
     public static Command Create()
     {
         ClusterOptions cluster = new();
         EngineOptions engine = new();
-        Argument<string> key = new("key") { Description = "The key of the lock, a text.", HelpName = "KEY" };
+        Argument<string> key = new("key")
+        {
+            Description = "The key of the lock. It is always a text, even 42.",
+            HelpName = "KEY",
+        };
         Argument<string[]> command = new(CommandWords.Name)
         {
             Description = "The command and its arguments, after '--'.",
@@ -119,39 +129,43 @@ internal static class LockCommand
         await using (started.ConfigureAwait(false))
         {
             LockResult answer;
+            Task warned;
             try
             {
                 Task<LockResult> asked = started.Locks.LockAsync(key, options, cancellationToken);
+                warned = WarnOfTwinAsync(started, key);
                 // A node that cannot go on may never reply.
                 if (await Task.WhenAny(asked, fatal.Task).ConfigureAwait(false) == fatal.Task)
-                    return await EndAsync(
-                            ExitCodes.Fatal,
-                            $"the node ends: {(await fatal.Task.ConfigureAwait(false)).Message}"
-                        )
-                        .ConfigureAwait(false);
+                    return Output.Fail(
+                        ExitCodes.Fatal,
+                        $"the node ends: {(await fatal.Task.ConfigureAwait(false)).Message}"
+                    );
                 answer = await asked.ConfigureAwait(false);
             }
             catch (TimeoutException)
             {
-                return await EndAsync(
-                        ExitCodes.Busy,
-                        $"'{key}' could not be locked within {options.Timeout!.Value.TotalSeconds.ToString(CultureInfo.InvariantCulture)} s"
-                    )
-                    .ConfigureAwait(false);
+                return Output.Fail(
+                    ExitCodes.Busy,
+                    $"'{key}' could not be locked within "
+                        + $"{options.Timeout!.Value.TotalSeconds.ToString(CultureInfo.InvariantCulture)} s"
+                );
             }
             catch (QuorumUnavailableException e)
             {
-                return await EndAsync(ExitCodes.NoQuorum, e.Message).ConfigureAwait(false);
+                return Output.Fail(ExitCodes.NoQuorum, e.Message);
             }
             catch (ArgumentException e)
             {
-                return await EndAsync(ExitCodes.Usage, e.Message).ConfigureAwait(false);
+                return Output.Fail(ExitCodes.Usage, e.Message);
             }
 
             if (answer.Status == LockStatus.NoQuorum)
                 return ExitCodes.NoQuorum;
+            await warned
+                .WaitAsync(MaxWarningDelay, TimeProvider.System, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!answer.IsAcquired)
-                return await EndAsync(ExitCodes.Busy, $"'{key}' is held by {answer.Holder}").ConfigureAwait(false);
+                return Output.Fail(ExitCodes.Busy, $"'{key}' is held by {answer.Holder}");
             LockHandle held = answer.Handle;
             await using (held.ConfigureAwait(false))
             {
@@ -173,15 +187,28 @@ internal static class LockCommand
                     : guard.RunAsync(command, environment, (LockHold)held, grace, fatal.Task, cancellationToken);
                 int code = await run.ConfigureAwait(false);
                 if (code == ExitCodes.LockLost)
-                    await EndAsync(code, $"'{key}' was lost; the command was ended").ConfigureAwait(false);
+                    Output.Fail(code, $"'{key}' was lost; the command was ended");
                 return code;
             }
         }
     }
 
-    private static async Task<int> EndAsync(int code, string message)
+    /// <summary>
+    /// Warns if an application holds the lock of a value that looks like the text, such as 42 for "42".
+    /// </summary>
+    private static async Task WarnOfTwinAsync(PaxtorNode node, string key)
     {
-        await Console.Error.WriteLineAsync($"paxtor: {message}").ConfigureAwait(false);
-        return code;
+        try
+        {
+            if (await KeySearch.TwinAsync(node.Admin.Keys, KeyScope.Locks, key).ConfigureAwait(false) is { } twin)
+                Output.Warn(
+                    $"locking the text {LockKey.From(key)}. That does not exclude the owner of {twin}, "
+                        + "which is another lock."
+                );
+        }
+        catch (PaxtorException)
+        {
+            // The request for the lock has the same problem, and reports it as --no-quorum says.
+        }
     }
 }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Text;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
@@ -14,7 +16,8 @@ internal static class LocksCommand
         With KEY, shows only that lock. KEY is a text, as for 'paxtor lock'. Use --value for any other key, as it is
         shown: 42, ("order", 42), guid(…).
 
-        Exit codes: 0 listed, also if there is none; 64 wrong usage; 69 no quorum; 78 wrong configuration.
+        Exit codes: 0 listed, also if there is none; 64 wrong usage; 65 records cannot be read, and are left out; 69 no
+        quorum; 78 wrong configuration.
 
         Examples:
           paxtor locks --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
@@ -88,22 +91,13 @@ internal static class LocksCommand
             (parsed, cancellationToken) =>
                 CommandErrors.RunAsync(async () =>
                 {
-                    LockKey? one;
-                    try
+                    GivenKey? given = null;
+                    string[] words = parsed.GetValue(key) is { } text ? [text] : [];
+                    if (words.Length > 0 || parsed.GetValue(value) is not null)
                     {
-                        one =
-                            parsed.GetValue(key) is { } text ? (LockKey?)LockKey.From(text)
-                            : parsed.GetValue(value) is { } shown ? (LockKey?)LockKey.Parse(shown)
-                            : null;
-                    }
-                    catch (FormatException e)
-                    {
-                        await Console
-                            .Error.WriteLineAsync(
-                                $"paxtor: --value: {e.Message} A text is in quotation marks: --value '\"orders\"'."
-                            )
-                            .ConfigureAwait(false);
-                        return ExitCodes.Usage;
+                        given = KeyArgument.Read(words, parsed.GetValue(value));
+                        if (given is null)
+                            return ExitCodes.Usage;
                     }
 
                     using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
@@ -114,20 +108,21 @@ internal static class LocksCommand
                         .ConfigureAwait(false);
                     await using (node.ConfigureAwait(false))
                     {
-                        List<LockQueue> locks = await ReadAsync(node, one, parsed.GetValue(prefix), cancellationToken)
-                            .ConfigureAwait(false);
+                        SkippedRecords skipped = new();
+                        List<LockQueue> locks = given is { } one
+                            ? await FindAsync(node, one, cancellationToken).ConfigureAwait(false)
+                            : await ListAsync(node, parsed.GetValue(prefix), skipped, cancellationToken)
+                                .ConfigureAwait(false);
                         LocksView view = new(locks, TimeProvider.System.GetUtcNow());
                         if (parsed.GetValue(json))
                             Output.Json(parsed.GetValue(graph) ? view.GraphAsJson() : view.TableAsJson());
                         else if (parsed.GetValue(graph))
-                            await Console.Out.WriteAsync(view.Graph()).ConfigureAwait(false);
-                        else if (locks.Count == 0)
-                            await Console
-                                .Out.WriteLineAsync(one is { } free ? $"{free} is not held." : "No lock is held.")
-                                .ConfigureAwait(false);
-                        else
+                            Output.Line(view.Graph().TrimEnd());
+                        else if (locks.Count > 0)
                             Output.Table(view.Table());
-                        return ExitCodes.Ok;
+                        else if (skipped.All.Count == 0)
+                            Output.Line(given is { } free ? $"{free.Key} is not held." : "No lock is held.");
+                        return Unreadable.Report(skipped);
                     }
                 })
         );
@@ -147,8 +142,17 @@ internal static class LocksCommand
         key.AddTo(command);
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
-            if (await key.ReadAsync(parsed).ConfigureAwait(false) is not { } name)
+            if (key.Read(parsed) is not { Key: var name } given)
                 return ExitCodes.Usage;
+            KeySearch search = await KeySearch
+                .RunAsync(node.Admin.Keys, KeyScope.Locks, given, cancellationToken)
+                .ConfigureAwait(false);
+            if (!search.Exists)
+                return Output.Fail(
+                    ExitCodes.Absent,
+                    search.Absent($"no process holds {name}.", "See which locks are held: paxtor locks")
+                );
+            search.Take();
             long? one = parsed.GetValue(token);
             int released = 0;
             foreach (
@@ -168,52 +172,70 @@ internal static class LocksCommand
                 if (!isReleased)
                     continue;
                 released++;
-                await Console
-                    .Out.WriteLineAsync(
-                        entry.IsHolder
-                            ? $"Released: {entry.Pid} has lost {name}."
-                            : $"Removed: {entry.Pid} does not wait for {name} any more."
-                    )
-                    .ConfigureAwait(false);
+                Output.Line(
+                    entry.IsHolder
+                        ? $"Released: {entry.Pid} has lost {name}."
+                        : $"Removed: {entry.Pid} does not wait for {name} any more."
+                );
             }
 
             if (released > 0)
                 return ExitCodes.Ok;
-            await Console
-                .Error.WriteLineAsync(
-                    one is null
-                        ? $"paxtor: no process holds {name}. See which locks are held: paxtor locks"
-                        : $"paxtor: {name} has no owner or waiter with the token {one}. See which there are: paxtor locks"
-                )
-                .ConfigureAwait(false);
-            return ExitCodes.Absent;
+            return Output.Fail(
+                ExitCodes.Absent,
+                one is null
+                    ? $"no process holds {name}. See which locks are held: paxtor locks"
+                    : $"{name} has no owner or waiter with the token {one}. See which there are: paxtor locks"
+            );
         });
         return command;
     }
 
-    private static async Task<List<LockQueue>> ReadAsync(
+    /// <summary>
+    /// Reads one lock. A text stays a text, because scripts ask for the lock that <c>paxtor lock</c> takes.
+    /// </summary>
+    private static async Task<List<LockQueue>> FindAsync(
         PaxtorNode node,
-        LockKey? one,
+        GivenKey given,
+        CancellationToken cancellationToken
+    )
+    {
+        KeySearch search = await KeySearch
+            .RunAsync(node.Admin.Keys, KeyScope.Locks, given, cancellationToken)
+            .ConfigureAwait(false);
+        if (search.HasSimilar)
+            Output.Warn($"showing {given.Key}.{search.Hint}");
+        return
+            search.Exists
+            && await node.Locks.GetQueueAsync(given.Key, cancellationToken).ConfigureAwait(false)
+                is { Count: > 0 } queue
+            ? [new LockQueue(given.Key, queue)]
+            : [];
+    }
+
+    private static async Task<List<LockQueue>> ListAsync(
+        PaxtorNode node,
         string? prefix,
+        SkippedRecords skipped,
         CancellationToken cancellationToken
     )
     {
         List<LockQueue> locks = [];
-        if (one is { } key)
+        await foreach (
+            LockQueue queue in node.Admin.Keys.ListLocksAsync(skipped, cancellationToken).ConfigureAwait(false)
+        )
         {
-            if (await node.Locks.GetQueueAsync(key, cancellationToken).ConfigureAwait(false) is { Count: > 0 } queue)
-                locks.Add(new LockQueue(key, queue));
-            return locks;
-        }
-
-        await foreach (LockQueue queue in node.ListLocksAsync(cancellationToken).ConfigureAwait(false))
-        {
-            if (prefix is null || Shown(queue.Key).StartsWith(prefix, StringComparison.Ordinal))
+            if (prefix is null || BeginsWith(queue.Key, prefix))
                 locks.Add(queue);
         }
 
         return [.. locks.OrderBy(static l => l.Key.ToString(), StringComparer.Ordinal)];
     }
 
-    private static string Shown(LockKey key) => key.ToString().TrimStart('"', '\'', '(', '[');
+    private static bool BeginsWith(LockKey key, string prefix)
+    {
+        string text = key.ToString().TrimStart('"', '\'', '(', '[');
+        return text.StartsWith(prefix, StringComparison.Ordinal)
+            || VisibleText.Line(text).StartsWith(prefix, StringComparison.Ordinal);
+    }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
@@ -12,7 +13,8 @@ internal static class NamesCommand
         Each line has the key, the pid, the class, the kind, the fencing token, the time since when the process runs,
         and the number of its restarts.
 
-        Exit codes: 0 listed, also if there is none; 64 wrong usage; 69 no quorum; 78 wrong configuration.
+        Exit codes: 0 listed, also if there is none; 64 wrong usage; 65 records cannot be read, and are left out; 69 no
+        quorum; 78 wrong configuration.
 
         Examples:
           paxtor names --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
@@ -62,6 +64,8 @@ internal static class NamesCommand
         Exit codes: 0 shown; 64 wrong usage; 66 no process has the name; 69 no quorum; 78 wrong configuration.
         """;
 
+    private const string Listed = "See which there are: paxtor names";
+
     public static Command Create()
     {
         Option<bool> json = Output.JsonOption();
@@ -69,14 +73,17 @@ internal static class NamesCommand
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
             List<NameInfo> names = [];
-            await foreach (NameInfo name in node.Names.ListAsync(cancellationToken).ConfigureAwait(false))
+            SkippedRecords skipped = new();
+            await foreach (
+                NameInfo name in node.Admin.Keys.ListNamesAsync(skipped, cancellationToken).ConfigureAwait(false)
+            )
                 names.Add(name);
             names.Sort(static (a, b) => string.CompareOrdinal(a.Key.ToString(), b.Key.ToString()));
             if (parsed.GetValue(json))
                 Output.Json(names.Select(View));
-            else
+            else if (names.Count > 0 || skipped.All.Count == 0)
                 Print(names);
-            return ExitCodes.Ok;
+            return Unreadable.Report(skipped);
         });
         command.Add(CreateRemove());
         command.Add(CreateForNode("move", MoveDescription, async (node, name, cancellationToken) =>
@@ -128,7 +135,7 @@ internal static class NamesCommand
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
             string done = await action(node, parsed.GetValue(target)!, cancellationToken).ConfigureAwait(false);
-            await Console.Out.WriteLineAsync(done).ConfigureAwait(false);
+            Output.Line(done);
             return ExitCodes.Ok;
         });
         return command;
@@ -141,21 +148,17 @@ internal static class NamesCommand
         key.AddTo(command);
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
-            if (await key.ReadAsync(parsed).ConfigureAwait(false) is not { } name)
+            if (key.Read(parsed) is not { } given)
                 return ExitCodes.Usage;
+            KeySearch search = await SearchAsync(node, given, cancellationToken).ConfigureAwait(false);
+            LockKey name = search.HasSimilar ? search.Take() : given.Key;
             // Read from the store, because the process's node may be unreachable from here.
             if (
                 await node.NameService.Public.HolderAsync(name, null, cancellationToken).ConfigureAwait(false)
                 is not { } pid
             )
-            {
-                await Console
-                    .Error.WriteLineAsync($"paxtor: no process has the name {name}. See which there are: paxtor names")
-                    .ConfigureAwait(false);
-                return ExitCodes.Absent;
-            }
-
-            await Console.Out.WriteLineAsync(pid.ToString()).ConfigureAwait(false);
+                return Output.Fail(ExitCodes.Absent, search.Absent($"no process has the name {name}.", Listed));
+            Output.Line(pid.ToString());
             return ExitCodes.Ok;
         });
         return command;
@@ -168,23 +171,27 @@ internal static class NamesCommand
         key.AddTo(command);
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
-            if (await key.ReadAsync(parsed).ConfigureAwait(false) is not { } name)
+            if (key.Read(parsed) is not { Key: var name } given)
                 return ExitCodes.Usage;
-            if (await node.Names.RemoveAsync(name, cancellationToken).ConfigureAwait(false))
+            KeySearch search = await SearchAsync(node, given, cancellationToken).ConfigureAwait(false);
+            string absent = $"there is no permanent name {name}.";
+            if (search.Exists && await node.Names.RemoveAsync(search.Take(), cancellationToken).ConfigureAwait(false))
                 return ExitCodes.Ok;
-            string remedy = await node
-                .NameService.Public.HolderAsync(name, NameRestart.Temporary, cancellationToken)
-                .ConfigureAwait(false)
-                is { } pid
-                ? $" It is the temporary name of {pid}, which is free again when that process ends."
-                : " See which there are: paxtor names";
-            await Console
-                .Error.WriteLineAsync($"paxtor: there is no permanent name {name}.{remedy}")
-                .ConfigureAwait(false);
-            return ExitCodes.Absent;
+            return Output.Fail(
+                ExitCodes.Absent,
+                await node
+                    .NameService.Public.HolderAsync(name, NameRestart.Temporary, cancellationToken)
+                    .ConfigureAwait(false)
+                    is { } pid
+                    ? $"{absent} It is the temporary name of {pid}, which is free again when that process ends."
+                    : search.Absent(absent, Listed)
+            );
         });
         return command;
     }
+
+    private static Task<KeySearch> SearchAsync(PaxtorNode node, GivenKey given, CancellationToken cancellationToken) =>
+        KeySearch.RunAsync(node.Admin.Keys, KeyScope.Names, given, cancellationToken);
 
     private static object View(NameInfo name) =>
         new

@@ -2,12 +2,20 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 
-/// <summary>Prints the results of commands: tables for people, JSON for programs.</summary>
+/// <summary>
+/// Prints the results of commands: tables for people, JSON for programs. Invisible characters are escaped.
+/// </summary>
 internal static class Output
 {
+    /// <summary>
+    /// The widest cell that a column is padded for. A longer one is printed whole, and shifts only its own row.
+    /// </summary>
+    public const int MaxColumnWidth = 64;
+
     public static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
@@ -18,7 +26,23 @@ internal static class Output
     /// <summary>Creates the option for output as JSON.</summary>
     public static Option<bool> JsonOption() => new("--json") { Description = "Print JSON, for programs." };
 
-    public static void Json(object value) => Console.Out.WriteLine(JsonSerializer.Serialize(value, Format));
+    public static void Json(object value) => Line(JsonSerializer.Serialize(value, Format));
+
+    /// <summary>Prints a text and a line break to the standard output.</summary>
+    public static void Line(string text) => Console.Out.WriteLine(VisibleText.Lines(text));
+
+    /// <summary>Prints a message to standard error.</summary>
+    public static void Warn(string message) => Console.Error.WriteLine($"paxtor: {VisibleText.Lines(message)}");
+
+    /// <summary>Prints an error, and returns the exit code.</summary>
+    public static int Fail(int exitCode, string message)
+    {
+        Warn(message);
+        return exitCode;
+    }
+
+    /// <summary>Cuts a part of the input that a message repeats.</summary>
+    public static string Shorten(string text) => text.Length > 500 ? $"{text[..500]}…" : text;
 
     /// <summary>Prints rows in aligned columns. The first row is the heading.</summary>
     public static void Table(IReadOnlyList<string[]> rows) => Console.Out.Write(Aligned(rows));
@@ -26,11 +50,12 @@ internal static class Output
     /// <summary>Returns rows in aligned columns. The first row is the heading.</summary>
     public static string Aligned(IReadOnlyList<string[]> rows)
     {
+        rows = [.. rows.Select(static row => Array.ConvertAll(row, VisibleText.Line))];
         int[] widths = new int[rows.Max(static r => r.Length)];
         foreach (string[] row in rows)
         {
             for (int i = 0; i < row.Length; i++)
-                widths[i] = Math.Max(widths[i], row[i].Length);
+                widths[i] = Math.Max(widths[i], row[i].Length > MaxColumnWidth ? 0 : row[i].Length);
         }
 
         StringBuilder text = new();

@@ -43,7 +43,7 @@ internal static class QuorumCommand
         if (json)
             Output.Json(status);
         else
-            Console.Out.Write(Describe(status));
+            Output.Line(Describe(status).TrimEnd());
     }
 
     /// <summary>Returns the members as a table, with what an operator should know.</summary>

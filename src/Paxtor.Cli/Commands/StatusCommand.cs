@@ -117,7 +117,7 @@ internal static class StatusCommand
     private static void Print(ClusterView view, bool isEmbedded)
     {
         string id = view.ClusterId is { } known ? $", id {known}" : "";
-        Console.Out.WriteLine(
+        Output.Line(
             view.HasQuorum
                 ? string.Create(
                     CultureInfo.InvariantCulture,
@@ -176,7 +176,7 @@ internal static class StatusCommand
 
         Output.Table(rows);
         foreach (PaxtorVoterStatus v in view.Voters.Where(static v => v.Problem is not null))
-            Console.Out.WriteLine($"{v.Name}: {v.Problem}");
+            Output.Line($"{v.Name}: {v.Problem}");
         if (view.Voters.Any(static v => !v.IsReached))
             Console.Out.WriteLine(
                 "Not reached: the voter does not run, has another address or secret, or a firewall blocks it. Use --log Information for more."

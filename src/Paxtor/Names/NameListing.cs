@@ -18,9 +18,9 @@ internal static class NameListing
     /// <summary>The number of claims that are read in one transaction.</summary>
     private const int PartKeys = 100;
 
-    /// <summary>Reads a page, beginning at a key. Records that cannot be read are logged and skipped.</summary>
+    /// <summary>Reads a page, beginning at a key. Records that cannot be read are reported and skipped.</summary>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
-    public static async ValueTask<Page> ReadAsync(ICoordinationStore store, StoreKey from, ForeignRecordLog foreign)
+    public static async ValueTask<Page> ReadAsync(ICoordinationStore store, StoreKey from, IForeignRecords foreign)
     {
         KeyRange all = KeyRange.Prefix(NameKeys.All);
         StorePage page = await StorePage

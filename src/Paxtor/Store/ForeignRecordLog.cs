@@ -8,7 +8,7 @@ namespace Paxtor.Store;
 /// <summary>
 /// Logs records of the store that cannot be read and are skipped. At most one line in 10 s. On the loop.
 /// </summary>
-internal sealed partial class ForeignRecordLog(EventLoop loop, ILogger log)
+internal sealed partial class ForeignRecordLog(EventLoop loop, ILogger log) : IForeignRecords
 {
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
 

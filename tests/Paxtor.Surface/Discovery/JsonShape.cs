@@ -68,7 +68,11 @@ internal sealed class JsonShape(JsonSerializerOptions original) : JsonConverterF
 
     private static string KindOf(JsonTypeInfo info)
     {
-        if (info.Type == typeof(object) || info.Type == typeof(JsonElement))
+        if (
+            info.Type == typeof(object)
+            || info.Type == typeof(JsonElement)
+            || info.Type == typeof(Cli.Commands.StateJson)
+        )
             return "any";
         object sample =
             info.Type == typeof(string) ? ""

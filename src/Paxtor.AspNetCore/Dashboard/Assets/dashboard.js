@@ -365,9 +365,10 @@ function withLinks(text) {
 }
 
 function drawServices() {
-  const { services } = state;
+  const services = state.services?.filter((service) => !service.problem);
   return [
     h('h1', null, 'Schedules'),
+    unreadable((state.services?.length ?? 0) - (services?.length ?? 0), 'state'),
     !services ? h('p', { class: 'soft' }, unknown()) : services.length === 0
       ? empty('No service has a schedule',
         'Add one with ', h('code', null, 'AddClusterSingleton<T>(key, Schedule.Cron(…))'), '. It then runs at each due time, on exactly one node.')
@@ -376,6 +377,12 @@ function drawServices() {
         service.next ? (new Date(service.next) > now() ? until(service.next) : 'is due') : 'none',
         nodeLink(service.node) ?? h('span', { class: 'warn' }, 'none')])),
   ];
+}
+
+function unreadable(records, command) {
+  return records > 0 && h('p', { key: 'unreadable', class: 'bad' },
+    `The list lacks ${count(records, 'record')} that cannot be read. For details, run `,
+    h('code', null, `paxtor ${command}`), '.');
 }
 
 function lastRun({ begun, ended }) {
@@ -607,6 +614,7 @@ function drawList(list, query) {
   const [title] = views[list.path];
   return h('div', { class: 'full ' + list.path },
     h('div', { class: 'head' }, h('h1', null, title), h('p', { class: 'soft' }, summary(list, index, filter)), h('p', { class: 'hidden', role: 'status' }, list.found)),
+    unreadable(index?.unreadable, list.path),
     isLocks && deadlocks(),
     h('div', { class: 'filter' },
       h('input', {

@@ -39,6 +39,7 @@ internal abstract class KeyList
     ]);
 
     private readonly Dictionary<long, OwnerSession> sessions = [];
+    private readonly HashSet<StoreKey> unreadable = [];
     private readonly SortedEntries all = new();
     private readonly SortedEntries waiting = new();
 
@@ -61,11 +62,25 @@ internal abstract class KeyList
     /// <summary>The sessions that own entries, or did.</summary>
     public IEnumerable<OwnerSession> Sessions => sessions.Values;
 
+    /// <summary>The number of keys in the store that cannot be read.</summary>
+    public int Unreadable => unreadable.Count;
+
     /// <summary>Takes over a key of the store as it is, or was at some moment.</summary>
-    public abstract void Put(KeyValue item);
+    public void Put(KeyValue item)
+    {
+        if (!TryPut(item))
+            unreadable.Add(item.Key);
+        else if (unreadable.Count > 0)
+            unreadable.Remove(item.Key);
+    }
 
     /// <summary>Removes a key of the store.</summary>
-    public abstract void Delete(StoreKey key);
+    public void Delete(StoreKey key)
+    {
+        if (unreadable.Count > 0)
+            unreadable.Remove(key);
+        Remove(key);
+    }
 
     /// <summary>Returns the entries that match, in order.</summary>
     public SortedEntries Find(ListFilter filter)
@@ -98,6 +113,14 @@ internal abstract class KeyList
 
         return LockKey.Read(encoded) is { } key ? Encoding.UTF8.GetBytes(key.ToString()) : null;
     }
+
+    /// <summary>
+    /// Adds or changes the entry for a key of the store. False if the key or its value cannot be read.
+    /// </summary>
+    protected abstract bool TryPut(KeyValue item);
+
+    /// <summary>Removes or changes the entry for a deleted key of the store.</summary>
+    protected abstract void Remove(StoreKey key);
 
     /// <summary>Reads the owners of an entry.</summary>
     /// <returns>Whether it waits; see <see cref="Waiting"/>.</returns>

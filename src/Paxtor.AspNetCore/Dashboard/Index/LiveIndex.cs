@@ -88,7 +88,10 @@ internal sealed class LiveIndex : IDisposable
                     read,
                     delayedSince is not null,
                     delayedSince
-                );
+                )
+                {
+                    Unreadable = list.Unreadable,
+                };
             }
         }
     }

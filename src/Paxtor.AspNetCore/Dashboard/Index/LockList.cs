@@ -17,10 +17,10 @@ internal sealed class LockList : KeyList
     private readonly List<Place> single = [];
 
     /// <inheritdoc/>
-    public override void Put(KeyValue item)
+    protected override bool TryPut(KeyValue item)
     {
         if (!TryRead(item.Key, out byte[] text, out long lease, out long slot))
-            return;
+            return false;
         LockQueueRecord record;
         try
         {
@@ -28,8 +28,7 @@ internal sealed class LockList : KeyList
         }
         catch (ForeignValueException)
         {
-            // Those who use the lock log it.
-            return;
+            return false;
         }
 
         Place place = new(
@@ -57,10 +56,11 @@ internal sealed class LockList : KeyList
             queue.Insert(at, place);
         Keep(entry, queue);
         EndChange(entry, isGone: false);
+        return true;
     }
 
     /// <inheritdoc/>
-    public override void Delete(StoreKey key)
+    protected override void Remove(StoreKey key)
     {
         if (!TryRead(key, out byte[] text, out long lease, out long slot) || Find(text, 0) is not { } entry)
             return;

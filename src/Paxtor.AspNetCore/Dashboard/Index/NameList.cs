@@ -10,7 +10,7 @@ internal sealed class NameList : KeyList
     public const byte Permanent = 1;
 
     /// <inheritdoc/>
-    public override void Put(KeyValue item)
+    protected override bool TryPut(KeyValue item)
     {
         (NameKeyKind key, LockKey name) = NameKeys.Read(item.Key);
         Pid owner = default;
@@ -18,18 +18,20 @@ internal sealed class NameList : KeyList
         {
             if (key is NameKeyKind.TemporaryClaim or NameKeyKind.PermanentClaim)
                 owner = ClaimRecord.Decode(item).Pid;
+            else if (key == NameKeyKind.Spec)
+                _ = SpecRecord.Decode(item);
         }
         catch (ForeignValueException)
         {
-            // Those who use the name log it.
-            return;
+            return false;
         }
 
         Change(key, name, item.Lease.Value, owner);
+        return key != NameKeyKind.Malformed;
     }
 
     /// <inheritdoc/>
-    public override void Delete(StoreKey key)
+    protected override void Remove(StoreKey key)
     {
         (NameKeyKind kind, LockKey name) = NameKeys.Read(key);
         Change(kind, name, 0, null);

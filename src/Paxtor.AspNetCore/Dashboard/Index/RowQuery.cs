@@ -35,4 +35,8 @@ internal sealed record IndexState(
     double? Read,
     bool IsDelayed,
     DateTimeOffset? AsOf
-);
+)
+{
+    /// <summary>The number of records that the list lacks, because they cannot be read.</summary>
+    public int Unreadable { get; init; }
+}

@@ -52,9 +52,9 @@ internal static class LockListing
         return entries;
     }
 
-    /// <summary>Reads a page, beginning at a key. Records that cannot be read are logged and skipped.</summary>
+    /// <summary>Reads a page, beginning at a key. Records that cannot be read are reported and skipped.</summary>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
-    public static async ValueTask<Page> ReadAsync(ICoordinationStore store, StoreKey from, ForeignRecordLog foreign)
+    public static async ValueTask<Page> ReadAsync(ICoordinationStore store, StoreKey from, IForeignRecords foreign)
     {
         KeyRange all = KeyRange.Prefix(LockQueueKeys.All);
         StorePage page = await StorePage

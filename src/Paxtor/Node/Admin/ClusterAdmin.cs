@@ -102,4 +102,7 @@ internal sealed class ClusterAdmin(
 
     /// <summary>The states and reminders that the cluster stores.</summary>
     public StoredStates States => new(node);
+
+    /// <summary>The keys of locks, names and states that are in use.</summary>
+    public StoredKeys Keys => new(node);
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.State;
 using Paxtor.Store;
@@ -23,23 +24,31 @@ internal sealed class StoredStates(PaxtorNode node)
     /// </summary>
     private const int MaxClaimed = 6;
 
-    /// <summary>
-    /// Lists all records that are not empty, in the order of the store's keys. Records that cannot be read are logged
-    /// and skipped.
-    /// </summary>
+    /// <summary>Lists all records that are not empty, in the order of the store's keys, with their processes.</summary>
+    /// <param name="skipped">Learns which records cannot be read. Null to log them.</param>
     /// <param name="cancellationToken">Ends the listing.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    public IAsyncEnumerable<StateInfo> ListAsync(CancellationToken cancellationToken = default) =>
-        ListAsync(StateKeys.Names, cancellationToken);
+    public IAsyncEnumerable<StateInfo> ListAsync(
+        IForeignRecords? skipped = null,
+        CancellationToken cancellationToken = default
+    ) => ListAsync(StateKeys.Names, skipped ?? node.NameService.ForeignRecords, withOwners: true, cancellationToken);
 
     /// <summary>Lists the records of cluster singletons in the same way.</summary>
-    /// <param name="cancellationToken">Ends the listing.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    public IAsyncEnumerable<StateInfo> ListSingletonsAsync(CancellationToken cancellationToken) =>
-        ListAsync(StateKeys.Singletons, cancellationToken);
+    public IAsyncEnumerable<StateInfo> ListSingletonsAsync(
+        IForeignRecords skipped,
+        CancellationToken cancellationToken
+    ) => ListAsync(StateKeys.Singletons, skipped, withOwners: true, cancellationToken);
+
+    /// <summary>Lists all records in the same way, without their processes.</summary>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    public IAsyncEnumerable<StateInfo> ExportAsync(IForeignRecords skipped, CancellationToken cancellationToken) =>
+        ListAsync(StateKeys.Names, skipped, withOwners: false, cancellationToken);
 
     private async IAsyncEnumerable<StateInfo> ListAsync(
         StoreKey from,
+        IForeignRecords skipped,
+        bool withOwners,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -48,7 +57,9 @@ internal sealed class StoredStates(PaxtorNode node)
         while (rest is { } range)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            (List<StateInfo> states, rest, limit) = await node.OnStoreAsync(store => ReadPageAsync(store, range, limit))
+            (List<StateInfo> states, rest, limit) = await node.OnStoreAsync(store =>
+                    ReadPageAsync(store, range, limit, skipped, withOwners)
+                )
                 .ConfigureAwait(false);
             foreach (StateInfo state in states)
                 yield return state;
@@ -105,58 +116,117 @@ internal sealed class StoredStates(PaxtorNode node)
     /// <exception cref="ForeignValueException">Paxtor did not write the present record.</exception>
     /// <exception cref="AccessDeniedException">The node's credential does not allow it.</exception>
     public Task<Pid?> ChangeAsync(StateAddress address, Func<StateRecord?, StateRecord?> change) =>
+        WriteAsync(address, (_, found) =>
+        {
+            StateRecord? record = found is null ? null : StateRecord.Decode(found);
+            StateRecord? next = change(record);
+            return new(
+                ReferenceEquals(next, record)
+                    ? []
+                    : StateWriter.Replace(address.Record, address.IsSingleton ? default : address.Key, record, next)
+            );
+        });
+
+    /// <summary>Deletes a record as <see cref="ChangeAsync"/> would, even if it cannot be read.</summary>
+    /// <inheritdoc cref="ChangeAsync" path="/returns"/>
+    public Task<Pid?> DeleteAsync(StateAddress address) => WriteAsync(address, async (store, found) =>
+        {
+            if (found is null)
+                return [];
+            StoreKey? wake = address.IsSingleton
+                ? null
+                : await FindWakeAsync(store, address.Key, found).ConfigureAwait(false);
+            return wake is { } key
+                ? [Operation.Delete(found.Key), Operation.Delete(key)]
+                : [Operation.Delete(found.Key)];
+        });
+
+    /// <summary>Returns the key that wakes a name for the reminders in its record; null for none.</summary>
+    private static async ValueTask<StoreKey?> FindWakeAsync(ICoordinationStore store, LockKey name, KeyValue record)
+    {
+        try
+        {
+            return StateRecord.ReadWake(record.Value, out _) is { } due ? StateKeys.Wake(due, name) : null;
+        }
+        catch (WireFormatException)
+        {
+            // These keys are sorted by a time that the record no longer tells.
+            for (KeyRange? rest = KeyRange.Prefix(StateKeys.Wakes); rest is { } range; )
+            {
+                StorePage page = await StorePage.ReadAsync(store, range, PageKeys).ConfigureAwait(false);
+                if (page.Items.FirstOrDefault(i => StateKeys.ReadWake(i.Key) == name) is { } wake)
+                    return wake.Key;
+                rest = page.Rest;
+            }
+
+            return null;
+        }
+    }
+
+    private Task<Pid?> WriteAsync(
+        StateAddress address,
+        Func<ICoordinationStore, KeyValue?, ValueTask<Operation[]>> plan
+    ) =>
         node.OnStoreAsync(async store =>
         {
-            StoreKey key = address.Record;
-            RetryBackoff backoff = new(store.Loop.Random);
-            LoopAutoResetEvent timer = new(store.Loop);
-            int claimed = 0;
-            while (true)
+            try
             {
-                TransactionResult read = await store
-                    .CommitAsync(Transaction.Of([Operation.Get(key), .. address.ReadOwner]))
-                    .ConfigureAwait(false);
-                if (address.OwnerIn(read.Results.Skip(1)) is { } owner)
-                {
-                    if (++claimed == MaxClaimed)
-                        return owner;
-                    await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
-                    continue;
-                }
-
-                KeyValue? found = read.Results[0].First;
-                StateRecord? record = found is null ? null : StateRecord.Decode(found);
-                StateRecord? next = change(record);
-                if (ReferenceEquals(next, record))
-                    return (Pid?)null;
-                Transaction write = new(
-                    [.. address.IsFree, Compare.ModIs(key, found?.ModRevision ?? 0)],
-                    StateWriter.Replace(key, address.IsSingleton ? default : address.Key, record, next),
-                    []
-                );
-                try
-                {
-                    if ((await store.CommitAsync(write).ConfigureAwait(false)).Succeeded)
-                        return null;
-                }
-                catch (OutcomeUnknownException)
-                {
-                    // The next round reads whether it has committed.
-                }
-                catch (InvalidStoreRequestException e) when (e is not PermissionDeniedException)
-                {
-                    throw new LimitReachedException($"The state of {address.Key} is unchanged: {e.Message}");
-                }
+                return await WriteAsync(store, address, plan).ConfigureAwait(false);
+            }
+            catch (InvalidStoreRequestException e) when (e is not PermissionDeniedException)
+            {
+                throw new LimitReachedException($"The state of {address.Key} is unchanged: {e.Message}");
             }
         });
 
-    private async ValueTask<(List<StateInfo> States, KeyRange? Next, int Limit)> ReadPageAsync(
+    private static async ValueTask<Pid?> WriteAsync(
         ICoordinationStore store,
-        KeyRange range,
-        int limit
+        StateAddress address,
+        Func<ICoordinationStore, KeyValue?, ValueTask<Operation[]>> plan
     )
     {
-        ForeignRecordLog foreign = node.NameService.ForeignRecords;
+        StoreKey key = address.Record;
+        RetryBackoff backoff = new(store.Loop.Random);
+        LoopAutoResetEvent timer = new(store.Loop);
+        int claimed = 0;
+        while (true)
+        {
+            TransactionResult read = await store
+                .CommitAsync(Transaction.Of([Operation.Get(key), .. address.ReadOwner]))
+                .ConfigureAwait(false);
+            if (address.OwnerIn(read.Results.Skip(1)) is { } owner)
+            {
+                if (++claimed == MaxClaimed)
+                    return owner;
+                await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                continue;
+            }
+
+            KeyValue? found = read.Results[0].First;
+            Operation[] changes = await plan(store, found).ConfigureAwait(false);
+            if (changes.Length == 0)
+                return null;
+            Transaction write = new([.. address.IsFree, Compare.ModIs(key, found?.ModRevision ?? 0)], changes, []);
+            try
+            {
+                if ((await store.CommitAsync(write).ConfigureAwait(false)).Succeeded)
+                    return null;
+            }
+            catch (OutcomeUnknownException)
+            {
+                // The next round reads whether it has committed.
+            }
+        }
+    }
+
+    private static async ValueTask<(List<StateInfo> States, KeyRange? Next, int Limit)> ReadPageAsync(
+        ICoordinationStore store,
+        KeyRange range,
+        int limit,
+        IForeignRecords foreign,
+        bool withOwners
+    )
+    {
         StorePage page = await StorePage.ReadAsync(store, range, limit).ConfigureAwait(false);
         List<StateInfo> states = [];
         foreach (KeyValue item in page.Items)
@@ -175,7 +245,7 @@ internal sealed class StoredStates(PaxtorNode node)
         }
 
         // One transaction reads the processes of many states.
-        for (int from = 0; from < states.Count; from += PartRecords)
+        for (int from = 0; withOwners && from < states.Count; from += PartRecords)
         {
             int end = Math.Min(from + PartRecords, states.Count);
             TransactionResult owners = await store
@@ -193,7 +263,8 @@ internal sealed class StoredStates(PaxtorNode node)
                 }
                 catch (ForeignValueException e)
                 {
-                    foreign.PassedOver(states[i].Address.Record, e.InnerException!.Message);
+                    KeyValue claim = read.Select(static r => r.First).OfType<KeyValue>().First();
+                    foreign.PassedOver(claim.Key, e.InnerException!.Message);
                 }
             }
         }

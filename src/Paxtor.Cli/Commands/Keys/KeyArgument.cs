@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 
@@ -12,14 +13,14 @@ internal sealed class KeyArgument(string? last = null)
     private readonly Argument<string[]> texts = new("key")
     {
         Description =
-            "The key, a text. For a process that is called by class and key, give both: cart.v1 ada."
+            "The key. For a process that is called by class and key, give both: cart.v1 ada."
             + (last is null ? "" : $" Then {last}."),
         HelpName = last is null ? "KEY" : $"KEY {last}",
         Arity = ArgumentArity.ZeroOrMore,
     };
     private readonly Option<string?> value = new("--value")
     {
-        Description = "The key, as it is shown: 42, (\"order\", 42), guid(…).",
+        Description = "Exactly this key, as it is shown: 42, \"42\", (\"order\", 42), guid(…).",
         HelpName = "key",
     };
 
@@ -43,26 +44,45 @@ internal sealed class KeyArgument(string? last = null)
     public string Last(ParseResult parsed) => parsed.GetValue(texts)![^1];
 
     /// <summary>Returns the key. If it is malformed, prints the reason and returns null.</summary>
-    public async Task<LockKey?> ReadAsync(ParseResult parsed)
+    public GivenKey? Read(ParseResult parsed)
     {
         string[] words = parsed.GetValue(texts) ?? [];
+        return Read(last is null ? words : words[..^1], parsed.GetValue(value));
+    }
+
+    /// <inheritdoc cref="Read(ParseResult)"/>
+    public static GivenKey? Read(string[] words, string? shown)
+    {
         try
         {
-            return (last is null ? words : words[..^1]) switch
+            return words switch
             {
-                [var only] => only,
-                [var first, var second, .. var others] => LockKey.Tuple(first, second, [.. others]),
-                _ => LockKey.Parse(parsed.GetValue(value)!),
+                [var only] => new GivenKey(only, IsExact: false),
+                [var first, var second, .. var others] => new GivenKey(
+                    LockKey.Tuple(first, second, [.. others]),
+                    IsExact: false
+                ),
+                _ => new GivenKey(LockKey.Parse(shown!), IsExact: true),
             };
         }
         catch (FormatException e)
         {
-            await Console
-                .Error.WriteLineAsync(
-                    $"paxtor: --value: {e.Message} A text is in quotation marks: --value '\"orders\"'."
-                )
-                .ConfigureAwait(false);
-            return null;
+            Output.Warn($"--value: {e.Message} A text is in quotation marks: --value '\"orders\"'.");
         }
+        catch (ArgumentException e)
+        {
+            Output.Warn(e.Message);
+        }
+
+        return null;
     }
+
+    /// <summary>Returns the option that gives exactly this key, for a POSIX shell.</summary>
+    public static string Exactly(LockKey key) =>
+        $"--value '{VisibleText.Line(key.ToString()).Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }
+
+/// <summary>A key from the command line.</summary>
+/// <param name="Key">The key. Words are texts in it.</param>
+/// <param name="IsExact">Whether the user has given its types too, with <c>--value</c>.</param>
+internal readonly record struct GivenKey(LockKey Key, bool IsExact);

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 using Paxtor.Node;
 using Paxtor.Processes;
@@ -21,6 +22,10 @@ internal sealed record StateLine
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
+        AllowDuplicateProperties = false,
+        AllowTrailingCommas = true,
+        ReadCommentHandling = JsonCommentHandling.Skip,
+        MaxDepth = int.MaxValue,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
@@ -33,10 +38,13 @@ internal sealed record StateLine
 
     public int Version { get; init; }
 
-    /// <summary>The state, if the application writes JSON.</summary>
-    public JsonElement? State { get; init; }
+    /// <summary>The state, if it is JSON that other programs can read.</summary>
+    public StateJson? State { get; init; }
 
-    /// <summary>The state, if the application writes something else.</summary>
+    /// <summary>
+    /// The stored bytes of the state, unless <see cref="State"/> has exactly these. If the two are different values,
+    /// the user has edited <see cref="State"/>, and that counts.
+    /// </summary>
     public byte[]? Bytes { get; init; }
 
     public ReminderLine[]? Reminders { get; init; }
@@ -50,8 +58,9 @@ internal sealed record StateLine
     public static string Write(StateInfo state)
     {
         StateRecord record = state.Record;
-        JsonElement? json = record.Value is { } value ? StateJson.Read(value) : null;
-        return JsonSerializer.Serialize(
+        StateJson? json = record.Value is { } value ? Shown(value.Span) : null;
+        bool isExact = json?.Bytes.Span.SequenceEqual(record.Value!.Value.Span) == true;
+        string line = JsonSerializer.Serialize(
             new StateLine
             {
                 Key = state.Address.Key,
@@ -59,7 +68,7 @@ internal sealed record StateLine
                 Class = record.Class,
                 Version = record.Version,
                 State = json,
-                Bytes = json is null ? record.Value?.ToArray() : null,
+                Bytes = isExact ? null : record.Value?.ToArray(),
                 Reminders = record.Reminders.IsEmpty
                     ? null
                     :
@@ -75,19 +84,24 @@ internal sealed record StateLine
             },
             Format
         );
+        return VisibleText.Line(line);
     }
 
     /// <exception cref="FormatException">The line is malformed.</exception>
-    public static (StateAddress Address, StateRecord Record) Read(string text)
+    public static (StateAddress Address, StateRecord Record) Read(ReadOnlySpan<byte> text)
     {
         try
         {
-            StateLine line = JsonSerializer.Deserialize<StateLine>(text, Format)
-                ?? throw new FormatException("it is null");
+            if (text is not [(byte)'{', ..])
+                throw new FormatException("it is not an object with a 'key', as 'paxtor state export' writes them");
+            StateLine line = JsonSerializer.Deserialize<StateLine>(text, Format)!;
             if (line.Key == default)
                 throw new FormatException("its key is empty");
             if (line.Reminders?.Contains(null!) == true)
                 throw new FormatException("a reminder is null");
+            // No listing could read the record afterwards.
+            if (line.Run is { Length: > 0 } run)
+                _ = RunRecord.Decode(run);
             StateRecord record = line.ToRecord();
             return record.IsEmpty ? throw new FormatException("it has neither a state nor reminders")
                 : record.Reminders.Length > StateRecord.MaxReminders
@@ -98,19 +112,27 @@ internal sealed record StateLine
         }
         catch (Exception e) when (e is JsonException or WireFormatException)
         {
-            throw new FormatException(e.Message, e);
+            // The position in the message is one within the record, and the type is not the user's.
+            string reason = e.Message.Split(" | LineNumber:")[0].Replace(typeof(StateLine).FullName!, "record");
+            throw new FormatException(reason, e);
         }
     }
+
+    private static StateJson? Shown(ReadOnlySpan<byte> state) =>
+        StateJson.Read(state) is { IsPortable: true } json ? json.Visible() : null;
+
+    private ReadOnlyMemory<byte>? ToValue() =>
+        Bytes is null ? State?.Bytes
+        : State is null || Shown(Bytes)?.Bytes.Span.SequenceEqual(State.Visible().Bytes.Span) == true
+            ? new ReadOnlyMemory<byte>(Bytes)
+        : State.Bytes;
 
     private StateRecord ToRecord() =>
         new()
         {
             Class = Class,
             Version = Version,
-            Value =
-                State is { } state ? StateJson.Write(state)
-                : Bytes is { } bytes ? bytes
-                : (ReadOnlyMemory<byte>?)null,
+            Value = ToValue(),
             Reminders =
             [
                 .. (Reminders ?? []).Select(static r => new ReminderRecord(
@@ -129,28 +151,3 @@ internal sealed record StateLine
 /// <param name="Due">Its next time.</param>
 /// <param name="Schedule">Its schedule, as <see cref="Schedule.Encode"/> writes it.</param>
 internal sealed record ReminderLine(string Name, DateTimeOffset Due, byte[] Schedule);
-
-/// <summary>Reads and writes states as the default serializer of applications does.</summary>
-internal static class StateJson
-{
-    private static readonly JsonSerializerOptions Format = new()
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
-    /// <summary>Returns a stored state. Null when it is not JSON.</summary>
-    public static JsonElement? Read(ReadOnlyMemory<byte> state)
-    {
-        try
-        {
-            using JsonDocument json = JsonDocument.Parse(state);
-            return json.RootElement.Clone();
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
-    public static byte[] Write(JsonElement state) => JsonSerializer.SerializeToUtf8Bytes(state, Format);
-}

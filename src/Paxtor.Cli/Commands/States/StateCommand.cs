@@ -1,0 +1,120 @@
+using System.CommandLine;
+using System.Globalization;
+using Paxtor.Node;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary><c>paxtor state</c>: lists what processes have saved.</summary>
+internal static class StateCommand
+{
+    private const string Description = """
+        Shows the states and reminders that outlive their processes.
+
+        Each line has the key, the class, the version of the state, its size in bytes, the number of saves, the fencing
+        token of the last one, the node of the process if one runs, and the reminders with the time until they are due.
+        A cluster singleton with a schedule has the time until its next run there.
+
+        Exit codes: 0 listed, also if there is none; 64 wrong usage; 65 records cannot be read, and are left out; 69 no
+        quorum; 78 wrong configuration.
+
+        Examples:
+          paxtor state --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
+          paxtor state show cart.v1 ada
+          paxtor state show cart.v1 ada > ada.json; vi ada.json; paxtor state set cart.v1 ada - < ada.json
+          paxtor state export > states.jsonl
+        """;
+
+    public static Command Create()
+    {
+        Option<bool> json = Output.JsonOption();
+        Command command = new("state", Description) { json };
+        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        {
+            Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
+            DateTimeOffset now = TimeProvider.System.GetUtcNow();
+            List<(string Key, object View)> states = [];
+            bool asJson = parsed.GetValue(json);
+            SkippedRecords skipped = new();
+            await foreach (
+                StateInfo state in node.Admin.States.ListAsync(skipped, cancellationToken).ConfigureAwait(false)
+            )
+                states.Add((state.Address.Key.ToString(), asJson ? View(state, stores) : Row(state, stores, now)));
+            states.Sort(static (a, b) => string.CompareOrdinal(a.Key, b.Key));
+            if (asJson)
+                Output.Json(states.Select(static s => s.View));
+            else if (states.Count > 0)
+                Output.Table([Heading, .. states.Select(static s => (string[])s.View)]);
+            else if (skipped.All.Count == 0)
+                Output.Line("There is no state.");
+            return Unreadable.Report(skipped);
+        });
+        command.Add(SingleStateCommands.CreateShow());
+        command.Add(SingleStateCommands.CreateSet());
+        command.Add(SingleStateCommands.CreateDelete());
+        command.Add(StateExportCommand.Create());
+        command.Add(StateImportCommand.Create());
+        return command;
+    }
+
+    private static object View(StateInfo state, Dictionary<string, string> stores) =>
+        new
+        {
+            Key = state.Address.Key.ToString(),
+            Singleton = state.Address.IsSingleton,
+            state.Record.Class,
+            state.Record.Version,
+            Bytes = state.Record.Value?.Length,
+            Store = stores.GetValueOrDefault(state.Record.Class),
+            Saves = state.Record.Number,
+            state.Record.Token,
+            Pid = state.Owner?.ToString(),
+            state.Owner?.Node,
+            Reminders = state.Record.Reminders.Select(static r => new
+            {
+                r.Name,
+                Schedule = r.Schedule.ToString(),
+                Due = DateTimeOffset.FromUnixTimeMilliseconds(r.DueMs),
+            }),
+            Run = state.Run is { } run
+                ? new
+                {
+                    Schedule = run.Schedule.ToString(),
+                    run.Begun,
+                    run.Ended,
+                    run.Next,
+                }
+                : null,
+        };
+
+    private static readonly string[] Heading =
+    [
+        "KEY",
+        "CLASS",
+        "VERSION",
+        "BYTES",
+        "SAVES",
+        "TOKEN",
+        "NODE",
+        "REMINDERS",
+    ];
+
+    private static string[] Row(StateInfo state, Dictionary<string, string> stores, DateTimeOffset now) =>
+        [
+            state.Address.Key.ToString(),
+            state.Address.IsSingleton ? "singleton" : state.Record.Class,
+            state.Record.Version.ToString(CultureInfo.InvariantCulture),
+            state.Record.Value is { } value ? value.Length.ToString(CultureInfo.InvariantCulture)
+            : stores.ContainsKey(state.Record.Class) ? "elsewhere"
+            : "",
+            state.Record.Number.ToString(CultureInfo.InvariantCulture),
+            state.Record.Token.ToString(CultureInfo.InvariantCulture),
+            state.Owner?.Node ?? "",
+            string.Join(
+                ", ",
+                state
+                    .Record.Reminders.Select(static r => (r.Name, DateTimeOffset.FromUnixTimeMilliseconds(r.DueMs)))
+                    .Concat(state.Run?.Next is { } next ? [("run", next)] : [])
+                    .Select(r => r.Item2 > now ? $"{r.Item1} in {Output.Ago(r.Item2 - now)}" : $"{r.Item1} is due")
+            ),
+        ];
+}

@@ -1,0 +1,153 @@
+using System.CommandLine;
+using Paxtor.Node;
+using Paxtor.State;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary><c>paxtor state import</c>: saves the records of an export.</summary>
+internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Dictionary<string, string> stores)
+{
+    private const string Description = """
+        Reads the lines of 'paxtor state export' from the standard input, and saves the states and reminders.
+
+        A name that has another state already keeps it, unless you give --replace. Reminders that are due run at once.
+        You can repeat the command.
+
+        The input may be UTF-8, UTF-16 or UTF-32, pretty-printed, or one JSON array. It is read to its end first: if it
+        has another encoding, is not JSON or has a record of more than 8 MiB, nothing is saved.
+
+        Exit codes: 0 all are saved; 64 wrong usage; 65 some or all are not, as the messages say; 69 no quorum; 77 not
+        allowed for this credential; 78 wrong configuration.
+
+        Example:
+          paxtor state import < states.jsonl
+        """;
+
+    /// <summary>The number of records that are saved at the same time.</summary>
+    private const int Parallelism = 64;
+
+    /// <summary>The most bytes that these have together, unless it is one.</summary>
+    private const int ParallelBytes = 4 << 20;
+
+    private readonly Queue<(long Line, StateAddress Address, int Bytes, Task<string?> Problem)> running = [];
+    private long saved;
+    private long refused;
+
+    public static Command Create()
+    {
+        Option<bool> replace = new("--replace") { Description = "Replace the states and reminders that names have." };
+        Command command = new("import", Description) { replace };
+        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        {
+            using ImportFile file = new();
+            try
+            {
+                await Task.Run(() => file.Load(Console.OpenStandardInput()), cancellationToken)
+                    .WaitAsync(cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (InputException e)
+            {
+                return Output.Fail(ExitCodes.Refused, $"nothing is imported: {e.Message}");
+            }
+
+            Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
+            return await new StateImportCommand(node, parsed.GetValue(replace), stores)
+                .RunAsync(file, cancellationToken)
+                .ConfigureAwait(false);
+        });
+        return command;
+    }
+
+    private async Task<int> RunAsync(ImportFile file, CancellationToken cancellationToken)
+    {
+        foreach ((long line, string reason) in file.Problems)
+            Count(line, reason);
+        long lastLine = 0;
+        try
+        {
+            foreach ((long line, StateAddress address, StateRecord record, int bytes) in file.Read())
+            {
+                // Two records of one name are saved in their order.
+                while (
+                    running.Count == Parallelism
+                    || (running.Count > 0 && running.Sum(static r => r.Bytes) + bytes > ParallelBytes)
+                    || running.Any(r => r.Address == address)
+                )
+                    await FinishOldestAsync(cancellationToken).ConfigureAwait(false);
+                running.Enqueue((line, address, bytes, SaveAsync(address, record)));
+                lastLine = line;
+            }
+
+            while (running.Count > 0)
+                await FinishOldestAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (running.TryPeek(out var first))
+                Output.Warn(
+                    $"the import stopped after {saved} of {file.Count} records. "
+                        + $"Those from line {first.Line} to line {lastLine} may be saved too, "
+                        + "and the later ones are not. You can repeat the command."
+                );
+        }
+
+        Output.Line($"Imported: {saved}{(refused == 0 ? "" : $". Not imported: {refused}, see the messages")}.");
+        return refused == 0 ? ExitCodes.Ok : ExitCodes.Refused;
+    }
+
+    private async Task FinishOldestAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        string? problem = await running.Peek().Problem.WaitAsync(cancellationToken).ConfigureAwait(false);
+        Count(running.Dequeue().Line, problem);
+    }
+
+    private void Count(long line, string? problem)
+    {
+        if (problem is null)
+        {
+            saved++;
+            return;
+        }
+
+        refused++;
+        Output.Warn($"line {line} is not imported: {problem}");
+    }
+
+    /// <summary>Saves a record. Returns the reason if that is not possible.</summary>
+    private async Task<string?> SaveAsync(StateAddress address, StateRecord next)
+    {
+        // The next start moves the state there, and replaces the one that it finds.
+        if (next.Value is not null && !replaces && stores.ContainsKey(next.Class))
+            return $"{next.Class} has its states in a state store. "
+                + $"Give --replace to replace the one that {address.Key} may have there.";
+        bool hasOther = false;
+        try
+        {
+            Pid? owner = await node
+                .Admin.States.ChangeAsync(address, present =>
+                {
+                    // An empty record is what a process leaves that has deleted its state and then crashed.
+                    bool isSame =
+                        present is not null
+                        && (present with { Token = 0, Number = 0 }).Encode().AsSpan().SequenceEqual(next.Encode());
+                    hasOther = present is { IsEmpty: false } && !isSame;
+                    return isSame || (hasOther && !replaces)
+                        ? present
+                        : next with
+                        {
+                            Number = (present?.Number ?? 0) + 1,
+                        };
+                })
+                .ConfigureAwait(false);
+            return owner is { } pid ? SingleStateCommands.InUse(address, pid)
+                : hasOther && !replaces ? $"{address.Key} has another state. Give --replace to replace it."
+                : null;
+        }
+        catch (Exception e) when (e is LimitReachedException or ForeignValueException)
+        {
+            return e.Message;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Paxtor.Coordination;
+using Paxtor.Locks;
+using Paxtor.Names;
+using Paxtor.Node;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary>Tells the user about records that cannot be read, and what to do.</summary>
+internal static class Unreadable
+{
+    /// <summary>Prints each record that a listing has skipped, and returns the exit code of the listing.</summary>
+    public static int Report(SkippedRecords skipped)
+    {
+        if (skipped.All.Count == 0)
+            return ExitCodes.Ok;
+        foreach ((StoreKey key, string reason) in skipped.All)
+            Output.Warn(Describe(key, reason));
+        return Output.Fail(ExitCodes.Refused, $"the output is incomplete. Unreadable records: {skipped.All.Count}.");
+    }
+
+    public static string Describe(StoreKey key, string reason)
+    {
+        const string Newer = "If a newer version of Paxtor wrote it, use the command of that version.";
+        const string Foreign =
+            "If another program wrote it, let that program remove the key, and give it another prefix.";
+        (string what, string remedy) =
+            StateAddress.Read(key) is { } state
+                ? (
+                    $"the state of {state.Key}",
+                    $"{Newer} To delete it: paxtor state delete "
+                        + $"{(state.IsSingleton ? "--singleton " : "")}{KeyArgument.Exactly(state.Key)}"
+                )
+            : LockQueueKeys.LockOf(key) is { } locked
+                ? ($"the queue of the lock {locked} ({key})", $"{Newer} {Foreign}")
+            : NameKeys.Read(key) switch
+            {
+                (NameKeyKind.Spec, var name) => (
+                    $"the permanent name {name}",
+                    $"{Newer} To remove it: paxtor names remove {KeyArgument.Exactly(name)}"
+                ),
+                (NameKeyKind.TemporaryClaim or NameKeyKind.PermanentClaim, var name) => (
+                    $"the owner of the name {name} ({key})",
+                    $"{Newer} {Foreign}"
+                ),
+                _ => ($"the store's key {key}", Foreign),
+            };
+        return $"{what} cannot be read: {reason.TrimEnd('.')}. {remedy}";
+    }
+}
