@@ -107,11 +107,8 @@ internal sealed class JsonInput(Stream stream, bool isList)
         {
             long below = e.LineNumber ?? 0;
             string reason = e.Message.Split(" LineNumber:")[0].TrimEnd('.');
-            throw Malformed(
-                Line + below,
-                $"{reason}, near "
-                    + $"'{Near(below, e.BytePositionInLine ?? 0)}'{(below > 0 ? $". The value begins on line {Line}" : "")}"
-            );
+            string begins = below > 0 ? $". The value begins on line {Line}" : "";
+            throw Malformed(Line + below, $"{reason}, near '{Near(below, e.BytePositionInLine ?? 0)}'{begins}");
         }
     }
 

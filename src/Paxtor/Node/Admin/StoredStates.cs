@@ -146,7 +146,7 @@ internal sealed class StoredStates(PaxtorNode node)
     {
         try
         {
-            return StateRecord.ReadWake(record.Value, out _) is { } due ? StateKeys.Wake(due, name) : null;
+            return StateRecord.Decode(record.Value).WakeAt is { } due ? StateKeys.Wake(due, name) : null;
         }
         catch (WireFormatException)
         {
