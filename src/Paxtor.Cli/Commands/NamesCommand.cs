@@ -151,7 +151,7 @@ internal static class NamesCommand
             if (key.Read(parsed) is not { } given)
                 return ExitCodes.Usage;
             KeySearch search = await SearchAsync(node, given, cancellationToken).ConfigureAwait(false);
-            LockKey name = search.HasSimilar ? search.Take() : given.Key;
+            LockKey name = search.Take();
             // Read from the store, because the process's node may be unreachable from here.
             if (
                 await node.NameService.Public.HolderAsync(name, null, cancellationToken).ConfigureAwait(false)

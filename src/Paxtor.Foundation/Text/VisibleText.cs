@@ -60,7 +60,7 @@ internal static class VisibleText
     {
         if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             return text;
-        StringBuilder shown = new(text.Length);
+        StringBuilder? shown = null;
         Rune previous = default;
         for (ReadOnlySpan<char> rest = text; !rest.IsEmpty; )
         {
@@ -70,11 +70,14 @@ internal static class VisibleText
             bool isKept =
                 (isWhole && (!IsHidden(rune) || Shapes(previous, rune, rest[length..])))
                 || (keepsLayout && rest is ['\n' or '\t', ..] or ['\r', '\n', ..]);
-            foreach (char c in rest[..length])
+            if (isKept)
             {
-                if (isKept)
-                    shown.Append(c);
-                else
+                shown?.Append(rest[..length]);
+            }
+            else
+            {
+                shown ??= new StringBuilder().Append(text, 0, text.Length - rest.Length);
+                foreach (char c in rest[..length])
                     shown.Append(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
             }
 
@@ -82,7 +85,7 @@ internal static class VisibleText
             rest = rest[length..];
         }
 
-        return shown.Length == text.Length ? text : shown.ToString();
+        return shown?.ToString() ?? text;
     }
 
     /// <summary>

@@ -113,7 +113,12 @@ public sealed class KeySearchTests : IAsyncLifetime
     {
         await using LockHandle held = await cluster.Node.Locks.AcquireAsync(42);
         await cluster.ExpectAsync(66, "paxtor locks release 42", "Write --value '42'");
-        Assert.Equal("42", await cluster.ExpectAsync(0, "paxtor lock 42 --no-wait -- sh -c 'printf $PAXTOR_KEY'"));
+        using TempFolder folder = new();
+        string awaitsWarning = $"until grep -q \"owner of 42\" {folder["errors"]}; do sleep 0.1; done";
+        await cluster.ExpectAsync(
+            0,
+            $"paxtor lock 42 --no-wait -- timeout 60 sh -c '{awaitsWarning}' 2> {folder["errors"]}"
+        );
         Assert.False(held.Lost.IsCancellationRequested);
     }
 

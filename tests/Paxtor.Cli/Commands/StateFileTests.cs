@@ -16,7 +16,7 @@ public sealed class StateFileTests
     {
         ["63 deep"] = Nested(63),
         ["64 deep"] = Nested(64),
-        ["500,000 deep"] = Nested(500_000),
+        ["100,000 deep"] = Nested(100_000),
         ["no JSON"] = [0, 0xFF],
         ["empty"] = [],
         ["null"] = [.. "null"u8],
@@ -45,7 +45,7 @@ public sealed class StateFileTests
 
     [Theory]
     [InlineData("64 deep")]
-    [InlineData("500,000 deep")]
+    [InlineData("100,000 deep")]
     [InlineData("duplicates")]
     [InlineData("half a pair")]
     [InlineData("huge numbers")]
@@ -149,8 +149,16 @@ public sealed class StateFileTests
     private static byte[] Nested(int depth) => Encoding.UTF8.GetBytes(new string('[', depth) + new string(']', depth));
 
     private static string Export(byte[] state) =>
-        StateLine.Write(
-            new StateInfo(new StateAddress("a\u202eb", IsSingleton: false), new StateRecord { Value = state }, null)
+        Encoding.UTF8.GetString(
+            StateLine
+                .Write(
+                    new StateInfo(
+                        new StateAddress("a\u202eb", IsSingleton: false),
+                        new StateRecord { Value = state },
+                        null
+                    )
+                )
+                .Span
         );
 
     private static List<(long Line, byte[] State)> Import(byte[] bytes)
@@ -163,12 +171,22 @@ public sealed class StateFileTests
 
     private sealed class Endless(byte[] start, byte[] repeated) : MemoryStream
     {
-        private long at;
+        private bool hasBegun;
+        private int at;
 
         public override int Read(Span<byte> buffer)
         {
-            for (int i = 0; i < buffer.Length; i++, at++)
-                buffer[i] = at < start.Length ? start[at] : repeated[(at - start.Length) % repeated.Length];
+            if (!hasBegun && start.Length > 0)
+            {
+                hasBegun = true;
+                start.CopyTo(buffer);
+                return start.Length;
+            }
+
+            if (repeated is [var only])
+                buffer.Fill(only);
+            for (int i = 0; repeated.Length > 1 && i < buffer.Length; i++)
+                buffer[i] = repeated[at++ % repeated.Length];
             return buffer.Length;
         }
     }

@@ -13,6 +13,9 @@ internal sealed class KeySearch
     /// <summary>The most types of a class's keys that the words are fitted to.</summary>
     private const int MaxTypes = 32;
 
+    private string keyHint = "";
+    private string classHint = "";
+
     private KeySearch(LockKey given) => Given = given;
 
     public LockKey Given { get; }
@@ -33,7 +36,7 @@ internal sealed class KeySearch
     public bool HasSimilar { get; private set; }
 
     /// <summary>Sentences that name the similar keys, each after a space. Empty if there are none.</summary>
-    public string Hint { get; private set; } = "";
+    public string Hint => keyHint.Length > 0 ? keyHint : classHint;
 
     private LockKey? Converted { get; set; }
 
@@ -49,7 +52,7 @@ internal sealed class KeySearch
         if (!search.Exists)
             await search.CompareAsync(keys, scope, given.IsExact, cancellationToken).ConfigureAwait(false);
         else if (!given.IsExact && await TwinAsync(keys, scope, given.Key).ConfigureAwait(false) is { } twin)
-            (search.HasSimilar, search.Hint) = (
+            (search.HasSimilar, search.keyHint) = (
                 true,
                 $" There is also {twin}. For that key, write {KeyArgument.Exactly(twin)}"
             );
@@ -83,10 +86,10 @@ internal sealed class KeySearch
     /// Returns the error for a key that is not in use: the problem, then the hint or else the usual remedy.
     /// </summary>
     public string Absent(string problem, string remedy) =>
-        HasSimilar ? problem + Hint : $"{problem} {remedy}{(Hint.Length > 0 ? "." : "")}{Hint}";
+        HasSimilar ? problem + Hint : $"{problem}{classHint} {remedy}";
 
     /// <summary>Replaces the hint by a better one, about a key that is in use.</summary>
-    public void Suggest(string sentence) => (HasSimilar, Hint) = (true, $" {sentence}");
+    public void Suggest(string sentence) => (HasSimilar, keyHint) = (true, $" {sentence}");
 
     private static string Ask(IEnumerable<LockKey> keys)
     {
@@ -131,16 +134,16 @@ internal sealed class KeySearch
 
         HasSimilar = similar.Count > 0;
         if (HasSimilar || readings.Length > 0)
-            (IsDoubtful, Hint) = (true, Ask(HasSimilar ? similar : readings));
+            (IsDoubtful, keyHint) = (true, Ask(HasSimilar ? similar : readings));
         else if (types.Length == 0 || className is null)
             CompareClasses(known, words, className);
         if (Hint.Length == 0 && types.Length > 0 && !isUsualType && className is not null)
-            (IsDoubtful, Hint) = (
+            (IsDoubtful, classHint) = (
                 types.All(KeyShape.HasRecord),
                 $" The keys of {className} look like {types[0]}. Give such a key with --value."
             );
         else if (Hint.Length == 0 && types.Length == 0 && !isExact && typed != Given)
-            Hint = $" The key has only texts. If you mean {typed}, write {KeyArgument.Exactly(typed)}";
+            keyHint = $" Its words are texts. If you mean {typed}, write {KeyArgument.Exactly(typed)}";
 
         Task<List<LockKey>> SampleAsync(byte[] start) => keys.SampleAsync(scope, start, cancellationToken);
     }
@@ -164,8 +167,8 @@ internal sealed class KeySearch
         IsDoubtful = className is not null && same.Any(k => !Spelling.AreVersions(className, KeyShape.ClassOf(k)!));
         HasSimilar = same.Length > 0;
         if (HasSimilar)
-            Hint = Ask(same);
+            keyHint = Ask(same);
         else if (className is not null && near.Length > 0)
-            Hint = $" No key has the class '{className}'. Did you mean '{near[0].Key}'?";
+            classHint = $" No key has the class '{className}'. Did you mean '{near[0].Key}'?";
     }
 }

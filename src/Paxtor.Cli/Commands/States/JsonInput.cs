@@ -59,14 +59,16 @@ internal sealed class JsonInput(Stream stream, bool isList)
     private static InputException Malformed(long line, string reason) =>
         new($"line {line} is not valid JSON: {reason}.", isSyntax: true);
 
-    /// <summary>Returns the length of the next thing that may stand between values; 0 if there is none.</summary>
+    /// <summary>Returns the length of the next thing that may come between values; 0 if there is none.</summary>
     private int PassSpace()
     {
         if (Rest.Length < 3 && !isOver)
             Fill();
         switch (Rest)
         {
-            case [(byte)' ' or (byte)'\t' or (byte)'\n' or EndOfFileMark, ..]:
+            case [(byte)' ' or (byte)'\t' or (byte)'\n', ..]:
+                return Rest.Length - Rest.TrimStart(" \t\n"u8).Length;
+            case [EndOfFileMark, ..]:
             case [(byte)',', ..] when isList:
                 return 1;
             // Each of several files that were concatenated may have a byte order mark.

@@ -64,8 +64,9 @@ internal static class SingleStateCommands
         {
             if (await argument.FindAsync(node, parsed, cancellationToken).ConfigureAwait(false) is not { } target)
                 return ExitCodes.Usage;
-            StateAddress address = target.Search.HasSimilar ? target.Take() : target.Given;
-            StateRecord? record = await FindAsync(node, address).ConfigureAwait(false);
+            StateAddress address = target.Take();
+            if (await FindAsync(node, address).ConfigureAwait(false) is not (true, var record))
+                return ExitCodes.Refused;
             if (record?.Value is not { } value)
                 return await AbsentAsync(node, address, record, target.Search).ConfigureAwait(false);
             if (parsed.GetValue(raw))
@@ -131,10 +132,9 @@ internal static class SingleStateCommands
             if (isNew && (target.IsExact ? search.HasSimilar : search.Hint.Length > 0))
                 Output.Warn($"{search.Given} is a new key.{search.Hint}");
             StateAddress address = target.Take();
-            if (
-                (await FindAsync(node, address).ConfigureAwait(false))?.Value is { } old
-                && StateJson.Read(old.Span) is null
-            )
+            if (await FindAsync(node, address).ConfigureAwait(false) is not (true, var present))
+                return ExitCodes.Refused;
+            if (present?.Value is { } old && StateJson.Read(old.Span) is null)
                 return NotJson(address);
             return await ChangeAsync(
                     node,
@@ -238,16 +238,17 @@ internal static class SingleStateCommands
             Console.Out.Write(VisibleText.Lines(Encoding.UTF8.GetString(bytes)));
     }
 
-    /// <exception cref="ForeignValueException">The record cannot be read. The message has the remedy.</exception>
-    private static async Task<StateRecord?> FindAsync(PaxtorNode node, StateAddress address)
+    /// <summary>Reads a record. If it cannot be read, prints the reason and the remedy.</summary>
+    private static async Task<(bool IsRead, StateRecord? Record)> FindAsync(PaxtorNode node, StateAddress address)
     {
         try
         {
-            return await node.Admin.States.FindAsync(address).ConfigureAwait(false);
+            return (true, await node.Admin.States.FindAsync(address).ConfigureAwait(false));
         }
         catch (ForeignValueException e)
         {
-            throw new ForeignValueException(Unreadable.Describe(address.Record, (e.InnerException ?? e).Message));
+            Output.Warn(Unreadable.Describe(address.Record, (e.InnerException ?? e).Message));
+            return (false, null);
         }
     }
 

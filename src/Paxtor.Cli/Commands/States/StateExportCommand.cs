@@ -26,15 +26,14 @@ internal static class StateExportCommand
         ClientAction.Set(command, static async (node, _, cancellationToken) =>
         {
             SkippedRecords skipped = new();
-            using (
-                StreamWriter output = new(StandardOutput.Bytes, bufferSize: 1 << 16, leaveOpen: true) { NewLine = "\n" }
-            )
+            using (BufferedStream output = new(StandardOutput.Bytes, 1 << 16))
             {
                 await foreach (
                     StateInfo state in node.Admin.States.ExportAsync(skipped, cancellationToken).ConfigureAwait(false)
                 )
                 {
-                    output.WriteLine(StateLine.Write(state));
+                    output.Write(StateLine.Write(state).Span);
+                    output.WriteByte((byte)'\n');
                     if (StandardOutput.Bytes.HasFailed)
                         break;
                 }

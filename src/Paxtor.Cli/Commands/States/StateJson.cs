@@ -76,12 +76,22 @@ internal sealed class StateJson
         Utf8JsonReader reader = new(text, options);
         if (!reader.Read())
             throw new JsonException("It has no value.");
-        StateJson state = new(Copy(ref reader, indents: false));
+        StateJson state = new(Copy(ref reader, indents: false, text.Length));
         return reader.Read() ? throw new JsonException("It has more than one value.") : state;
     }
 
     /// <summary>Returns the same value with its invisible characters escaped. It must be valid UTF-8.</summary>
-    public StateJson Visible() => new(Encoding.UTF8.GetBytes(VisibleText.Line(Encoding.UTF8.GetString(Bytes.Span))));
+    public StateJson Visible() => new(Escape(Bytes));
+
+    /// <summary>Escapes the invisible characters in a line of JSON. Copies it only if it has any.</summary>
+    public static ReadOnlyMemory<byte> Escape(ReadOnlyMemory<byte> json)
+    {
+        if (!json.Span.ContainsAnyExceptInRange((byte)' ', (byte)'~'))
+            return json;
+        string text = Encoding.UTF8.GetString(json.Span);
+        string shown = VisibleText.Line(text);
+        return shown.Length == text.Length ? json : Encoding.UTF8.GetBytes(shown);
+    }
 
     /// <summary>Returns the same value on several lines. What is nested deeper than usual stays on one.</summary>
     public ReadOnlyMemory<byte> Indented()
@@ -92,9 +102,9 @@ internal sealed class StateJson
     }
 
     /// <summary>Copies the value at which the reader stands, and leaves the reader at its last token.</summary>
-    private static ReadOnlyMemory<byte> Copy(ref Utf8JsonReader reader, bool indents)
+    private static ReadOnlyMemory<byte> Copy(ref Utf8JsonReader reader, bool indents, int capacity = 256)
     {
-        ArrayBufferWriter<byte> copy = new();
+        ArrayBufferWriter<byte> copy = new(capacity);
         int top = reader.CurrentDepth;
         for (JsonTokenType before = JsonTokenType.None; ; reader.Read())
         {

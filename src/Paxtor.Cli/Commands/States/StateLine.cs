@@ -1,7 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 using Paxtor.Node;
 using Paxtor.Processes;
@@ -55,12 +54,13 @@ internal sealed record StateLine
     /// <summary>See <see cref="StateRecord.Run"/>.</summary>
     public byte[]? Run { get; init; }
 
-    public static string Write(StateInfo state)
+    /// <summary>Returns the line in UTF-8, without a line break.</summary>
+    public static ReadOnlyMemory<byte> Write(StateInfo state)
     {
         StateRecord record = state.Record;
         StateJson? json = record.Value is { } value ? Shown(value.Span) : null;
         bool isExact = json?.Bytes.Span.SequenceEqual(record.Value!.Value.Span) == true;
-        string line = JsonSerializer.Serialize(
+        byte[] line = JsonSerializer.SerializeToUtf8Bytes(
             new StateLine
             {
                 Key = state.Address.Key,
@@ -84,7 +84,7 @@ internal sealed record StateLine
             },
             Format
         );
-        return VisibleText.Line(line);
+        return StateJson.Escape(line);
     }
 
     /// <exception cref="FormatException">The line is malformed.</exception>
