@@ -85,6 +85,7 @@ public sealed class KeySearchTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task LargeClass_HidesNeitherOtherTypesNorItsLastKey()
     {
         byte[] large = new StateRecord { Value = new byte[500_000] }.Encode();
@@ -109,6 +110,7 @@ public sealed class KeySearchTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Locks_OfAText_NameTheHeldNumber_AndLeaveItAlone()
     {
         await using LockHandle held = await cluster.Node.Locks.AcquireAsync(42);

@@ -81,8 +81,3 @@ internal sealed class KeyArgument(string? last = null)
     public static string Exactly(LockKey key) =>
         $"--value '{VisibleText.Line(key.ToString()).Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }
-
-/// <summary>A key from the command line.</summary>
-/// <param name="Key">The key. Words are texts in it.</param>
-/// <param name="IsExact">Whether the user has given its types too, with <c>--value</c>.</param>
-internal readonly record struct GivenKey(LockKey Key, bool IsExact);

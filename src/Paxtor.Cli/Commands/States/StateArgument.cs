@@ -42,12 +42,3 @@ internal sealed class StateArgument(string? last = null)
         return new StateTarget(search, given.IsExact, isSingleton);
     }
 }
-
-/// <summary>What a <see cref="StateArgument"/> has found.</summary>
-internal sealed record StateTarget(KeySearch Search, bool IsExact, bool IsSingleton)
-{
-    public StateAddress Given => new(Search.Given, IsSingleton);
-
-    /// <summary>See <see cref="KeySearch.Take"/>.</summary>
-    public StateAddress Take() => new(Search.Take(), IsSingleton);
-}
