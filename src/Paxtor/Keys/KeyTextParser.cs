@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor;
 
@@ -14,6 +15,8 @@ internal struct KeyTextParser(string text)
 
     private int at;
     private KeyWriter writer = new();
+
+    private readonly string Shown => VisibleText.Line(text.Length > ShownChars ? $"{text[..ShownChars]}…" : text);
 
     public LockKey ParseAll()
     {
@@ -241,8 +244,6 @@ internal struct KeyTextParser(string text)
         while (at < text.Length && text[at] == ' ')
             at++;
     }
-
-    private readonly string Shown => text.Length > ShownChars ? $"{text.AsSpan(0, ShownChars)}…" : text;
 
     private readonly FormatException Wrong(string expected) =>
         new($"'{Shown}' is not the text of a key: expected {expected} at position {at}.");

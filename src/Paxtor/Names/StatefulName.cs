@@ -320,7 +320,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
             await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
         }
 
-        Turns.Succeed(reminder.Name);
+        if (begun == delivered)
+            Turns.Succeed(reminder.Name);
         delivered = null;
         startsWithReminder = false;
         TimeNextReminder();

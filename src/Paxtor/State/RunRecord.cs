@@ -40,7 +40,7 @@ internal sealed record RunRecord(Schedule Schedule, DateTimeOffset Due)
     /// Only the last run is known. After a rollback, or in a rolling upgrade from <see cref="Schedule.At"/> to another
     /// schedule, a node with the old program must not take its time for one that never had a run.
     /// </remarks>
-    public bool MayHaveRunFor(DateTimeOffset time) => Begun >= time;
+    public bool MayHaveRunFor(DateTimeOffset time) => Begun >= time && Due >= time;
 
     public byte[] Encode()
     {
