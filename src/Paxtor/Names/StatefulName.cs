@@ -320,8 +320,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
             await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
         }
 
-        if (begun == delivered)
-            Turns.Succeed(reminder.Name);
+        Turns.Succeed(reminder.Name);
         delivered = null;
         startsWithReminder = false;
         TimeNextReminder();

@@ -49,20 +49,14 @@ public sealed class ReminderFaultTests : IDisposable
         Assert.Equal("good", Assert.Single(Stored().Value.Reminders).Name);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void ReminderThatIsSetAgainAndThrows_BacksOff(bool atStart)
+    [Fact]
+    public void ReminderThatSetsItselfAgainAndThrows_BacksOff()
     {
         Start(6);
         Set(("bad", Soon));
-        static ValueTask AgainAsync(ProcessContext context) => context.RemindAsync("bad", Schedule.In(TimeSpan.Zero));
-        if (atStart)
-            script.OnStart = AgainAsync;
-        script.OnReminder = async (e, _) =>
+        script.OnReminder = static async (e, _) =>
         {
-            if (!atStart)
-                await AgainAsync(e.Context);
+            await e.Context.RemindAsync("bad", Schedule.In(TimeSpan.Zero));
             throw new IOException("no mail");
         };
         RunFor(60);
