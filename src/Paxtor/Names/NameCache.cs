@@ -85,6 +85,10 @@ internal sealed class NameWatches : IDisposable
     private static readonly TimeSpan UnusedTime = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<Pid, NameWatch> open = new();
+
+    /// <summary>The names whose last process has ended while messages of this node may still be on their way.</summary>
+    private readonly ConcurrentDictionary<LockKey, Task> settling = new();
+    private int settlingCount;
     private readonly ProcessRuntime runtime;
     private readonly NameCache cache;
     private readonly LoopTimer timer;
@@ -119,8 +123,69 @@ internal sealed class NameWatches : IDisposable
         }
     }
 
+    /// <summary>Monitors a process on another node, and returns whether it ran when the monitor arrived.</summary>
+    public ValueTask<bool> TryWatchAsync(NamedProcessSpec spec, Pid pid)
+    {
+        Of(spec, pid);
+        return AskAsync(runtime, pid);
+    }
+
+    /// <summary>Whether calls and messages to a name must wait by <see cref="SettledAsync"/>.</summary>
+    public bool IsSettling(LockKey key) => Volatile.Read(ref settlingCount) != 0 && settling.ContainsKey(key);
+
+    /// <summary>Completes when the messages to the last process of a name have reached the next one.</summary>
+    public Task SettledAsync(LockKey key) => settling.GetValueOrDefault(key) ?? Task.CompletedTask;
+
+    /// <summary>
+    /// Holds back what this node sends to a name, until the node of a process that has ended has passed on what was
+    /// sent to that process so far.
+    /// </summary>
+    public void Settle(LockKey key, Pid ended)
+    {
+        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task earlier;
+        Interlocked.Increment(ref settlingCount);
+        lock (settling)
+        {
+            earlier = SettledAsync(key);
+            settling[key] = done.Task;
+        }
+
+        // Not on the sender's context, which may be that of a process that waits for this.
+        runtime.Scheduler.Queue(new WorkItem(() => SettleAsync(key, ended, earlier, done)));
+    }
+
+    /// <summary>
+    /// Completes when the node of a process has received what this node has sent so far, and has passed on what the
+    /// process has left. Also completes when that node is gone.
+    /// </summary>
+    public static ValueTask<bool> RoundTripAsync(ProcessRuntime runtime, Pid pid) =>
+        runtime.Remoting!.IsConnected(pid) ? AskAsync(runtime, pid) : new(false);
+
     /// <summary>Ends. On the loop.</summary>
     public void Dispose() => timer.Dispose();
+
+    private static async ValueTask<bool> AskAsync(ProcessRuntime runtime, Pid pid)
+    {
+        try
+        {
+            return await runtime.Processes.IsAliveAsync(pid).ConfigureAwait(OwnContext.IsCurrent);
+        }
+        catch (Exception e) when (e is PaxtorException or TimeoutException)
+        {
+            // A process that cannot be reached is as good as one that has ended.
+            return false;
+        }
+    }
+
+    private async Task SettleAsync(LockKey key, Pid ended, Task earlier, TaskCompletionSource done)
+    {
+        await RoundTripAsync(runtime, ended).ConfigureAwait(OwnContext.IsCurrent);
+        await earlier.ConfigureAwait(OwnContext.IsCurrent);
+        settling.TryRemove(new KeyValuePair<LockKey, Task>(key, done.Task));
+        Interlocked.Decrement(ref settlingCount);
+        done.SetResult();
+    }
 
     private void DropUnused()
     {
@@ -149,10 +214,18 @@ internal sealed class NameWatches : IDisposable
             return;
         }
 
+        watch.SetOver();
+        if (watch.IsConfirmed)
+            Settle(spec.Key, pid);
         // The reason is set last: a sender that sees it must not find this monitor or the process again.
         open.TryRemove(new KeyValuePair<Pid, NameWatch>(pid, watch));
         cache.Drop(spec, pid);
         watch.Reason = reason;
+    }
+
+    private sealed class WorkItem(Func<Task> code) : IThreadPoolWorkItem
+    {
+        public void Execute() => _ = code();
     }
 }
 
@@ -167,6 +240,15 @@ internal sealed class NameWatch
     private int use = Used;
     private volatile ExitReason? reason;
     private volatile bool isConfirmed;
+    private bool isOver;
+
+    /// <summary>
+    /// Whether the end of the process was reported. Set before <see cref="Reason"/>. A sender that sees it after its
+    /// message has left must call <see cref="NameWatches.Settle"/> for that message.
+    /// </summary>
+    public bool IsOver => Volatile.Read(ref isOver);
+
+    public void SetOver() => Interlocked.Exchange(ref isOver, true);
 
     /// <summary>Cancelled when the monitor was not used for some time.</summary>
     public CancellationToken Dropped => dropped.Token;

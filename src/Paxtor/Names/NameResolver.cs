@@ -156,6 +156,7 @@ internal sealed class NameResolver(NameService service)
         switch (reply.Outcome)
         {
             case StartNameOutcome.Running:
+                await service.Host.Forwarding.WaitAsync(spec.Key, reply.Pid).ConfigureAwait(false);
                 service.Cache.Set(spec, Shared(reply.Pid));
                 resolution.Answer(reply.Pid, node);
                 // Lookups that still wait know that this process has ended, or that its node cannot be reached. Its

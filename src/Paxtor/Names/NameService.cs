@@ -28,9 +28,9 @@ internal sealed class NameService : IClusterNames
         Log = log;
         ForeignRecords = new ForeignRecordLog(store.Loop, log);
         Claims = new NameClaims(store, sessions);
-        Host = new NameHost(store.Loop, runtime, Claims, log);
+        Host = new NameHost(store.Loop, runtime, Claims, log) { Forwarding = new MailForwarding(this) };
         HostedCounts = new HostedNameCounts(this);
-        SendQueues = new NameSendQueues(runtime.Scheduler);
+        SendQueues = new NameSendQueues(runtime);
         Watches = new NameWatches(store.Loop, runtime, Cache);
         Resolver = new NameResolver(this);
         Permanents = new PermanentNameRestarter(this);
@@ -162,6 +162,9 @@ internal sealed class NameService : IClusterNames
         Waker.Dispose();
         Balancer.Close();
         Watches.Dispose();
+        Host.Forwarding.Close();
+        SendQueues.Close();
+        Runtime.Lost.Flush();
     }
 
     /// <summary>Asks another node to ensure that a name has its process.</summary>
@@ -236,6 +239,17 @@ internal sealed class NameService : IClusterNames
         address.Payload(writer.Written);
     }
 
+    /// <inheritdoc/>
+    public PostResult Forward(long number, ProcessMessage message, out IMailbox? mailbox) =>
+        Host.Forwarding.Forward(number, message, out mailbox);
+
+    /// <inheritdoc/>
+    public void WhenForwarded(long number, Action action) => Host.Forwarding.WhenForwarded(number, action);
+
+    /// <inheritdoc/>
+    public ValueTask DrainAsync(TimeSpan timeout) =>
+        new LoopCall<TimeSpan, bool>(Loop, Host.Forwarding.DrainAsync, timeout).RunAsync(Runtime);
+
     /// <summary>
     /// Begins to leave: starts no more processes, and hands each name over when its process ends. On the loop.
     /// </summary>
@@ -245,7 +259,7 @@ internal sealed class NameService : IClusterNames
     {
         try
         {
-            StartNameReply reply = await Host.StartAsync(request).ConfigureAwait(false);
+            StartNameReply reply = await Host.StartAsync(request, address.Link.Name).ConfigureAwait(false);
             ProtoWriter writer = new(128);
             StartNameReplyCodec.Write(writer, reply);
             address.Payload(writer.Written);

@@ -40,6 +40,9 @@ internal readonly ref struct StartNameFrame
     /// <summary>See <see cref="StartNameRequest.IsLastResort"/>.</summary>
     public bool IsLastResort { get; init; }
 
+    /// <summary>See <see cref="StartNameRequest.Mail"/>.</summary>
+    public ulong Mail { get; init; }
+
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
@@ -56,6 +59,7 @@ internal readonly ref struct StartNameFrame
         writer.Bool(11, IsAsDeclared);
         writer.Bool(12, IsAwaited);
         writer.Bool(13, IsLastResort);
+        writer.UInt64(14, Mail);
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
@@ -74,6 +78,7 @@ internal readonly ref struct StartNameFrame
             lastResort = false;
         ulong timeout = 0,
             from = 0,
+            mail = 0,
             restarts = 0;
         ProtoReader reader = new(message);
         while (reader.Next(out int field))
@@ -119,6 +124,9 @@ internal readonly ref struct StartNameFrame
                 case 13:
                     lastResort = reader.Bool();
                     break;
+                case 14:
+                    mail = reader.UInt64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -143,6 +151,7 @@ internal readonly ref struct StartNameFrame
             IsAsDeclared = declared,
             IsAwaited = awaited,
             IsLastResort = lastResort,
+            Mail = mail,
         };
     }
 
@@ -163,6 +172,7 @@ internal readonly ref struct StartNameFrame
             IsAsDeclared = IsAsDeclared,
             IsAwaited = IsAwaited,
             IsLastResort = IsLastResort,
+            Mail = (int)Math.Min(Mail, int.MaxValue),
             Restarts = (int)Math.Min(Restarts, int.MaxValue),
         };
 
@@ -182,6 +192,7 @@ internal readonly ref struct StartNameFrame
             IsAsDeclared = request.IsAsDeclared,
             IsAwaited = request.IsAwaited,
             IsLastResort = request.IsLastResort,
+            Mail = (ulong)request.Mail,
         };
 }
 

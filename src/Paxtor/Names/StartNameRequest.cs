@@ -53,6 +53,9 @@ internal sealed record StartNameRequest
     /// </summary>
     public bool IsLastResort { get; set; }
 
+    /// <summary>The number of one-way messages that follow a move. See <see cref="ExpectedMail"/>.</summary>
+    public int Mail { get; set; }
+
     /// <summary>
     /// Whether the name consists of the class and a key. Then the options that are declared for the class apply to it.
     /// </summary>

@@ -216,6 +216,10 @@ internal sealed class NodeSettings
 
     private static ProcessDeclarations ReadProcesses(PaxtorOptions options)
     {
+        if (options.Processes.MaxWaitingBytes is < 1 << 20 and long bytes)
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Processes:MaxWaitingBytes is {bytes}. Set it to at least 1048576 (1 MiB), or remove it."
+            );
         try
         {
             return new ProcessDeclarations(options.Processes);

@@ -26,6 +26,7 @@ internal sealed class ProcessDeclarations
     public ProcessDeclarations(ProcessOptions options)
     {
         clients = options.Clients.ToFrozenDictionary();
+        MaxWaitingBytes = options.MaxWaitingBytes;
         Serializer = new DeclaringSerializer(options.Serializer, this);
         List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Key, c.Value))];
         byType = declared.ToFrozenDictionary(static d => d.Type);
@@ -54,6 +55,9 @@ internal sealed class ProcessDeclarations
         foreach (ContractDefinition contract in contracts)
             called[contract.Contract] = contract;
     }
+
+    /// <summary>See <see cref="ProcessOptions.MaxWaitingBytes"/>.</summary>
+    public long? MaxWaitingBytes { get; }
 
     /// <summary>
     /// The application's serializer, which also knows these declarations. Every <see cref="PayloadWriter"/> and
