@@ -15,6 +15,7 @@ internal class HostedName : SessionResource, IProcessTenure
     private ProcessCell? cell;
     private Session? session;
     private StartNameReply? moved;
+    private ExpectedMail? expected;
     private volatile bool notifiedLost;
     private volatile bool ended;
 
@@ -75,6 +76,15 @@ internal class HostedName : SessionResource, IProcessTenure
     /// <summary>Whether its process is ending and takes no more messages. The name may not be released yet.</summary>
     public bool IsEnding => cell is { Phase: >= ProcessPhase.Exiting };
 
+    /// <summary>Whether its process has run its last code, and the release of the name has begun.</summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>Whether its process has got one-way messages from other nodes.</summary>
+    public bool GotRemoteMessages { get; set; }
+
+    /// <summary>The messages that the last process of the name has left, until this one gets them.</summary>
+    public MailForwarder? Inheritance { get; set; }
+
     /// <summary>Whether its process waits for messages.</summary>
     public bool IsIdle => cell is { IsIdle: true };
 
@@ -131,6 +141,21 @@ internal class HostedName : SessionResource, IProcessTenure
         return false;
     }
 
+    /// <summary>Waits for the messages that follow the name from its last node.</summary>
+    public async ValueTask ExpectAsync(ExpectedMail mail)
+    {
+        expected = mail;
+        await mail.WaitAsync().ConfigureAwait(false);
+        expected = null;
+    }
+
+    /// <inheritdoc/>
+    public PostResult? OnRemoteMessage(string node, ProcessMessage message)
+    {
+        GotRemoteMessages = true;
+        return expected?.Take(node, message);
+    }
+
     /// <summary>Replies to all callers that wait for the start.</summary>
     public void SetStarted(StartNameReply reply)
     {
@@ -169,8 +194,8 @@ internal class HostedName : SessionResource, IProcessTenure
 
     /// <summary>Ends the process, so that its name moves to any other node.</summary>
     /// <param name="isForced">
-    /// Whether it ends also if it is not idle, or is tied to this node. Its handler can finish. Messages that wait in
-    /// its mailbox are lost, and calls go to the next process.
+    /// Whether it ends also if it is not idle, or is tied to this node. Its handler can finish. Calls and messages
+    /// that wait in its mailbox go to the next process.
     /// </param>
     /// <returns>Whether it ends.</returns>
     public bool TryMoveAway(bool isForced)
@@ -194,14 +219,28 @@ internal class HostedName : SessionResource, IProcessTenure
     public ValueTask ReleaseAsync()
     {
         ended = true;
-        return new LoopCall<HostedName, bool>(host.Loop, static n => n.ReleaseOnLoopAsync(), this).RunAsync(
-            host.Runtime
-        );
+        List<OneWayMessage>? left = null;
+        // The others stay, and are rejected after these are passed on.
+        if (cell!.TakeUnserved() is { } unserved)
+            cell.Inherit(UnservedMessages.Take(unserved, left = [], static m => m.FollowsName), 0);
+        return new LoopCall<(HostedName Name, List<OneWayMessage>? Left), bool>(
+            host.Loop,
+            static s => s.Name.ReleaseOnLoopAsync(s.Left is [] ? null : s.Left),
+            (this, left)
+        ).RunAsync(host.Runtime);
     }
 
-    private async ValueTask<bool> ReleaseOnLoopAsync()
+    private async ValueTask<bool> ReleaseOnLoopAsync(List<OneWayMessage>? left)
     {
-        await host.ReleaseAsync(this).ConfigureAwait(false);
+        HasEnded = true;
+        MailForwarder? mail = host.Forwarding.Collect(this, cell!, left);
+        await host.ReleaseAsync(this, mail).ConfigureAwait(false);
+        if (mail is null)
+            return true;
+        host.Forwarding.Keep(mail, expectsMore: cell!.HasRemoteLinks || GotRemoteMessages);
+        // Senders go on with the next process once they learn of the end. Without a session they have done so already.
+        if (!session!.IsLost)
+            await mail.WaitAsync().ConfigureAwait(false);
         return true;
     }
 

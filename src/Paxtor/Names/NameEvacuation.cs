@@ -12,7 +12,7 @@ namespace Paxtor.Names;
 /// <remarks>
 /// <para>The session's record tells the other nodes. They ask this one for a name only as a last resort: when no other
 /// node declares the class, or may have the name, or can read its state. Such names stay.</para>
-/// <para>Idle processes end first, which loses no message. A process that does not become idle, or is tied to this
+/// <para>Idle processes end first, which interrupts nothing. A process that does not become idle, or is tied to this
 /// node, is made to exit after a while, as when the node leaves.</para>
 /// </remarks>
 internal sealed class NameEvacuation(NameService service, SessionManager sessions)

@@ -23,8 +23,10 @@ internal sealed class NameHandover(NameService service)
     /// <summary>The number of nodes to request before the name is released without a hand-over.</summary>
     private const int MaxAsked = 3;
 
+    /// <param name="name">The name.</param>
+    /// <param name="mail">The number of one-way messages that its process has left.</param>
     /// <returns>The process that has the name now; null when this node still has the claim.</returns>
-    public async ValueTask<Pid?> MoveAsync(HostedName name)
+    public async ValueTask<Pid?> MoveAsync(HostedName name, int mail)
     {
         HashSet<string> asked = new(StringComparer.Ordinal) { service.Node };
         // A node that stays has time to wait for the start, unless that may take for ever.
@@ -42,6 +44,8 @@ internal sealed class NameHandover(NameService service)
             {
                 MovesFrom = name.Revision,
                 IsAwaited = isAwaited,
+                // They are sent after the reply, so the start must not come before it.
+                Mail = isAwaited ? 0 : mail,
                 IsRestart = true,
                 IsLastResort = node != name.MovesTo && service.Members.KeepsOutNames(node),
                 Restarts = name.Request.Restart == NameRestart.Permanent ? name.Request.Restarts + 1 : 0,

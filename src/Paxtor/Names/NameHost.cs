@@ -25,7 +25,7 @@ internal sealed class NameHost
     /// </summary>
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(1750);
 
-    private static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("its name was removed");
+    public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("its name was removed");
 
     private readonly Dictionary<LockKey, HostedName> hosted = [];
     private readonly NameClaims claims;
@@ -70,7 +70,10 @@ internal sealed class NameHost
     /// <summary>
     /// Hands a name over to another node. Returns the process that has the name then, or null.
     /// </summary>
-    public Func<HostedName, ValueTask<Pid?>>? Move { get; set; }
+    public Func<HostedName, int, ValueTask<Pid?>>? Move { get; set; }
+
+    /// <summary>Passes on the one-way messages that processes leave.</summary>
+    public required MailForwarding Forwarding { get; init; }
 
     /// <summary>Whether names must be on other nodes, if one of them takes them.</summary>
     public bool KeepsOut { get; set; }
@@ -99,9 +102,11 @@ internal sealed class NameHost
     }
 
     /// <summary>Ensures that a name has a process. Starts it here, unless the name has one elsewhere.</summary>
+    /// <param name="request">The name, and what to start.</param>
+    /// <param name="from">The node that asks. Null for this one.</param>
     /// <exception cref="ProcessStartException">The process did not start, and the name is released.</exception>
     /// <exception cref="ContractException">This node cannot start such a process.</exception>
-    public async ValueTask<StartNameReply> StartAsync(StartNameRequest request)
+    public async ValueTask<StartNameReply> StartAsync(StartNameRequest request, string? from = null)
     {
         Loop.AssertCurrent();
         if (request.IsAsDeclared && Runtime.Declarations.Find(request.Class) is { Names: { } declared })
@@ -136,18 +141,12 @@ internal sealed class NameHost
             // The class is declared here, but this node may not have the name. So the caller asks another node.
             if (Access.KeyPrefixes is not null && KeyAccess.Refuse(Access, Runtime.Node, request.Key) is { } denial)
                 return new StartNameReply(StartNameOutcome.Leaving, Text: denial, Names: Count);
-            // The string of the declaration is in memory anyway. The string of the frame would stay as long as the
-            // name.
-            ProcessDeclaration? declaration = Runtime.Declarations.Find(request.Class);
-            request.Class = declaration?.Name ?? request.Class;
-            HostedName added = declaration is { Info.HasRecord: true }
-                ? new StatefulName(this, request, declaration)
-                : new HostedName(this, request);
+            HostedName added = Make(request);
             hosted.Add(request.Key, added);
             LoopBroadcast<StartNameReply> started = added.Started!;
             // The reply to a move comes before the process has started.
             if (request.MovesFrom != 0)
-                LoopTasks.Run(Loop, RunAsync(added));
+                LoopTasks.Run(Loop, RunAsync(added, from));
             else
                 await RunAsync(added).ConfigureAwait(false);
             return await started.WaitAsync().ConfigureAwait(false);
@@ -155,20 +154,22 @@ internal sealed class NameHost
     }
 
     /// <summary>
-    /// Releases the name of a process that has ended. If the name moves, it is first handed over to another node.
+    /// Releases the name of a process that has ended. If the name moves, it is first handed over to another node. If
+    /// one-way messages are left, it goes straight to a new process.
     /// </summary>
-    public async ValueTask ReleaseAsync(HostedName name)
+    public async ValueTask ReleaseAsync(HostedName name, MailForwarder? mail)
     {
         bool isLeftEmpty = name is StatefulName stateful && await stateful.CloseAsync().ConfigureAwait(false);
-        if (name.MovesAtEnd && !name.Session!.IsLost && Move is { } move)
-            name.MovedTo = await move(name).ConfigureAwait(false);
+        bool isRestarted = mail is { Messages: > 0 } && await TryRestartAsync(name, mail).ConfigureAwait(false);
+        if (!isRestarted && name.MovesAtEnd && !name.Session!.IsLost && Move is { } move)
+            name.MovedTo = await move(name, mail?.Messages ?? 0).ConfigureAwait(false);
 
         // If the claim has moved although no node confirmed it, it has another revision. Then this release does not
         // remove it.
         Metrics.Released();
         if (name.MovedTo is not null)
             Metrics.Moved();
-        else
+        else if (!isRestarted)
             await claims
                 .ReleaseAsync(
                     name.Key,
@@ -180,13 +181,64 @@ internal sealed class NameHost
                 .ConfigureAwait(false);
         name.Session!.Detach(name);
         Forget(name);
+        mail?.Open(name.MovedTo);
     }
 
-    private async ValueTask RunAsync(HostedName name)
+    /// <summary>
+    /// Starts the next process of a name on this node, with the messages that the last one has left at the front of its
+    /// mailbox. The claim moves in one transaction, so no other process can get later messages first.
+    /// </summary>
+    /// <returns>Whether the next process has the messages.</returns>
+    private async ValueTask<bool> TryRestartAsync(HostedName name, MailForwarder mail)
+    {
+        name.MovesAtEnd |= leaving || (KeepsOut && !name.Request.IsLastResort);
+        if (name.MovesAtEnd || name.Session!.IsLost)
+            return false;
+        HostedName next = Make(
+            name.Request with
+            {
+                MovesFrom = name.Revision,
+                IsAwaited = false,
+                IsRestart = true,
+                Restarts = name.Request.Restart == NameRestart.Permanent ? name.Request.Restarts + 1 : 0,
+            }
+        );
+        next.Inheritance = mail;
+        next.GotRemoteMessages = name.GotRemoteMessages;
+        hosted[name.Key] = next;
+        LoopBroadcast<StartNameReply> started = next.Started!;
+        LoopTasks.Run(Loop, RunAsync(next));
+        try
+        {
+            await started.WaitAsync().ConfigureAwait(false);
+        }
+        catch (PaxtorException e)
+        {
+            NameLogMessages.NotMoved(Log, name.Key, Runtime.Node, e.Message);
+        }
+
+        if (next.Inheritance is null)
+            return true;
+        hosted.TryAdd(name.Key, name);
+        name.MovesAtEnd |= leaving;
+        return false;
+    }
+
+    private HostedName Make(StartNameRequest request)
+    {
+        // The string of the declaration is in memory anyway. The string of the frame would stay as long as the name.
+        ProcessDeclaration? declaration = Runtime.Declarations.Find(request.Class);
+        request.Class = declaration?.Name ?? request.Class;
+        return declaration is { Info.HasRecord: true }
+            ? new StatefulName(this, request, declaration)
+            : new HostedName(this, request);
+    }
+
+    private async ValueTask RunAsync(HostedName name, string? from = null)
     {
         try
         {
-            StartNameReply? other = await ClaimAndStartAsync(name).ConfigureAwait(false);
+            StartNameReply? other = await ClaimAndStartAsync(name, from).ConfigureAwait(false);
             if (other is null)
             {
                 Metrics.Started();
@@ -217,8 +269,10 @@ internal sealed class NameHost
     }
 
     /// <returns>Null when the process runs, else the reply that says why it does not.</returns>
-    private async ValueTask<StartNameReply?> ClaimAndStartAsync(HostedName name)
+    private async ValueTask<StartNameReply?> ClaimAndStartAsync(HostedName name, string? from)
     {
+        // The request is used again for later processes of the name.
+        (int mail, name.Request.Mail) = (name.Request.Mail, 0);
         long specRevision = 0;
         if (name.Request.Restart == NameRestart.Permanent && FindSpec?.Invoke(name.Key) is { Spec: { } first } seen)
             (specRevision, name.Request) = (
@@ -263,8 +317,12 @@ internal sealed class NameHost
                     return new StartNameReply(StartNameOutcome.UnusableState, Text: problem, Names: Count);
                 }
 
+                name.Inheritance?.GiveTo(cell);
+                name.Inheritance = null;
                 if (request is { MovesFrom: not 0, IsAwaited: false })
                     name.Started!.Set(new StartNameReply(StartNameOutcome.Running, cell.Pid, Names: Count));
+                if (mail > 0 && from is not null)
+                    await name.ExpectAsync(new ExpectedMail(Loop, cell, from, mail)).ConfigureAwait(false);
                 try
                 {
                     await begin.Launch(cell, request.StartTimeout, CancellationToken.None).ConfigureAwait(false);
@@ -343,7 +401,8 @@ internal sealed class NameHost
 
     private void Forget(HostedName name)
     {
-        hosted.Remove(name.Key);
+        if (ReferenceEquals(Find(name.Key), name))
+            hosted.Remove(name.Key);
         name.Released?.Set(true);
     }
 }

@@ -11,6 +11,7 @@ namespace Paxtor.Names;
 /// A call is not sent again after a time-out, nor if its process ended while it may have been handling the call. The
 /// caller gets those exceptions. The sender of a one-way message does not learn whether it arrived. So the node
 /// monitors the process (<see cref="NameWatches"/>). Once it has ended, the next message looks the name up again.
+/// Messages that have already left are passed on by the node of that process (<see cref="MailForwarding"/>).
 /// </remarks>
 internal sealed class NamedEndpoint(
     ProcessRuntime runtime,
@@ -19,10 +20,16 @@ internal sealed class NamedEndpoint(
     CallOptions options
 ) : ProcessEndpoint
 {
+    /// <summary>The most processes in a row that may end before a one-way message reaches one.</summary>
+    private const int MaxEnded = 10_000;
+
     private readonly long timeoutStamps = runtime.Sweeper.ToStamps(options.Timeout);
     private volatile ResolvedName? known;
 
     public ProcessRuntime Runtime => runtime;
+
+    /// <summary>The name, for the log.</summary>
+    public string Whom => LostMessages.Describe(spec.Class, spec.Key);
 
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
@@ -83,33 +90,67 @@ internal sealed class NamedEndpoint(
             return ValueTask.FromCanceled(cancellationToken);
         ResolvedName? resolved = DirectTarget;
         if (resolved?.TryUseWatch() == true)
-            return resolved.Endpoint.SendAsync<TContract, TRequest>(request, cancellationToken);
-        try
-        {
-            return TrySendHere<TContract, TRequest>(resolved, request)
-                ? ValueTask.CompletedTask
-                : FindAndSendAsync<TContract, TRequest>(request, cancellationToken);
-        }
-        catch (PaxtorException e)
-        {
-            return ValueTask.FromException(e);
-        }
+            return SendThereAsync<TContract, TRequest>(resolved, request, cancellationToken);
+        return
+            resolved?.Cell is { } cell
+            && LocalCalls.TrySendAsync<TContract, TRequest>(
+                runtime,
+                cell,
+                request,
+                byName: true,
+                options.Timeout,
+                cancellationToken,
+                out ValueTask sent
+            )
+            ? sent
+            : FindAndSendAsync<TContract, TRequest>(request, cancellationToken);
     }
 
     public override void Send<TContract, TRequest>(in TRequest request)
     {
         ResolvedName? resolved = DirectTarget;
         if (resolved?.TryUseWatch() == true)
-            resolved.Endpoint.Send<TContract, TRequest>(request);
-        else if (!TrySendHere<TContract, TRequest>(resolved, request))
+        {
+            resolved.Remote!.Send<TContract, TRequest>(request, byName: true);
+            OnSent(resolved);
+        }
+        else if (
+            resolved?.Cell is not { } cell
+            || !LocalCalls.Send<TContract, TRequest>(runtime, cell, request, byName: true)
+        )
+        {
             names.SendQueues.Add(spec, ToQueuedMessage<TContract, TRequest>(request));
+        }
     }
 
-    /// <returns>False when the process is not on this node, or has ended.</returns>
-    private bool TrySendHere<TContract, TRequest>(ResolvedName? resolved, in TRequest request)
+    /// <summary>Sends a message to a process of another node that is monitored.</summary>
+    private ValueTask SendThereAsync<TContract, TRequest>(
+        ResolvedName resolved,
+        in TRequest request,
+        CancellationToken cancellationToken
+    )
         where TContract : class
-        where TRequest : struct, ISendRequest<TRequest, TContract> =>
-        resolved?.Cell is { } cell && LocalCalls.Send<TContract, TRequest>(runtime, cell, request);
+        where TRequest : struct, ISendRequest<TRequest, TContract>
+    {
+        ValueTask sent = resolved.Remote!.SendAsync<TContract, TRequest>(request, byName: true, cancellationToken);
+        if (!sent.IsCompletedSuccessfully)
+            return FollowAsync(sent, resolved);
+        OnSent(resolved);
+        return sent;
+    }
+
+    private async ValueTask FollowAsync(ValueTask sent, ResolvedName resolved)
+    {
+        await sent.ConfigureAwait(OwnContext.IsCurrent);
+        OnSent(resolved);
+    }
+
+    /// <summary>Keeps later messages behind one that left when its process had just ended.</summary>
+    private void OnSent(ResolvedName resolved)
+    {
+        if (resolved.Watch!.IsOver)
+            names.Watches.Settle(spec.Key, resolved.Pid);
+    }
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
         in TRequest request,
@@ -120,7 +161,8 @@ internal sealed class NamedEndpoint(
     /// The process to which calls go directly. Null when it must be found first, or when messages wait that must not be
     /// overtaken.
     /// </summary>
-    private ResolvedName? DirectTarget => names.SendQueues.IsBusy(spec) ? null : Last;
+    private ResolvedName? DirectTarget =>
+        names.SendQueues.IsBusy(spec) || names.Watches.IsSettling(spec.Key) ? null : Last;
 
     /// <summary>
     /// The last known process of the name. Null when its node has lost its session: then the name is free, although the
@@ -178,6 +220,7 @@ internal sealed class NamedEndpoint(
         if (begun == 0)
             begun = runtime.Scheduler.Time.GetTimestamp();
         ResolvedName? found = null;
+        using UnsentCall? unsent = UnsentCall.Count(runtime.Budget, spec, MessageSize.Of(request));
         if (dead is null && names.SendQueues.IsBusy(spec))
         {
             QueuedCallTurn turn = new(spec);
@@ -196,6 +239,9 @@ internal sealed class NamedEndpoint(
                         .ConfigureAwait(OwnContext.IsCurrent)
                 );
             found = null;
+            await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
+            // From here on, a mailbox or a connection counts it.
+            unsent?.Dispose();
             try
             {
                 return await Bounded(resolved, begun)
@@ -286,7 +332,7 @@ internal sealed class NamedEndpoint(
     /// of sending.
     /// </summary>
     /// <param name="request">The arguments.</param>
-    /// <param name="begun">The timestamp at which it was sent.</param>
+    /// <param name="begun">The timestamp from which its time-out counts.</param>
     /// <param name="cancellationToken">The sender's.</param>
     public async ValueTask DeliverAsync<TContract, TRequest>(
         TRequest request,
@@ -298,24 +344,27 @@ internal sealed class NamedEndpoint(
     {
         ResolvedName? dead = null;
         NodeUnreachableException? unreachable = null;
-        while (true)
+        for (int ended = 0; ended < MaxEnded; ended++)
         {
             ResolvedName resolved =
                 Last is { } last && !ReferenceEquals(last, dead)
                     ? last
                     : await FindAsync(dead, unreachable, Left(begun), cancellationToken)
                         .ConfigureAwait(OwnContext.IsCurrent);
-            if (TrySendHere<TContract, TRequest>(resolved, request))
+            await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
+            if (
+                resolved.Cell is { } cell
+                && LocalCalls.Send<TContract, TRequest>(runtime, cell, request, byName: true, isSent: true)
+            )
                 return;
             try
             {
                 if (
-                    resolved.Remote is { } remote
+                    resolved.Remote is not null
                     && await WatchAsync(resolved, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
                 )
                 {
-                    await remote
-                        .SendAsync<TContract, TRequest>(request, cancellationToken)
+                    await SendThereAsync<TContract, TRequest>(resolved, request, cancellationToken)
                         .ConfigureAwait(OwnContext.IsCurrent);
                     return;
                 }
@@ -324,6 +373,9 @@ internal sealed class NamedEndpoint(
                 dead = resolved.Watch?.Reason?.Kind == ExitKind.NoConnection ? null : resolved;
                 unreachable = null;
                 Forget(resolved);
+                // A process that exits after each message ends again and again while it works off earlier ones.
+                if (dead is not null)
+                    begun = runtime.Scheduler.Time.GetTimestamp();
             }
             catch (NodeUnreachableException e)
             {
@@ -331,6 +383,10 @@ internal sealed class NamedEndpoint(
                 (dead, unreachable) = (resolved, e);
             }
         }
+
+        throw new ProcessNotFoundException(
+            $"{MaxEnded:N0} processes of the name {spec} in a row have ended before they got the message."
+        );
     }
 
     private async IAsyncEnumerable<TItem> StreamFoundAsync<TContract, TRequest, TItem>(
@@ -351,6 +407,7 @@ internal sealed class NamedEndpoint(
                     ? last
                     : await FindAsync(dead, unreachable, Left(begun), cancellationToken)
                         .ConfigureAwait(OwnContext.IsCurrent);
+            await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
             IAsyncEnumerator<TItem> items = resolved
                 .Endpoint.StreamAsync<TContract, TRequest, TItem>(request, cancellationToken)
                 .GetAsyncEnumerator(ending);
@@ -500,6 +557,9 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
 {
     private readonly long begunAt = owner.Runtime.Scheduler.Time.GetTimestamp();
     private bool isAwaited;
+    private bool hasFailed;
+
+    public override int Size => MessageSize.Of(request);
 
     /// <summary>Begins a send that the sender awaits. Completes when the message is sent.</summary>
     public ValueTask Begin(CancellationToken cancellationToken)
@@ -509,25 +569,38 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
         return new ValueTask(this, Token);
     }
 
-    public override async ValueTask DeliverAsync()
+    public override async ValueTask<bool> DeliverAsync(long progressAt)
     {
         // It was cancelled meanwhile.
         if (isAwaited && !IsWaiting)
-            return;
+            return false;
         try
         {
             await owner
-                .DeliverAsync<TContract, TRequest>(request, begunAt, isAwaited ? Cancellation : CancellationToken.None)
+                .DeliverAsync<TContract, TRequest>(
+                    request,
+                    Math.Max(begunAt, progressAt),
+                    isAwaited ? Cancellation : CancellationToken.None
+                )
                 .ConfigureAwait(OwnContext.IsCurrent);
             TrySetResult(true);
+            return true;
         }
 #pragma warning disable CA1031 // The sender gets it. It is logged if the sender does not wait.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            if (!TrySetException(e))
-                ProcessLogMessages.NotDelivered(owner.Runtime.Log, e.Message);
+            Fail(e);
+            return false;
         }
+    }
+
+    public override void Fail(Exception error)
+    {
+        if (isAwaited)
+            TrySetException(error);
+        else if (!Interlocked.Exchange(ref hasFailed, true))
+            owner.Runtime.Lost.Undelivered(TRequest.Method, owner.Whom, error);
     }
 }
 

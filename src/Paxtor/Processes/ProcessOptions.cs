@@ -21,6 +21,14 @@ public sealed class ProcessOptions
     /// </summary>
     public bool CopyLocalMessages { get; set; }
 
+    /// <summary>
+    /// The most bytes of calls and messages that wait in the mailboxes of this node; one mailbox may have half of it.
+    /// Beyond that, they are refused with a <see cref="LimitReachedException"/>. Senders that await a
+    /// <see cref="OneWayAttribute"/> method are slowed down well before. At least 1 MiB. Default null: a quarter of the
+    /// memory that the garbage collector may use.
+    /// </summary>
+    public long? MaxWaitingBytes { get; set; }
+
     /// <summary>The declared classes in their order, with the options of processes that are started by a key.</summary>
     internal IReadOnlyDictionary<Type, NameOptions> Classes => classes;
 

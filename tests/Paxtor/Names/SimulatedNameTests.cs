@@ -384,9 +384,13 @@ public sealed class SimulatedNameTests
             }
         );
 
-    internal static SimulatedCluster Start(int seed, int voters, CrashNoticeDelivery notices = default)
+    internal static SimulatedCluster Start(int seed, int voters, CrashNoticeDelivery notices = default) =>
+        Start(Make(seed, voters, new ProcessOptions().Add<Counter>().Add<Other>(), notices));
+
+    internal static SimulatedCluster Start(int seed, ProcessOptions processes) => Start(Make(seed, 1, processes));
+
+    private static SimulatedCluster Start(SimulatedCluster cluster)
     {
-        SimulatedCluster cluster = Make(seed, voters, new ProcessOptions().Add<Counter>().Add<Other>(), notices);
         cluster.Start();
         Assert.True(
             cluster.Simulation.RunUntil(

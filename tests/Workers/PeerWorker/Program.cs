@@ -11,7 +11,7 @@ PaxtorOptions options = new()
     SessionTimeToLive = TimeSpan.FromSeconds(8),
 };
 options.Quorum.Add(args[1]);
-options.Processes.Add<Peer>();
+options.Processes.Add<Peer>().Add<Hoarder>().Add<Flooder>();
 using ILoggerFactory logging = LoggerFactory.Create(static l =>
     l.SetMinimumLevel(LogLevel.Warning).AddConsole(static o => o.LogToStandardErrorThreshold = LogLevel.Trace)
 );

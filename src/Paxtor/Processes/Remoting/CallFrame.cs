@@ -8,6 +8,12 @@ namespace Paxtor.Processes;
 /// </summary>
 internal readonly ref struct CallFrame
 {
+    /// <summary>
+    /// The <see cref="TimeoutOrCredit"/> of a one-way message that was not sent to a name of the cluster. Older nodes
+    /// do not say so, and all their messages follow the name of a process.
+    /// </summary>
+    public const ulong Pinned = 1;
+
     private const int PayloadField = 8;
 
     /// <summary>The id of a call or stream.</summary>
@@ -23,7 +29,7 @@ internal readonly ref struct CallFrame
 
     /// <summary>
     /// For a call: how long the caller waits, in milliseconds, 0 for no limit. For a stream: how many items may be sent
-    /// at first.
+    /// at first. For a one-way message: 0, or <see cref="Pinned"/>.
     /// </summary>
     public ulong TimeoutOrCredit { get; init; }
 

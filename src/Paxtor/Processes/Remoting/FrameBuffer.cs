@@ -33,6 +33,21 @@ internal sealed class FrameBuffer
         Frames++;
     }
 
+    /// <summary>Returns a copy of the one-way messages among the frames.</summary>
+    public List<WaitingFrame> CopyOneWay()
+    {
+        List<WaitingFrame> found = [];
+        for (ReadOnlySpan<byte> rest = Written; !rest.IsEmpty; )
+        {
+            ReadOnlySpan<byte> frame = rest.Slice(sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(rest));
+            if (frame[0] == (byte)ProcessFrameKind.Send)
+                found.Add(WaitingFrame.Copy(frame, 0, null));
+            rest = rest[(sizeof(int) + frame.Length)..];
+        }
+
+        return found;
+    }
+
     public void Clear()
     {
         Length = 0;

@@ -6,10 +6,13 @@ namespace Paxtor.Processes;
 internal readonly ref struct HelloFrame
 {
     /// <summary>The version of this node's frames.</summary>
-    public const uint PresentVersion = WithCommands;
+    public const uint PresentVersion = WithItemBytes;
 
     /// <summary>The first version that knows <see cref="CommandFrame"/>. Older nodes do not reply to one.</summary>
     public const uint WithCommands = 2;
+
+    /// <summary>The first version in which a large item of a stream uses several credits.</summary>
+    public const uint WithItemBytes = 3;
 
     public uint Version { get; init; }
 

@@ -9,7 +9,7 @@ namespace Paxtor.Processes;
 /// </summary>
 /// <remarks>
 /// Messages that are on their way when a node is notified still arrive. So the limit of a mailbox should be far above
-/// <see cref="High"/>.
+/// <see cref="High"/>, and <see cref="MailboxBudget"/> has a reserve for them.
 /// </remarks>
 internal sealed class MailboxFlowControl
 {
@@ -21,7 +21,7 @@ internal sealed class MailboxFlowControl
 
     private readonly ProcessRuntime runtime;
     private readonly LoopTimer timer;
-    private readonly List<(NodeLink Link, long Epoch, FlowControlFrame Process)> notified = [];
+    private readonly Dictionary<(NodeLink Link, long Epoch, FlowControlFrame Process), IMailbox?> notified = [];
 
     public MailboxFlowControl(EventLoop loop, ProcessRuntime runtime)
     {
@@ -30,33 +30,40 @@ internal sealed class MailboxFlowControl
     }
 
     /// <summary>Called when a one-way message was put into a mailbox.</summary>
-    public void Delivered(NodeLink link, long number, string? name, int depth)
+    public void Delivered(NodeLink link, FlowControlFrame process, IMailbox mailbox, int depth)
     {
         // Mailboxes that are above the limit at other counts are noticed with one of the next messages.
-        if (depth < High || depth % (High / 16) != 0)
-            return;
-        FlowControlFrame process = new(number, number == 0 ? name : null);
-        if (notified.Contains((link, link.Epoch, process)))
-            return;
-        notified.Add((link, link.Epoch, process));
-        Notify(link, link.Epoch, process, ProcessFrameKind.Busy);
-        timer.Arm(PollInterval);
+        if ((depth >= High && depth % (High / 16) == 0) || runtime.Budget.IsCrowded(mailbox))
+            HoldBack(link, process, mailbox);
+        // A sender may give each of many busy processes only one message.
+        if (mailbox.Bytes > 0 && runtime.Budget.IsFull)
+            HoldBack(link, FlowControlFrame.WholeNode, null);
     }
 
     public void Close() => timer.Dispose();
 
+    private void HoldBack(NodeLink link, FlowControlFrame process, IMailbox? mailbox)
+    {
+        if (!notified.TryAdd((link, link.Epoch, process), mailbox))
+            return;
+        Notify(link, link.Epoch, process, ProcessFrameKind.Busy);
+        if (notified.Count == 1)
+            timer.Arm(PollInterval);
+    }
+
     private void Poll()
     {
-        notified.RemoveAll(entry =>
+        foreach (((NodeLink link, long epoch, FlowControlFrame process), IMailbox? mailbox) in notified)
         {
-            ProcessCell? cell = entry.Process.Name is { } name
-                ? runtime.Find(name)
-                : runtime.Find(entry.Process.Number);
-            if (entry.Link.Epoch == entry.Epoch && cell is not null && cell.Waiting > Low)
-                return false;
-            Notify(entry.Link, entry.Epoch, entry.Process, ProcessFrameKind.Room);
-            return true;
-        });
+            bool isBusy = mailbox is null
+                ? runtime.Budget.IsFull
+                : mailbox.Waiting > Low || !runtime.Budget.HasRoom(mailbox);
+            if (link.Epoch == epoch && isBusy)
+                continue;
+            notified.Remove((link, epoch, process));
+            Notify(link, epoch, process, ProcessFrameKind.Room);
+        }
+
         if (notified.Count > 0)
             timer.Arm(PollInterval);
     }

@@ -60,7 +60,7 @@ internal sealed partial class NodeLink : LoopItem
     private long handed;
 
     /// <summary>The one-way messages that wait for room, by the mailbox that is full. Under the lock.</summary>
-    private readonly Dictionary<FlowControlFrame, List<WaitingFrame>> busy = [];
+    private readonly Dictionary<FlowControlFrame, Queue<WaitingFrame>> busy = [];
     private int busyCount;
 
     public NodeLink(Remoting remoting, string name)
@@ -356,7 +356,7 @@ internal sealed partial class NodeLink : LoopItem
             if (state is LinkState.Ready or LinkState.Refused or LinkState.Leaving)
             {
                 state = next;
-                left = TakeWaiting();
+                left = [.. leaving.CopyOneWay(), .. gathering.CopyOneWay(), .. TakeWaiting()];
                 Volatile.Write(ref epoch, 0);
                 Volatile.Write(ref refusal, null);
                 gathering.Release();
@@ -427,7 +427,9 @@ internal sealed partial class NodeLink : LoopItem
             lostEpoch = epoch;
             state = LinkState.Closed;
             Volatile.Write(ref epoch, 0);
-            left = TakeWaiting();
+            left = [.. leaving.CopyOneWay(), .. gathering.CopyOneWay(), .. TakeWaiting()];
+            leaving.Release();
+            gathering.Release();
         }
 
         if (lostEpoch != 0)
@@ -557,11 +559,14 @@ internal sealed partial class NodeLink : LoopItem
     }
 
     /// <summary>Notifies the senders. Each gets a copy of the error.</summary>
-    private static void Fail(WaitingFrame[] frames, PaxtorException reason)
+    private void Fail(WaitingFrame[] frames, PaxtorException reason)
     {
         foreach (WaitingFrame frame in frames)
         {
-            frame.Sender?.OnUnsent(reason.Copy());
+            if (frame.Sender is { } sender)
+                sender.OnUnsent(reason.Copy());
+            else
+                remoting.OnUnsent(this, frame.Bytes, reason);
             frame.Release();
         }
     }
@@ -653,6 +658,8 @@ internal sealed partial class NodeLink : LoopItem
                 Add(frame.Bytes, frame.Sender);
             else if (frame.Sender is { } sender)
                 unsent.Add((sender, reason ?? new OperationCanceledException("It was abandoned before it was sent.")));
+            else
+                remoting.OnUnsent(this, frame.Bytes, reason!);
             frame.Release();
         }
     }
@@ -704,18 +711,18 @@ internal sealed partial class NodeLink : LoopItem
 
     // Processes of the other node whose mailboxes are so full that one-way messages wait here.
 
-    /// <summary>Returns whether one-way messages to a process must wait. Thread-safe.</summary>
-    public bool IsBusy(in FlowControlFrame process)
+    /// <summary>Returns whether a one-way message of some size to a process must wait. Thread-safe.</summary>
+    public bool IsBusy(in FlowControlFrame process, int bytes = 0)
     {
         if (Volatile.Read(ref busyCount) == 0)
             return false;
         lock (gate)
-            return busy.ContainsKey(process);
+            return HeldBackFor(process, bytes) is not null;
     }
 
     /// <summary>Lets a one-way message wait for room in a mailbox. Thread-safe.</summary>
-    /// <returns>False when there is room, or too many messages wait.</returns>
-    public bool TryWaitForRoom(
+    /// <returns>Null when there is room. <see cref="SendOutcome.Full"/> when too many messages wait.</returns>
+    public SendOutcome? WaitForRoom(
         in FlowControlFrame process,
         ReadOnlySpan<byte> frame,
         long targetIncarnation,
@@ -724,16 +731,26 @@ internal sealed partial class NodeLink : LoopItem
     {
         lock (gate)
         {
-            if (
-                waitingBytes >= remoting.Options.MaxWaitingBytes
-                || !busy.TryGetValue(process, out List<WaitingFrame>? frames)
-            )
-                return false;
-            frames.Add(WaitingFrame.Copy(frame, targetIncarnation, sender));
+            if (HeldBackFor(process, frame.Length) is not { } frames)
+                return null;
+            // The oldest have timed out first.
+            while (frames.TryPeek(out WaitingFrame first) && !first.Sender!.IsWanted)
+            {
+                waitingBytes -= first.Length;
+                frames.Dequeue().Release();
+            }
+
+            if (waitingBytes >= remoting.Options.MaxWaitingBytes)
+                return SendOutcome.Full;
+            frames.Enqueue(WaitingFrame.Copy(frame, targetIncarnation, sender));
             waitingBytes += frame.Length;
-            return true;
+            return SendOutcome.Waits;
         }
     }
+
+    private Queue<WaitingFrame>? HeldBackFor(in FlowControlFrame process, int bytes) =>
+        busy.GetValueOrDefault(process)
+        ?? (bytes >= MailboxBudget.LargeBytes ? busy.GetValueOrDefault(FlowControlFrame.WholeNode) : null);
 
     /// <summary>Called when the other node says that a mailbox is nearly full. On the loop.</summary>
     public void OnBusy(in FlowControlFrame process)
@@ -748,7 +765,7 @@ internal sealed partial class NodeLink : LoopItem
     /// <summary>Called when the other node says that a mailbox has room again. On the loop.</summary>
     public void OnRoom(in FlowControlFrame process)
     {
-        List<WaitingFrame>? frames;
+        Queue<WaitingFrame>? frames;
         lock (gate)
         {
             if (!busy.Remove(process, out frames))

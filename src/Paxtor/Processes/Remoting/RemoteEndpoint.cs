@@ -65,17 +65,31 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
         }
     }
 
-    public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
+    public override ValueTask SendAsync<TContract, TRequest>(
+        in TRequest request,
+        CancellationToken cancellationToken
+    ) => SendAsync<TContract, TRequest>(request, byName: false, cancellationToken);
+
+    /// <summary>Sends a one-way message; see <see cref="OneWayMessage.FollowsName"/>.</summary>
+    public ValueTask SendAsync<TContract, TRequest>(
+        in TRequest request,
+        bool byName,
+        CancellationToken cancellationToken
+    )
+        where TContract : class
+        where TRequest : struct, ISendRequest<TRequest, TContract>
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled(cancellationToken);
         try
         {
             SendMethod<TContract, TRequest> method = TRequest.Method;
-            ProtoWriter writer = Write(method, request);
-            SendOutcome outcome = target.Link.IsBusy(target.Mailbox)
+            ProtoWriter writer = Write(method, request, byName);
+            SendOutcome outcome = target.Link.IsBusy(target.Mailbox, writer.Length)
                 ? SendOutcome.Full
                 : target.Link.TrySend(writer.Written, target.Incarnation);
+            if (outcome == SendOutcome.StaleIncarnation)
+                remoting.Runtime.Lost.NoProcess(method, target.ToString());
             ValueTask sent = outcome switch
             {
                 SendOutcome.Sent or SendOutcome.StaleIncarnation => default,
@@ -94,19 +108,25 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
         }
     }
 
-    public override void Send<TContract, TRequest>(in TRequest request)
+    public override void Send<TContract, TRequest>(in TRequest request) =>
+        Send<TContract, TRequest>(request, byName: false);
+
+    /// <summary>Sends a one-way message; see <see cref="OneWayMessage.FollowsName"/>.</summary>
+    public void Send<TContract, TRequest>(in TRequest request, bool byName)
+        where TContract : class
+        where TRequest : struct, ISendRequest<TRequest, TContract>
     {
         ProtoWriter writer;
         try
         {
-            writer = Write(TRequest.Method, request);
+            writer = Write(TRequest.Method, request, byName);
         }
         catch (Exception e) when (IsCallers(e) && e is not PaxtorException)
         {
             throw Described(e, TRequest.Method);
         }
 
-        SendOutcome outcome = target.Link.IsBusy(target.Mailbox)
+        SendOutcome outcome = target.Link.IsBusy(target.Mailbox, writer.Length)
             ? SendOutcome.Full
             : target.Link.Send(writer.Written, FrameUrgency.NowOrNever, target.Incarnation, null);
         int bytes = writer.Length;
@@ -115,16 +135,42 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
             throw new LimitReachedException(
                 $"{TRequest.Method} to {target} was not sent: the connection to {target.Link.Name} or the mailbox is full. A method marked [OneWay] that returns a task waits for room."
             );
-        if (
-            outcome
-            is not (
-                SendOutcome.Sent
-                or SendOutcome.Waits
-                or SendOutcome.StaleIncarnation
-                or SendOutcome.FutureIncarnation
-            )
-        )
+        if (outcome is SendOutcome.StaleIncarnation or SendOutcome.FutureIncarnation)
+            remoting.Runtime.Lost.Undelivered(TRequest.Method, target.ToString(), target.Link.Failure(outcome, bytes));
+        else if (outcome is not (SendOutcome.Sent or SendOutcome.Waits))
             throw target.Link.Failure(outcome, bytes);
+    }
+
+    /// <summary>
+    /// Passes on a message that a process of this node has not handled. It waits for room in the connection, but not in
+    /// the mailbox: this node may be about to stop.
+    /// </summary>
+    /// <exception cref="PaxtorException">It was not sent.</exception>
+    /// <exception cref="TimeoutException">It was not sent.</exception>
+    public ValueTask ForwardAsync(OneWayMessage message)
+    {
+        ProtoWriter writer = FrameWriter.Take();
+        try
+        {
+            CallFrame frame = new() { Number = target.Pid.Number, Method = message.Method.Id };
+            int mark = frame.Begin(writer, ProcessFrameKind.Send);
+            message.WriteArguments(writer, remoting.Serializer);
+            writer.EndMessage(mark);
+        }
+        catch (Exception e) when (IsCallers(e))
+        {
+            return ValueTask.FromException(Described(e, message.Method));
+        }
+
+        ValueTask sent =
+            target.Link.TrySend(writer.Written, target.Incarnation) == SendOutcome.Sent
+                ? default
+                : new BlockedSend(remoting, target, message.Method, isForwarded: true).SendAsync(
+                    writer.Written,
+                    default
+                );
+        FrameWriter.Return(writer);
+        return sent;
     }
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
@@ -132,11 +178,11 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
         CancellationToken cancellationToken
     ) => new RemoteStream<TRequest, TItem>(remoting, target, TRequest.Method, request, cancellationToken);
 
-    private ProtoWriter Write<TRequest>(ContractMethod method, in TRequest request)
+    private ProtoWriter Write<TRequest>(ContractMethod method, in TRequest request, bool byName)
         where TRequest : struct, IProcessRequest<TRequest>
     {
         ProtoWriter writer = FrameWriter.Take();
-        target.Write(writer, ProcessFrameKind.Send, default, method, 0, request);
+        target.Write(writer, ProcessFrameKind.Send, default, method, byName ? 0 : CallFrame.Pinned, request);
         if (writer.Length > target.Link.MaxFrameBytes)
             throw target.Link.TooLarge(writer.Length, target.Link.MaxFrameBytes);
         return writer;
@@ -178,9 +224,12 @@ internal sealed class RemoteStream<TRequest, TItem>(
 /// <summary>
 /// A one-way message that cannot be sent at once. Its sender waits until the message is in the connection's buffer.
 /// </summary>
-internal sealed class BlockedSend(Remoting remoting, RemoteTarget target, ContractMethod method)
-    : PendingReply<Nothing>,
-        IFrameSender
+internal sealed class BlockedSend(
+    Remoting remoting,
+    RemoteTarget target,
+    ContractMethod method,
+    bool isForwarded = false
+) : PendingReply<Nothing>, IFrameSender
 {
     public bool IsWanted => IsWaiting;
 
@@ -188,13 +237,9 @@ internal sealed class BlockedSend(Remoting remoting, RemoteTarget target, Contra
     {
         Begin(remoting.Sweeper, target.TimeoutStamps, cancellationToken);
         short token = Token;
-        if (target.Link.TryWaitForRoom(target.Mailbox, frame, target.Incarnation, this))
-        {
-            remoting.Sweeper.Wake();
-            return new ValueTask(this, token);
-        }
-
-        SendOutcome outcome = target.Link.Send(frame, FrameUrgency.MayWait, target.Incarnation, this);
+        SendOutcome outcome = (
+            isForwarded ? null : target.Link.WaitForRoom(target.Mailbox, frame, target.Incarnation, this)
+        ) ?? target.Link.Send(frame, FrameUrgency.MayWait, target.Incarnation, this);
         if (outcome is not (SendOutcome.Sent or SendOutcome.Waits))
             OnUnsent(target.Link.Failure(outcome, frame.Length));
         remoting.Sweeper.Wake();
@@ -206,10 +251,10 @@ internal sealed class BlockedSend(Remoting remoting, RemoteTarget target, Contra
     public void OnUnsent(Exception reason)
     {
         // A message to a process that has ended has no effect.
-        if (reason is ProcessNotFoundException)
-            TrySetResult(default);
-        else
+        if (reason is not ProcessNotFoundException || isForwarded)
             TrySetException(reason);
+        else if (TrySetResult(default))
+            remoting.Runtime.Lost.NoProcess(method, target.ToString());
     }
 
     public override bool Run(ProcessCell cell) => throw NoMessage();

@@ -138,12 +138,13 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
         // Short values of plain types are read here. Others may run code of the application or take long, so the thread
         // that enumerates reads them.
         StreamItem read;
+        int credits = StreamWindow.CreditsOf(target.Link, item.Payload.Length);
         try
         {
             read =
                 IsPlain && item.Payload.Length <= LoopDecodableTypes.MostBytes
-                    ? new StreamItem(Read(item.Payload), null)
-                    : new StreamItem(default!, item.Payload.ToArray());
+                    ? new StreamItem(Read(item.Payload), null, credits)
+                    : new StreamItem(default!, item.Payload.ToArray(), credits);
         }
         catch (WireFormatException e)
         {
@@ -203,7 +204,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
     private bool TakeNext()
     {
         StreamItem item;
-        bool grant;
+        int grant = 0;
         lock (gate)
         {
             if (!items.TryDequeue(out item))
@@ -215,15 +216,15 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
                 return false;
             }
 
-            grant = ++taken >= StreamWindow.Grant && !ended;
-            if (grant)
-                taken = 0;
+            taken += item.Credits;
+            if (taken >= StreamWindow.Grant && !ended)
+                (grant, taken) = (taken, 0);
         }
 
-        if (grant)
+        if (grant > 0)
         {
             ProtoWriter writer = FrameWriter.Take();
-            StreamFrame.WriteCredit(writer, id, StreamWindow.Grant);
+            StreamFrame.WriteCredit(writer, id, (uint)grant);
             target.Link.SendOnConnection(writer.Written, Epoch);
             FrameWriter.Return(writer);
         }
@@ -297,7 +298,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
         remoting.Loop.Post(new Left(this));
     }
 
-    private readonly record struct StreamItem(TItem Value, byte[]? Bytes);
+    private readonly record struct StreamItem(TItem Value, byte[]? Bytes, int Credits);
 
     /// <summary>
     /// Releases the slot, and cancels the stream at the other node. If the stream has ended there, the cancellation
@@ -355,4 +356,8 @@ internal static class StreamWindow
 
     /// <summary>The number of read items after which as many more are allowed.</summary>
     public const uint Grant = Items / 2;
+
+    /// <summary>Returns the credits that an item uses. Both nodes must count alike, or the stream stalls.</summary>
+    public static int CreditsOf(NodeLink link, int bytes) =>
+        link.Version >= HelloFrame.WithItemBytes ? StreamProducer.CreditsOf(bytes) : 1;
 }

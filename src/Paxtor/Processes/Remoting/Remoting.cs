@@ -86,7 +86,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         loop.AtEndOfTurn(Flush);
         members.Observe(OnMembersChanged);
         flowControl = new MailboxFlowControl(loop, runtime);
-        Server = new RequestServer(this, runtime, declarations, flowControl, log);
+        Server = new RequestServer(this, runtime, declarations, flowControl);
         idleTimer = loop.CreateTimer(static s => ((Remoting)s!).OnIdleTimer(), this);
         idleTimer.Arm(options.IdleTimeout / 2);
     }
@@ -314,6 +314,14 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         flowControl.Close();
         foreach (string node in links.Keys.Order(StringComparer.Ordinal))
             LinkOf(node)?.Close(inOrder);
+        runtime.Lost.Flush();
+    }
+
+    /// <summary>Counts a frame that will not be sent as lost, if it is a one-way message. Thread-safe.</summary>
+    public void OnUnsent(NodeLink link, ReadOnlySpan<byte> frame, Exception reason)
+    {
+        if (frame[0] == (byte)ProcessFrameKind.Send)
+            runtime.Lost.Undelivered(declarations.FindMethod(CallFrame.Read(frame[1..]).Method), link.Name, reason);
     }
 
     /// <summary>Finds or makes the link to a node. Thread-safe.</summary>
@@ -429,7 +437,12 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     public void OnFrame(PeerId peer, ReadOnlySpan<byte> frame)
     {
         if (IsClosed)
+        {
+            if (frame[0] == (byte)ProcessFrameKind.Send)
+                Server.Refuse(frame[1..]);
             return;
+        }
+
         NodeLink link = LinkOf(peer) ?? throw new WireFormatException("a frame came on no connection");
         ProcessFrameKind kind = (ProcessFrameKind)frame[0];
         ReadOnlySpan<byte> message = frame[1..];

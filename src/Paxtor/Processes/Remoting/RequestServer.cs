@@ -1,41 +1,18 @@
 using System.Globalization;
-using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
 
 /// <summary>Serves the requests of other nodes. On the loop, except where noted.</summary>
-internal sealed partial class RequestServer(
+internal sealed class RequestServer(
     Remoting remoting,
     ProcessRuntime runtime,
     ProcessDeclarations declarations,
-    MailboxFlowControl flowControl,
-    ILogger log
+    MailboxFlowControl flowControl
 )
 {
     /// <summary>Only methods of declared contracts, so other nodes cannot make it grow.</summary>
     private readonly Dictionary<ulong, ServedMethod> served = [];
-    private long lostMessages;
-    private long nextLostLine;
-
-    /// <summary>Logs a one-way message from another node that was not handled. Thread-safe.</summary>
-    public void MessageLost(ContractMethod method, string whom, string why) =>
-        MessageLost(method.ToString(), whom, why);
-
-    private void MessageLost(string method, string whom, string why)
-    {
-        // One line for each second.
-        Interlocked.Increment(ref lostMessages);
-        long now = runtime.Scheduler.Time.GetTimestamp();
-        long due = Volatile.Read(ref nextLostLine);
-        if (
-            now < due
-            || Interlocked.CompareExchange(ref nextLostLine, now + runtime.Scheduler.Time.TimestampFrequency, due)
-                != due
-        )
-            return;
-        LogMessageLost(log, method, whom, why, Interlocked.Exchange(ref lostMessages, 0));
-    }
 
     /// <summary>Handles a frame that is no reply and no signal.</summary>
     public void Serve(NodeLink link, ProcessFrameKind kind, ReadOnlySpan<byte> message)
@@ -80,8 +57,7 @@ internal sealed partial class RequestServer(
                 break;
             case ProcessFrameKind.IsAlive:
                 LookupFrame alive = LookupFrame.Read(message, kind);
-                AddressOf(link, alive.Id)
-                    .Number(runtime.Find(alive.Number) is { Phase: < ProcessPhase.Exiting } ? alive.Number : 0);
+                ServeIsAlive(AddressOf(link, alive.Id), alive.Number);
                 break;
             default:
                 // A kind of a newer version.
@@ -95,7 +71,7 @@ internal sealed partial class RequestServer(
         {
             string what = frame.Method.ToString("x16", CultureInfo.InvariantCulture);
             if (kind == ProcessFrameKind.Send)
-                MessageLost(what, Whom(frame), "no declared contract of this node has this method");
+                Drop(null, frame, $"no declared contract of this node has the method {what}");
             else
                 AddressOf(link, frame.Id)
                     .Contract(
@@ -112,21 +88,57 @@ internal sealed partial class RequestServer(
         catch (Exception e) when (e is WireFormatException or ContractException)
         {
             if (kind == ProcessFrameKind.Send)
-                MessageLost(method.Method, Whom(frame), ServingErrors.Unreadable(method.Method, e));
+                Drop(method.Method, frame, ServingErrors.Unreadable(method.Method, e));
             else
                 AddressOf(link, frame.Id).Contract(ServingErrors.Unreadable(method.Method, e));
             return;
         }
 
-        PostResult result =
-            frame.Number != 0
-                ? runtime.Deliver(frame.Number, message.Message)
-                : runtime.Deliver(frame.Name!, message.Message);
-        if (result != PostResult.Accepted)
-            message.Refuse(result, Whom(frame));
-        else if (kind == ProcessFrameKind.Send)
-            flowControl.Delivered(link, frame.Number, frame.Name, message.Message.Depth);
+        Deliver(link, kind, frame, message);
     }
+
+    private void Deliver(NodeLink link, ProcessFrameKind kind, in CallFrame frame, IServedMessage message)
+    {
+        bool isSend = kind == ProcessFrameKind.Send;
+        bool followsName = isSend && frame.TimeoutOrCredit != CallFrame.Pinned;
+        ProcessCell? cell = frame.Number != 0 ? runtime.Find(frame.Number) : runtime.Find(frame.Name!);
+        IMailbox? mailbox = cell;
+        PostResult result = (followsName ? cell?.ClusterName?.OnRemoteMessage(link.Name, message.Message) : null)
+            ?? cell?.Post(message.Message, isSent: isSend)
+            ?? PostResult.NotFound;
+        if (result == PostResult.NotFound && (followsName || !isSend) && runtime.ClusterNames is { } names)
+            result = names.Forward(frame.Number, message.Message, out mailbox);
+        if (result != PostResult.Accepted)
+            message.Refuse(result, isSend && cell is not null ? LostMessages.Describe(cell) : Whom(frame));
+        else if (isSend)
+            flowControl.Delivered(
+                link,
+                new FlowControlFrame(frame.Number, frame.Name),
+                mailbox!,
+                message.Message.Depth
+            );
+    }
+
+    private void ServeIsAlive(ReplyAddress address, long number)
+    {
+        if (runtime.Find(number) is { Phase: < ProcessPhase.Exiting })
+            address.Number(number);
+        else if (runtime.ClusterNames is { } names)
+            // A sender asks this before it uses the next process of a name, so as not to overtake its own messages.
+            names.WhenForwarded(number, () => address.Number(0));
+        else
+            address.Number(0);
+    }
+
+    /// <summary>Counts a one-way message that arrives after this node has closed its links.</summary>
+    public void Refuse(ReadOnlySpan<byte> message)
+    {
+        CallFrame frame = CallFrame.Read(message);
+        Drop(declarations.FindMethod(frame.Method), frame, "the node has stopped");
+    }
+
+    private void Drop(ContractMethod? method, in CallFrame frame, string reason) =>
+        runtime.Lost.Add(ProcessLogMessages.NotAccepted, method, Whom(frame), reason);
 
     private void ServeStart(NodeLink link, StartFrame frame)
     {
@@ -163,11 +175,4 @@ internal sealed partial class RequestServer(
         frame.Number != 0
             ? new Pid(runtime.Node, runtime.Incarnation, frame.Number).ToString()
             : $"{frame.Name} on {runtime.Node}";
-
-    [LoggerMessage(
-        EventId = 333,
-        Level = LogLevel.Warning,
-        Message = "The message {Method} from another node to {Whom} is dropped: {Reason}. {Count} since the last line."
-    )]
-    private static partial void LogMessageLost(ILogger log, string method, string whom, string reason, long count);
 }

@@ -104,6 +104,8 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
 
     public ProcessMessage Message => this;
 
+    public override int Size => MessageSize.OfReceived<TRequest>(isRead ? null : bytes.Capacity);
+
     public void Begin(in ReplyAddress to, ActivityContext parent)
     {
         address = to;
@@ -305,6 +307,8 @@ internal struct RequestBytes
     private bool rented;
 
     public readonly bool IsEmpty => buffer is null;
+
+    public readonly int Capacity => buffer?.Length ?? 0;
 
     public readonly ReadOnlySpan<byte> Span => buffer.AsSpan(0, length);
 

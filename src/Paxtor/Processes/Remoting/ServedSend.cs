@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Wire;
+
 namespace Paxtor.Processes;
 
 /// <summary>Serves a one-way method to other nodes.</summary>
@@ -10,32 +12,55 @@ internal sealed class ServedSend<TContract, TRequest>(Remoting remoting, Contrac
 
     public override IServedMessage Make(NodeLink link, in CallFrame frame) =>
         IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes
-            ? new IncomingSend<TContract, TRequest>(this, Read<TRequest>(frame.Payload), null)
-            : new IncomingSend<TContract, TRequest>(this, default, frame.Payload.ToArray());
+            ? new IncomingSend<TContract, TRequest>(this, Read<TRequest>(frame.Payload), null, frame.TimeoutOrCredit)
+            : new IncomingSend<TContract, TRequest>(this, default, frame.Payload.ToArray(), frame.TimeoutOrCredit);
 
     /// <summary>Logs a message that the process did not get.</summary>
-    public void Lost(string whom, string why) => Remoting.Server.MessageLost(Method, whom, why);
+    public void Lost(string whom, string why) =>
+        Remoting.Runtime.Lost.Add(ProcessLogMessages.NotAccepted, Method, whom, why);
 }
 
 /// <summary>A one-way message from another node in a process's mailbox.</summary>
 internal sealed class IncomingSend<TContract, TRequest>(
     ServedSend<TContract, TRequest> served,
     TRequest request,
-    byte[]? bytes
-) : HandlerMessage, IServedMessage
+    byte[]? bytes,
+    ulong pinned
+) : OneWayMessage, IServedMessage
     where TContract : class
     where TRequest : struct, ISendRequest<TRequest, TContract>
 {
     public ProcessMessage Message => this;
 
-    public void Refuse(PostResult result, string whom)
+    public override ContractMethod Method => served.Method;
+
+    public override bool FollowsName { get; } = pinned != CallFrame.Pinned;
+
+    public override int Size => MessageSize.OfReceived<TRequest>(bytes?.Length);
+
+    public override void WriteArguments(ProtoWriter writer, IPayloadSerializer serializer)
     {
-        // A message to a process that has ended has no effect. Other messages that are refused are logged as lost.
-        if (result == PostResult.Full)
-            served.Lost(whom, "its mailbox is full");
-        else if (result == PostResult.Unsupported)
-            served.Lost(whom, "it is a body, which handles no messages");
+        if (bytes is not null)
+        {
+            writer.Raw(bytes);
+            return;
+        }
+
+        PayloadWriter payload = new(writer, serializer);
+        TRequest copy = request;
+        copy.Write(ref payload);
     }
+
+    public void Refuse(PostResult result, string whom) =>
+        served.Lost(
+            whom,
+            result switch
+            {
+                PostResult.Full => "its mailbox is full",
+                PostResult.Unsupported => "it is a body, which handles no messages",
+                _ => "the process does not exist or has ended",
+            }
+        );
 
     protected override ValueTask Handle(ProcessCell cell)
     {

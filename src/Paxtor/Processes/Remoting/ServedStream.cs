@@ -37,6 +37,8 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
 
     public ProcessMessage Message => this;
 
+    public override int Size => MessageSize.OfReceived<TRequest>(bytes?.Length);
+
     public void Refuse(PostResult result, string whom)
     {
         address.Link.Incoming.Remove(address.Id);
@@ -67,7 +69,9 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
     {
         ProtoWriter writer = FrameWriter.Take();
         int mark = StreamFrame.BeginItem(writer, address.Id);
+        int before = writer.Length;
         new PayloadWriter(writer, address.Remoting.Serializer).Write(1, item);
+        Spend(StreamWindow.CreditsOf(address.Link, writer.Length - before));
         writer.EndMessage(mark);
         if (writer.Length > address.Link.MaxFrameBytes)
             throw address.Link.TooLarge(writer.Length, address.Link.MaxFrameBytes);

@@ -25,6 +25,21 @@ internal interface IClusterNames
 
     /// <summary>Tells another node how many names this one has, and which it can take. On the loop.</summary>
     void ServeCount(ReplyAddress address);
+
+    /// <summary>
+    /// Takes what another node has sent to a named process that takes no more messages. A one-way message goes to the
+    /// next process of the name. A call is rejected after the messages before it. On the loop.
+    /// </summary>
+    /// <param name="number">The number of the process.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="mailbox">Where it waits.</param>
+    PostResult Forward(long number, ProcessMessage message, out IMailbox? mailbox);
+
+    /// <summary>Runs an action when the messages that a process has left are passed on. On the loop.</summary>
+    void WhenForwarded(long number, Action action);
+
+    /// <summary>Waits until the one-way messages on a node that stops have reached other nodes. Thread-safe.</summary>
+    ValueTask DrainAsync(TimeSpan timeout);
 }
 
 /// <summary>The time for which a process has its name in the cluster. Thread-safe.</summary>
@@ -37,6 +52,8 @@ internal interface IProcessTenure
     /// The exit reason of a process that ends so that its name can move. Its handler can finish and reply.
     /// </summary>
     static readonly ExitReason MovesReason = ExitReason.ShutdownWith("its name moves to another node");
+
+    LockKey Key { get; }
 
     /// <summary>The tenure for the application.</summary>
     NameTenure Public { get; }
@@ -58,6 +75,10 @@ internal interface IProcessTenure
     /// many names.
     /// </summary>
     void LogEndWithoutCode();
+
+    /// <summary>Called when a one-way message from another node has arrived for the process. On the loop.</summary>
+    /// <returns>Null when the message goes into the mailbox as usual.</returns>
+    PostResult? OnRemoteMessage(string node, ProcessMessage message);
 
     /// <summary>
     /// Releases the name. Called when the process has ended, before links and monitors report the end.

@@ -3,7 +3,7 @@ namespace Paxtor.Processes;
 /// <summary>
 /// Reaches the processes of other nodes for the runtime of this one. Node names are never that of this node.
 /// Thread-safe. For each pair of processes, messages and signals keep the order of the calls. In the other direction,
-/// remoting calls <see cref="ProcessRuntime.Deliver(long, ProcessMessage)"/>, <see cref="RemoteSignals.OnSignal"/>,
+/// remoting calls <see cref="ProcessCell.Post"/>, <see cref="RemoteSignals.OnSignal"/>,
 /// <see cref="RemoteSignals.OnUndelivered"/>, <see cref="RemoteSignals.OnNodeLost"/> and
 /// <see cref="ProcessRuntime.StartFromRemote"/>.
 /// </summary>

@@ -55,6 +55,8 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         return call;
     }
 
+    public override int Size => MessageSize.Of(request);
+
     public override bool Run(ProcessCell cell)
     {
         // The caller does not wait any more.
@@ -226,9 +228,12 @@ internal static class DeliveryErrors
         };
 
     public static LimitReachedException Full(ProcessCell cell) =>
-        new(
-            $"The mailbox of {cell.Pid} is full: {cell.Kind.MaxMailbox:N0} messages wait, which is the limit of {cell.Kind.Name} ([Process(MaxMailbox)])."
-        );
+        cell.Waiting < cell.Kind.MaxMailbox && cell.Runtime.Budget.Total > 0
+            ? cell.Runtime.Budget.Full(cell, LostMessages.Describe(cell))
+            : new(
+                $"The mailbox of {cell.Pid} is full: {cell.Kind.MaxMailbox:N0} messages wait, "
+                    + $"which is the limit of {cell.Kind.Name} ([Process(MaxMailbox)])."
+            );
 
     public static ProcessNotFoundException NotFound(Pid pid) =>
         new($"The process {pid} has ended. The message was not handled.");

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Wire;
+
 namespace Paxtor.Processes;
 
 /// <summary>Calls, and messages without reply, to a process of this node.</summary>
@@ -78,44 +80,65 @@ internal static class LocalCalls
     /// <param name="runtime">The node's runtime.</param>
     /// <param name="cell">The process. Null when there is none. Then nothing happens.</param>
     /// <param name="request">The arguments.</param>
+    /// <param name="byName">See <see cref="OneWayMessage.FollowsName"/>.</param>
+    /// <param name="isSent">See <see cref="MailboxBudget.TryAdd"/>.</param>
     /// <returns>False when the process has ended.</returns>
     /// <exception cref="LimitReachedException">The mailbox is full.</exception>
     /// <exception cref="ContractException">
     /// The process handles no messages, or the arguments cannot be sent.
     /// </exception>
-    public static bool Send<TContract, TRequest>(ProcessRuntime runtime, ProcessCell? cell, in TRequest request)
+    public static bool Send<TContract, TRequest>(
+        ProcessRuntime runtime,
+        ProcessCell? cell,
+        in TRequest request,
+        bool byName = false,
+        bool isSent = false
+    )
         where TContract : class
         where TRequest : struct, ISendRequest<TRequest, TContract>
     {
         TRequest sent = runtime.CopiesMessages ? LocalCopies.Copy(runtime, request) : request;
         if (cell is null)
             return false;
-        PostResult posted = cell.Post(new LocalSend<TContract, TRequest>(sent));
+        PostResult posted = cell.Post(
+            byName ? new NamedSend<TContract, TRequest>(sent) : new LocalSend<TContract, TRequest>(sent),
+            isSent
+        );
         if (posted is PostResult.Full or PostResult.Unsupported)
             throw DeliveryErrors.Of(posted, cell);
         return posted == PostResult.Accepted;
     }
 
-    public static ValueTask SendAsync<TContract, TRequest>(
+    /// <summary>Sends a message for a sender that awaits it, and makes it wait if the mailbox is crowded.</summary>
+    /// <returns>False when the process has ended.</returns>
+    public static bool TrySendAsync<TContract, TRequest>(
         ProcessRuntime runtime,
         ProcessCell? cell,
         in TRequest request,
-        CancellationToken cancellationToken
+        bool byName,
+        TimeSpan timeout,
+        CancellationToken cancellationToken,
+        out ValueTask sent
     )
         where TContract : class
         where TRequest : struct, ISendRequest<TRequest, TContract>
     {
-        if (cancellationToken.IsCancellationRequested)
-            return ValueTask.FromCanceled(cancellationToken);
+        sent = default;
         try
         {
-            Send<TContract, TRequest>(runtime, cell, request);
-            return ValueTask.CompletedTask;
+            if (cancellationToken.IsCancellationRequested)
+                sent = ValueTask.FromCanceled(cancellationToken);
+            else if (!Send<TContract, TRequest>(runtime, cell, request, byName))
+                return false;
+            else if (cell!.Bytes != 0 && runtime.Budget.IsCrowded(cell))
+                sent = runtime.Budget.WaitForRoomAsync(cell, timeout, cancellationToken);
         }
         catch (PaxtorException e)
         {
-            return ValueTask.FromException(e);
+            sent = ValueTask.FromException(e);
         }
+
+        return true;
     }
 }
 
@@ -123,17 +146,39 @@ internal static class LocalCalls
 /// <typeparam name="TContract">The contract.</typeparam>
 /// <typeparam name="TRequest">The arguments.</typeparam>
 /// <param name="request">The arguments.</param>
-internal sealed class LocalSend<TContract, TRequest>(in TRequest request) : HandlerMessage
+internal class LocalSend<TContract, TRequest>(in TRequest request) : OneWayMessage
     where TContract : class
     where TRequest : struct, ISendRequest<TRequest, TContract>
 {
     private readonly TRequest request = request;
 
+    public override ContractMethod Method => TRequest.Method;
+
+    public override bool FollowsName => false;
+
+    public override int Size => MessageSize.Of(request);
+
+    public override void WriteArguments(ProtoWriter writer, IPayloadSerializer serializer)
+    {
+        PayloadWriter payload = new(writer, serializer);
+        TRequest copy = request;
+        copy.Write(ref payload);
+    }
+
     protected override ValueTask Handle(ProcessCell cell)
     {
         if (cell.Target is TContract target)
             return request.InvokeAsync(target, TRequest.Method.TakesToken ? cell.Stopping : default);
+        cell.Runtime.Lost.Count(1);
         ProcessLogMessages.NotUnderstood(cell.Runtime.Log, cell.Kind.Name, TRequest.Method.ToString());
         return ValueTask.CompletedTask;
     }
+}
+
+/// <summary>A <see cref="LocalSend{TContract, TRequest}"/> to a name. A field would enlarge them all.</summary>
+internal sealed class NamedSend<TContract, TRequest>(in TRequest request) : LocalSend<TContract, TRequest>(request)
+    where TContract : class
+    where TRequest : struct, ISendRequest<TRequest, TContract>
+{
+    public override bool FollowsName => true;
 }

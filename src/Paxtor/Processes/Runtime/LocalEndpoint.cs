@@ -31,13 +31,28 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, CallOptions
             ? ValueTask.FromException(DeliveryErrors.NotFound(pid))
             : LocalCalls.CallAsync<TContract, TRequest>(runtime, cell, request, timeoutStamps, cancellationToken);
 
-    public override ValueTask SendAsync<TContract, TRequest>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) => LocalCalls.SendAsync<TContract, TRequest>(runtime, cell, request, cancellationToken);
+    public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
+    {
+        if (
+            !LocalCalls.TrySendAsync<TContract, TRequest>(
+                runtime,
+                cell,
+                request,
+                byName: false,
+                options.Timeout,
+                cancellationToken,
+                out ValueTask sent
+            )
+        )
+            runtime.Lost.NoProcess(TRequest.Method, pid.ToString());
+        return sent;
+    }
 
-    public override void Send<TContract, TRequest>(in TRequest request) =>
-        LocalCalls.Send<TContract, TRequest>(runtime, cell, request);
+    public override void Send<TContract, TRequest>(in TRequest request)
+    {
+        if (!LocalCalls.Send<TContract, TRequest>(runtime, cell, request))
+            runtime.Lost.NoProcess(TRequest.Method, pid.ToString());
+    }
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
         in TRequest request,
@@ -72,13 +87,28 @@ internal sealed class LocalNameEndpoint(ProcessRuntime runtime, string name, Cal
             ? LocalCalls.CallAsync<TContract, TRequest>(runtime, cell, request, timeoutStamps, cancellationToken)
             : ValueTask.FromException(DeliveryErrors.NoName(name, runtime.Node));
 
-    public override ValueTask SendAsync<TContract, TRequest>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) => LocalCalls.SendAsync<TContract, TRequest>(runtime, runtime.Find(name), request, cancellationToken);
+    public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
+    {
+        if (
+            !LocalCalls.TrySendAsync<TContract, TRequest>(
+                runtime,
+                runtime.Find(name),
+                request,
+                byName: false,
+                options.Timeout,
+                cancellationToken,
+                out ValueTask sent
+            )
+        )
+            runtime.Lost.NoProcess(TRequest.Method, $"{name} on {runtime.Node}");
+        return sent;
+    }
 
-    public override void Send<TContract, TRequest>(in TRequest request) =>
-        LocalCalls.Send<TContract, TRequest>(runtime, runtime.Find(name), request);
+    public override void Send<TContract, TRequest>(in TRequest request)
+    {
+        if (!LocalCalls.Send<TContract, TRequest>(runtime, runtime.Find(name), request))
+            runtime.Lost.NoProcess(TRequest.Method, $"{name} on {runtime.Node}");
+    }
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
         in TRequest request,

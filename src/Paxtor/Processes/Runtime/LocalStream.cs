@@ -79,7 +79,9 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
         protected override void OnItem(TItem item)
         {
             ProcessRuntime runtime = Cell!.Runtime;
-            consumer.OnItem(runtime.CopiesMessages ? LocalCopies.CopyValue(runtime, item) : item);
+            int credits = CreditsOf(MessageSize.Of(item));
+            Spend(credits);
+            consumer.OnItem(runtime.CopiesMessages ? LocalCopies.CopyValue(runtime, item) : item, credits);
         }
 
         protected override void OnEnd(Exception? error) => consumer.OnEnd(error);

@@ -242,13 +242,13 @@ internal sealed partial class ProcessCell
     private ValueTask EndStreamsAsync(StreamHost host)
     {
         List<ContinuationMessage> left = [];
-        batch = TakeContinuations(batch, left);
+        batch = UnservedMessages.Take(batch, left);
         StreamProducer[] open;
         ValueTask ended;
         lock (this)
         {
             // The newest first, as before.
-            extras!.Unserved = Reverse(TakeContinuations(Reverse(extras.Unserved), left));
+            extras!.Unserved = Reverse(UnservedMessages.Take(Reverse(extras.Unserved), left));
             ended = host.BeginEnd(left, out open);
         }
 
@@ -256,27 +256,6 @@ internal sealed partial class ProcessCell
         foreach (StreamProducer stream in open)
             PostContinuation(new ContinuationMessage(host.Context, static s => ((StreamProducer)s!).End(), stream));
         return ended;
-    }
-
-    /// <summary>Takes the continuations of awaits out of a list of messages.</summary>
-    private static ProcessMessage? TakeContinuations(ProcessMessage? list, List<ContinuationMessage> taken)
-    {
-        ProcessMessage? first = null;
-        ProcessMessage? last = null;
-        while (list is not null)
-        {
-            ProcessMessage message = list;
-            list = message.Next;
-            message.Next = null;
-            if (message is ContinuationMessage continuation)
-                taken.Add(continuation);
-            else if (last is null)
-                first = last = message;
-            else
-                last = last.Next = message;
-        }
-
-        return first;
     }
 
     private async Task RunOwnEndAsync()
@@ -378,7 +357,7 @@ internal sealed partial class ProcessCell
         runtime.ReleaseNames(this);
         ProcessExtras had = extras!;
         ExitReason reason = had.Reason!;
-        RejectRest(had);
+        UnservedMessages.Reject(this, TakeUnserved());
         if (had.FailedStart?.Starter is { } starter)
             Unlink(starter, had);
         Dictionary<Pid, LinkState>? links;
@@ -424,30 +403,25 @@ internal sealed partial class ProcessCell
             had.Links?.Remove(starter);
     }
 
-    /// <summary>Rejects the messages that were not run.</summary>
-    private void RejectRest(ProcessExtras had)
+    /// <summary>Takes the messages that were not run, the oldest first. In the last turn.</summary>
+    public ProcessMessage? TakeUnserved()
     {
-        Pid pid = Pid;
-        ProcessMessage? rest = batch;
-        batch = null;
-        while (rest is not null)
+        lock (this)
         {
-            ProcessMessage? next = rest.Next;
-            rest.Next = null;
-            rest.Reject(pid);
-            rest = next;
-        }
-
-        rest = Reverse(had.Unserved);
-        had.Unserved = null;
-        while (rest is not null)
-        {
-            ProcessMessage? next = rest.Next;
-            rest.Next = null;
-            rest.Reject(pid);
-            rest = next;
+            ProcessMessage? all = UnservedMessages.Join(batch, Reverse(extras!.Unserved));
+            (batch, batchLeft, extras.Unserved) = (null, 0, null);
+            return all;
         }
     }
+
+    /// <summary>Puts messages before those in the mailbox. Before the process begins, or in its last turn.</summary>
+    public void Inherit(ProcessMessage? oldest, int count) => (batch, batchLeft) = (oldest, count);
+
+    /// <summary>Reports the waiting messages of an exiting process as lost. Thread-safe.</summary>
+    public void ReportUnserved() => UnservedMessages.Report(this, batch, extras!.Unserved);
+
+    /// <summary>Whether the process ends because its start has failed. In the last turn.</summary>
+    public bool HasFailedStart => extras?.FailedStart is not null;
 
     /// <summary>Cancels a token at once, however busy the scheduler is. Only its callbacks wait for that.</summary>
     private void BeginCancel(TwoStepCancellation source)

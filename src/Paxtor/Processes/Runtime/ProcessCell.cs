@@ -20,7 +20,7 @@ namespace Paxtor.Processes;
 /// held while the lock of another cell is taken either, except for two linked processes of this node, whose locks are
 /// taken in the order of their numbers.</para>
 /// </remarks>
-internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem
+internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbox
 {
     /// <summary>The most messages in one turn. Then the thread runs other processes.</summary>
     private const int MessagesPerTurn = 64;
@@ -57,6 +57,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem
     /// The number of messages in <c>batch</c>. Written in the turn, read by all threads that post messages.
     /// </summary>
     private int batchLeft;
+    private long bytes;
 
     private volatile ProcessPhase phase;
 
@@ -109,10 +110,23 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem
     /// <summary>The approximate number of messages in the mailbox. Thread-safe.</summary>
     public int Waiting => Math.Max(0, Volatile.Read(ref head)?.Depth ?? 0) + batchLeft;
 
-    /// <summary>Puts a message into the mailbox. Thread-safe.</summary>
-    public PostResult Post(ProcessMessage message)
+    public ref long Bytes => ref bytes;
+
+    /// <summary>Puts a message into the mailbox; see <see cref="MailboxBudget.TryAdd"/>. Thread-safe.</summary>
+    public PostResult Post(ProcessMessage message, bool isSent = false)
     {
         ProcessMessage? seen = Volatile.Read(ref head);
+        // A message to an idle process does not wait, so it is not measured.
+        if (seen is { Depth: >= 0 and int before } && !runtime.Budget.TryAdd(this, message, before, isSent))
+            return PostResult.Full;
+        PostResult result = Push(message, seen);
+        if (result != PostResult.Accepted)
+            runtime.Budget.Remove(this, message);
+        return result;
+    }
+
+    private PostResult Push(ProcessMessage message, ProcessMessage? seen)
+    {
         while (true)
         {
             int depth = 0;
@@ -252,6 +266,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem
             batch = message.Next;
             message.Next = null;
             batchLeft--;
+            if (message.CountedBytes != 0)
+                runtime.Budget.Remove(this, message);
             handled++;
             if (!message.Run(this))
                 return false;

@@ -1,12 +1,13 @@
 namespace Paxtor.Processes;
 
-/// <summary>Waits until all processes of a node have ended.</summary>
+/// <summary>Waits until all processes of a node have ended, and their one-way messages are passed on.</summary>
 /// <param name="runtime">The node's runtime.</param>
 /// <param name="timeout">The longest time for the stop. Processes that trap exits get half of it.</param>
 internal sealed class ProcessDrain(ProcessRuntime runtime, TimeSpan timeout) : PendingResult<bool>
 {
     private ITimer? stopTimer;
     private ITimer? killer;
+    private bool isEmpty;
 
     public ValueTask Begin()
     {
@@ -30,10 +31,23 @@ internal sealed class ProcessDrain(ProcessRuntime runtime, TimeSpan timeout) : P
     /// <summary>Ends the wait if all processes have ended. Called each time that a process ends.</summary>
     public void Check()
     {
-        if (runtime.Table.Count > 0)
+        if (runtime.Table.Count > 0 || Interlocked.Exchange(ref isEmpty, true))
             return;
         stopTimer?.Dispose();
         killer?.Dispose();
-        TrySetResult(true);
+        _ = DrainMessagesAsync();
+    }
+
+    private async Task DrainMessagesAsync()
+    {
+        try
+        {
+            if (runtime.ClusterNames is { } names && !runtime.IsAborted)
+                await names.DrainAsync(timeout / 4).ConfigureAwait(false);
+        }
+        finally
+        {
+            TrySetResult(true);
+        }
     }
 }

@@ -13,8 +13,21 @@ internal static class ProcessGauges
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
     private static readonly ConcurrentDictionary<ProcessRuntime, KeyValuePair<string, object?>[]> Nodes = new();
 
+    /// <summary>Not observed, because a node loses messages also in its last moment.</summary>
+    private static readonly Counter<long> LostCounter = Meter.CreateCounter<long>(
+        "paxtor.process.messages.lost",
+        "{message}",
+        "One-way messages that this node has dropped."
+    );
+
     static ProcessGauges()
     {
+        Meter.CreateObservableUpDownCounter(
+            "paxtor.process.mailbox.size",
+            static () => Measure(static r => r.Budget.Total),
+            "By",
+            "Estimated memory of the calls and messages that wait on this node."
+        );
         Meter.CreateObservableUpDownCounter(
             "paxtor.process.alive",
             static () => Measure(static r => r.Table.Count),
@@ -53,6 +66,9 @@ internal static class ProcessGauges
 
     /// <summary>Removes a node that has stopped.</summary>
     public static void Remove(ProcessRuntime node) => Nodes.TryRemove(node, out _);
+
+    public static void Lost(ProcessRuntime node, int count) =>
+        LostCounter.Add(count, new("paxtor.node.name", node.Node), new("paxtor.cluster.name", node.Cluster));
 
     private static void Counter(string name, string unit, string description, Func<ProcessRuntime, long> read) =>
         Meter.CreateObservableCounter(name, () => Measure(read), unit, description);

@@ -39,7 +39,22 @@ internal static partial class ProcessLogMessages
     [LoggerMessage(
         EventId = 305,
         Level = LogLevel.Warning,
-        Message = "A message through a reference was not delivered: {Reason}"
+        Message = "{Count} one-way messages to {Whom} were not delivered and are lost: {Reason}."
     )]
-    public static partial void NotDelivered(ILogger log, string reason);
+    public static partial void NotDelivered(ILogger log, long count, string whom, string reason);
+
+    [LoggerMessage(
+        EventId = 333,
+        EventName = "LogMessageLost",
+        Level = LogLevel.Warning,
+        Message = "{Count} one-way messages from other nodes to {Whom} are dropped: {Reason}."
+    )]
+    public static partial void NotAccepted(ILogger log, long count, string whom, string reason);
+
+    [LoggerMessage(
+        EventId = 600,
+        Level = LogLevel.Warning,
+        Message = "{Count} one-way messages to {Whom} are lost: {Reason}."
+    )]
+    public static partial void Lost(ILogger log, long count, string whom, string reason);
 }

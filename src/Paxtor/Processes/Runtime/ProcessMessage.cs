@@ -14,6 +14,12 @@ internal abstract class ProcessMessage
     /// </summary>
     internal int Depth;
 
+    /// <summary>The bytes that the message has in the <see cref="MailboxBudget"/> while it waits.</summary>
+    internal int CountedBytes;
+
+    /// <summary>The estimated memory of the message, in bytes. 0 for messages of the runtime.</summary>
+    public virtual int Size => 0;
+
     /// <summary>Whether the limit of the mailbox applies. It does not apply to messages of the runtime.</summary>
     public virtual bool IsLimited => true;
 

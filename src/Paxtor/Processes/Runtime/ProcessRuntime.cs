@@ -57,6 +57,8 @@ internal sealed partial class ProcessRuntime
         Log = loggers.CreateLogger("Paxtor.Processes");
         Processes = new NodeProcesses(this, null);
         Signals = new RemoteSignals(this);
+        Budget = new MailboxBudget(this, declarations.MaxWaitingBytes ?? MailboxBudget.DefaultLimit);
+        Lost = new LostMessages(this);
     }
 
     public string Node { get; }
@@ -80,6 +82,10 @@ internal sealed partial class ProcessRuntime
     public RemoteSignals Signals { get; }
 
     public ProcessMetrics Metrics { get; } = new();
+
+    public MailboxBudget Budget { get; }
+
+    public LostMessages Lost { get; }
 
     public ILogger Log { get; }
 
@@ -262,14 +268,6 @@ internal sealed partial class ProcessRuntime
             $"The process class {type} is not declared on this node: add it by services.AddProcess<{type.Name}>() or PaxtorOptions.Processes."
         );
 
-    /// <summary>Puts a message into a mailbox.</summary>
-    public PostResult Deliver(long number, ProcessMessage message) =>
-        Find(number) is { } cell ? cell.Post(message) : PostResult.NotFound;
-
-    /// <inheritdoc cref="Deliver(long, ProcessMessage)"/>
-    public PostResult Deliver(string name, ProcessMessage message) =>
-        Find(name) is { } cell ? cell.Post(message) : PostResult.NotFound;
-
     /// <summary>
     /// The entries that are left although no process exists and no code waits. Empty when there are none. For checks.
     /// </summary>
@@ -402,7 +400,7 @@ internal sealed partial class ProcessRuntime
     /// Stops all processes in order. No new ones start. Each process is asked to exit with
     /// <see cref="ExitReason.Shutdown"/>. Those that trap exits and still run after half of the time are killed. A
     /// process whose parent runs is left to its parent for the first quarter of the time, so that supervisors stop
-    /// their children in order. Completes when all have ended.
+    /// their children in order. Completes when all have ended, and their one-way messages are passed on.
     /// </summary>
     /// <param name="timeout">The longest time for the stop.</param>
     public ValueTask StopAsync(TimeSpan timeout)
@@ -447,7 +445,12 @@ internal sealed partial class ProcessRuntime
         IsAborted = true;
         Sweeper.Dispose();
         foreach (ProcessCell cell in Table.Snapshot())
+        {
             cell.RequestExit(ExitReason.Killed);
+            cell.ReportUnserved();
+        }
+
+        Lost.Flush();
     }
 
     /// <summary>

@@ -44,7 +44,7 @@ internal sealed class RegistryEndpoint(
             (Way: this, Request: request, Token: cancellationToken),
             cancellationToken
         );
-        return IgnoreExitedAsync(sent);
+        return IgnoreExitedAsync(sent, TRequest.Method);
     }
 
     public override void Send<TContract, TRequest>(in TRequest request)
@@ -53,7 +53,7 @@ internal sealed class RegistryEndpoint(
         if (sent.IsCompleted)
             sent.GetAwaiter().GetResult();
         else
-            _ = LogAsync(sent);
+            _ = LogAsync(sent, TRequest.Method);
     }
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
@@ -96,7 +96,9 @@ internal sealed class RegistryEndpoint(
         return true;
     }
 
-    private static async ValueTask IgnoreExitedAsync(ValueTask<bool> sent)
+    private string Whom => $"the key {key} of {registry.GetType().Name}";
+
+    private async ValueTask IgnoreExitedAsync(ValueTask<bool> sent, ContractMethod method)
     {
         try
         {
@@ -105,10 +107,11 @@ internal sealed class RegistryEndpoint(
         catch (ProcessNotFoundException)
         {
             // A message to a process that has ended is lost, as with every kind of reference.
+            runtime.Lost.NoProcess(method, Whom);
         }
     }
 
-    private async Task LogAsync(ValueTask sent)
+    private async Task LogAsync(ValueTask sent, ContractMethod method)
     {
         try
         {
@@ -118,7 +121,7 @@ internal sealed class RegistryEndpoint(
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            ProcessLogMessages.NotDelivered(runtime.Log, e.Message);
+            runtime.Lost.Undelivered(method, Whom, e);
         }
     }
 

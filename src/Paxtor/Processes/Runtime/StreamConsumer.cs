@@ -17,7 +17,7 @@ internal abstract class StreamConsumer<TItem>(
 ) : IAsyncEnumerator<TItem>
 {
     private readonly Lock gate = new();
-    private readonly Queue<TItem> items = new();
+    private readonly Queue<(TItem Item, int Credits)> items = new();
     private NextItem? waiting;
     private Exception? error;
     private bool opened;
@@ -47,11 +47,12 @@ internal abstract class StreamConsumer<TItem>(
         {
             if (waiting is { IsWaiting: true })
                 throw new InvalidOperationException("The next item of a stream is asked for while one is awaited.");
-            if (items.TryDequeue(out TItem? item))
+            if (items.TryDequeue(out (TItem Item, int Credits) next))
             {
-                Current = item;
+                Current = next.Item;
+                taken += next.Credits;
                 answer = new ValueTask<bool>(true);
-                if (++taken >= StreamProducer.Window / 2 && !ended)
+                if (taken >= StreamProducer.Window / 2 && !ended)
                 {
                     grant = taken;
                     taken = 0;
@@ -86,7 +87,7 @@ internal abstract class StreamConsumer<TItem>(
     }
 
     /// <summary>Adds an item. Called on any thread, in the order of the items.</summary>
-    public void OnItem(TItem item)
+    public void OnItem(TItem item, int credits)
     {
         int grant = 0;
         lock (gate)
@@ -95,12 +96,13 @@ internal abstract class StreamConsumer<TItem>(
                 return;
             if (waiting is not { IsWaiting: true })
             {
-                items.Enqueue(item);
+                items.Enqueue((item, credits));
                 return;
             }
 
             Current = item;
-            if (++taken >= StreamProducer.Window / 2)
+            taken += credits;
+            if (taken >= StreamProducer.Window / 2)
             {
                 grant = taken;
                 taken = 0;

@@ -11,6 +11,9 @@ internal abstract class StreamProducer : ProcessMessage
     /// <summary>The most items that are sent before the consumer takes one.</summary>
     public const int Window = 32;
 
+    /// <summary>The bytes of an item that use one credit.</summary>
+    private const int CreditBytes = 256 * 1024;
+
     private int credits = Window;
     private volatile bool cancelled;
     private bool waitsForCredit;
@@ -21,6 +24,12 @@ internal abstract class StreamProducer : ProcessMessage
 
     /// <summary>Whether the consumer has stopped.</summary>
     protected bool IsCancelled => cancelled;
+
+    /// <summary>
+    /// Returns the credits that an item uses, so that the window also limits bytes. At most half of the window, which
+    /// is what the consumer grants at once.
+    /// </summary>
+    public static int CreditsOf(int bytes) => Math.Clamp(bytes / CreditBytes, 1, Window / 2);
 
     /// <summary>Allows more items, because the consumer has taken some. Thread-safe.</summary>
     public void Grant(int count)
@@ -55,17 +64,24 @@ internal abstract class StreamProducer : ProcessMessage
     /// </summary>
     protected bool TryTakeCredit()
     {
-        if (Volatile.Read(ref credits) == 0)
+        if (Volatile.Read(ref credits) <= 0)
         {
             Volatile.Write(ref waitsForCredit, true);
             Interlocked.MemoryBarrier();
-            if (Volatile.Read(ref credits) == 0)
+            if (Volatile.Read(ref credits) <= 0)
                 return false;
             Volatile.Write(ref waitsForCredit, false);
         }
 
         Interlocked.Decrement(ref credits);
         return true;
+    }
+
+    /// <summary>Uses the rest of the credits of an item, whose size was not known before it was produced.</summary>
+    protected void Spend(int all)
+    {
+        if (all > 1)
+            Interlocked.Add(ref credits, 1 - all);
     }
 
     private void Wake()
@@ -100,6 +116,8 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     private bool isDisposing;
     private bool ended;
     private Exception? error;
+
+    public override int Size => MessageSize.Of(request);
 
     public sealed override bool Run(ProcessCell cell)
     {

@@ -1,0 +1,81 @@
+using Paxtor.Loop;
+using Paxtor.Processes;
+
+namespace Paxtor.Names;
+
+/// <summary>
+/// Finds or starts the process that gets the messages which the last process of a name has left. On the loop.
+/// </summary>
+/// <remarks>
+/// It does not use <see cref="NameResolver"/>, whose lookups wait for these messages. It asks this node first, and
+/// gives up at once when no node takes the name, so that the last node of a cluster stops without delay.
+/// </remarks>
+internal static class NextProcessSearch
+{
+    /// <param name="service">The names of the node.</param>
+    /// <param name="started">The request that started the last process.</param>
+    /// <param name="last">The last process.</param>
+    /// <param name="failed">A later process that has ended or cannot be reached. Null for none.</param>
+    /// <returns>The process, or why there is none.</returns>
+    public static async ValueTask<(Pid? Pid, string Problem)> FindAsync(
+        NameService service,
+        StartNameRequest started,
+        Pid last,
+        Pid? failed
+    )
+    {
+        RetryBackoff backoff = new(service.Loop.Random);
+        TimeSpan limit = NameResolver.ReplyTimeoutOf(
+            started.StartTimeout > TimeSpan.Zero ? started.StartTimeout : TimeSpan.Zero
+        );
+        long begun = service.Loop.Time.GetTimestamp();
+        List<string> refused = [];
+        string problem = "no other node takes its name";
+        while (service.Loop.Time.GetElapsedTime(begun) < limit && Choose(service, started, refused) is { } node)
+        {
+            StartNameRequest request = started with
+            {
+                MovesFrom = 0,
+                IsRestart = true,
+                IsLastResort = service.Members.KeepsOutNames(node),
+            };
+            try
+            {
+                StartNameReply reply =
+                    node == service.Node
+                        ? await service.Host.StartAsync(request).ConfigureAwait(false)
+                        : await service.RequestStartAsync(node, request, limit).ConfigureAwait(false);
+                switch (reply.Outcome)
+                {
+                    case StartNameOutcome.Running when reply.Pid != last && reply.Pid != failed:
+                        return (reply.Pid, "");
+                    case StartNameOutcome.Running or StartNameOutcome.NoQuorum:
+                        problem = $"its name had no process for {limit.TotalSeconds:0.#} s";
+                        await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
+                        continue;
+                    case StartNameOutcome.Removed:
+                        return (null, "its name was removed");
+                    default:
+                        problem = reply.Text.Length > 0 ? reply.Text.TrimEnd('.') : problem;
+                        break;
+                }
+            }
+            catch (Exception e) when (e is PaxtorException or TimeoutException or ObjectDisposedException)
+            {
+                problem = e.Message.TrimEnd('.');
+            }
+
+            refused.Add(node);
+        }
+
+        return (null, problem);
+    }
+
+    private static string? Choose(NameService service, StartNameRequest request, List<string> refused)
+    {
+        if (service.Host is { IsLeaving: false, KeepsOut: false } && !refused.Contains(service.Node))
+            return service.Node;
+        List<NameCandidate> candidates = service.HostedCounts.Candidates(request.Class, refused);
+        return candidates.Count > 0 ? service.HostedCounts.Choose(candidates, request.Class).Member.Name : null;
+    }
+}

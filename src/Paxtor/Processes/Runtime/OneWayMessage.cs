@@ -1,0 +1,23 @@
+using Paxtor.Foundation.Wire;
+
+namespace Paxtor.Processes;
+
+/// <summary>A one-way message of the application.</summary>
+internal abstract class OneWayMessage : HandlerMessage
+{
+    public abstract ContractMethod Method { get; }
+
+    /// <summary>
+    /// Whether it was sent to a name of the cluster, and so goes to the next process of that name if this one ends.
+    /// Like a call, a message to a pid is for that process only.
+    /// </summary>
+    public abstract bool FollowsName { get; }
+
+    /// <summary>Writes the arguments, for another node.</summary>
+    public abstract void WriteArguments(ProtoWriter writer, IPayloadSerializer serializer);
+
+    /// <summary>Counts that a process has ended with this message at the front of its mailbox.</summary>
+    /// <returns>How many have done so in a row.</returns>
+    /// <remarks>A message that has left its mailbox needs no depth. Another field would enlarge them all.</remarks>
+    public int CountMiss() => -(Depth = Math.Min(Depth, 0) - 1);
+}

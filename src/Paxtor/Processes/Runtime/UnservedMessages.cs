@@ -1,0 +1,79 @@
+namespace Paxtor.Processes;
+
+/// <summary>Handles the messages that a process has not run when it ends. In its last turn.</summary>
+internal static class UnservedMessages
+{
+    /// <summary>Joins two lists of messages.</summary>
+    public static ProcessMessage? Join(ProcessMessage? first, ProcessMessage? second)
+    {
+        if (first is null || second is null)
+            return first ?? second;
+        ProcessMessage last = first;
+        while (last.Next is { } next)
+            last = next;
+        last.Next = second;
+        return first;
+    }
+
+    /// <summary>Takes the messages of one type out of a list, in their order.</summary>
+    /// <returns>The other messages.</returns>
+    public static ProcessMessage? Take<T>(ProcessMessage? list, List<T> taken, Predicate<T>? which = null)
+    {
+        ProcessMessage? first = null;
+        ProcessMessage? last = null;
+        while (list is not null)
+        {
+            ProcessMessage message = list;
+            list = message.Next;
+            message.Next = null;
+            if (message is T wanted && which?.Invoke(wanted) != false)
+                taken.Add(wanted);
+            else if (last is null)
+                first = last = message;
+            else
+                last = last.Next = message;
+        }
+
+        return first;
+    }
+
+    /// <summary>Fails the calls of a list, and reports its one-way messages as lost.</summary>
+    public static void Reject(ProcessCell cell, ProcessMessage? list)
+    {
+        // A node that stops has reported them itself: it may not live to see this turn.
+        if (!cell.Runtime.IsAborted)
+            Report(cell, list);
+        while (list is not null)
+        {
+            ProcessMessage? next = list.Next;
+            list.Next = null;
+            cell.Runtime.Budget.Remove(cell, list);
+            list.Reject(cell.Pid);
+            list = next;
+        }
+    }
+
+    /// <summary>Reports the one-way messages of one or two lists as lost.</summary>
+    public static void Report(ProcessCell cell, ProcessMessage? list, ProcessMessage? more = null)
+    {
+        if (Count(list) + Count(more) is not (> 0 and int count))
+            return;
+        string reason =
+            cell.Runtime.IsAborted ? "the node stopped before the process had ended"
+            : cell.HasFailedStart ? $"the process did not start ({cell.ExitReason})"
+            : $"the process has ended ({cell.ExitReason})";
+        cell.Runtime.Lost.Report(LostMessages.Describe(cell), reason, count);
+    }
+
+    private static int Count(ProcessMessage? list)
+    {
+        int count = 0;
+        for (; list is not null; list = list.Next)
+        {
+            if (list is OneWayMessage message && LostMessages.Counts(message.Method))
+                count++;
+        }
+
+        return count;
+    }
+}
