@@ -29,6 +29,7 @@ internal sealed class ProcessDeclarations
     public ProcessDeclarations(ProcessOptions options)
     {
         clients = options.Clients.ToFrozenDictionary();
+        MaxWaitingBytes = options.MaxWaitingBytes;
         (plainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
         Serializer = new DeclaringSerializer(plainSerializer, verifies, this);
         List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Key, c.Value))];
@@ -58,6 +59,9 @@ internal sealed class ProcessDeclarations
         foreach (ContractDefinition contract in contracts)
             called[contract.Contract] = contract;
     }
+
+    /// <summary>See <see cref="ProcessOptions.MaxWaitingBytes"/>.</summary>
+    public long? MaxWaitingBytes { get; }
 
     /// <summary>
     /// The application's serializer, which also knows these declarations. Every <see cref="PayloadWriter"/> and
