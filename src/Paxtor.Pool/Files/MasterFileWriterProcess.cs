@@ -72,10 +72,10 @@ internal sealed class MasterFileWriterProcess(
         long length = file.Length;
         await file.DisposeAsync().ConfigureAwait(false);
         // Resolved again, because a link may have been created on the way meanwhile.
-        string target = root.Resolve(path);
-        await FileReplacement.MoveAsync(temporary, target, CancellationToken.None).ConfigureAwait(false);
+        string resolved = root.Resolve(path);
+        await FileReplacement.MoveAsync(temporary, resolved, CancellationToken.None).ConfigureAwait(false);
         complete = true;
-        DiskSync.Directory(Path.GetDirectoryName(target)!);
+        DiskSync.Directory(Path.GetDirectoryName(resolved)!);
         context.Exit();
         return length;
     }
