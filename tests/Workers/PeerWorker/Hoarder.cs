@@ -4,7 +4,7 @@ namespace Paxtor.Workers;
 
 /// <summary>A large argument that is no byte array.</summary>
 /// <param name="Pages">Its text.</param>
-public sealed record Parcel(IReadOnlyList<string> Pages);
+public sealed record Hoard(IReadOnlyList<string> Pages);
 
 /// <summary>Takes large messages, and handles none while it is held.</summary>
 [ProcessContract("hoarder")]
@@ -19,7 +19,7 @@ public interface IHoarder
     ValueTask PutAsync(byte[] data);
 
     /// <summary>Takes a message whose sender cannot wait.</summary>
-    void Put(Parcel parcel);
+    void Put(Hoard parcel);
 
     /// <summary>Takes a call.</summary>
     Task TakeAsync(byte[] data);
@@ -45,7 +45,7 @@ public sealed class Hoarder : IHoarder
     public ValueTask PutAsync(byte[] data) => new(TakeAsync(data));
 
     /// <inheritdoc/>
-    public void Put(Parcel parcel) => count++;
+    public void Put(Hoard parcel) => count++;
 
     /// <inheritdoc/>
     public Task TakeAsync(byte[] data) => Task.FromResult(++count);
@@ -124,7 +124,7 @@ public sealed class Flooder(ProcessContext context) : IFlooder
     {
         if (how != "void")
             return how == "call" ? hoarder.TakeAsync(new byte[1 << 20]) : hoarder.PutAsync(new byte[1 << 20]).AsTask();
-        hoarder.Put(new Parcel([new string('a', 1 << 18), new string('b', 1 << 18)]));
+        hoarder.Put(new Hoard([new string('a', 1 << 18), new string('b', 1 << 18)]));
         return Task.CompletedTask;
     }
 }

@@ -88,7 +88,7 @@ public sealed class MailboxBytesTests
         await using Nodes nodes = await StartAsync();
         IHoarder hoarder = Named(nodes["a"]);
         await hoarder.HoldAsync(gate);
-        Parcel small = new([new string('a', 200)]);
+        Hoard small = new([new string('a', 200)]);
         Assert.Throws<LimitReachedException>(() =>
         {
             for (int i = 0; i < Limit / 400; i++)
@@ -106,7 +106,7 @@ public sealed class MailboxBytesTests
         Assert.Throws<LimitReachedException>(() =>
         {
             for (int i = 0; i < 8; i++)
-                hoarder.Put(new Parcel([new string('a', MiB / 2)]));
+                hoarder.Put(new Hoard([new string('a', MiB / 2)]));
         });
         Task[] calls = [.. Enumerable.Range(0, 8).Select(_ => hoarder.TakeAsync(new byte[MiB]))];
         Assert.IsType<LimitReachedException>(calls[^1].Exception?.InnerException);
