@@ -185,6 +185,9 @@ internal class HostedName : SessionResource, IProcessTenure
     /// <summary>Puts a message into the mailbox of the process. False when it accepts no more.</summary>
     public bool TryPost(ProcessMessage message) => cell?.Post(message) == PostResult.Accepted;
 
+    /// <summary>Gives a process that has not begun its first message, before those that it inherits.</summary>
+    protected void PostFirst(ProcessMessage message) => cell!.Inherit(message, 1);
+
     /// <summary>
     /// Requests the exit of the process, because its name was lost or removed. It exits whether it traps exits or not.
     /// Thread-safe.

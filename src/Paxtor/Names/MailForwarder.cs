@@ -1,6 +1,7 @@
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Processes;
+using Paxtor.Sessions;
 
 namespace Paxtor.Names;
 
@@ -38,6 +39,9 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
     private Pid? next;
     private bool isWatched;
     private int searches;
+
+    /// <summary>The session that had the name. Once it is lost, senders go on with another process.</summary>
+    private Session? session;
 
     /// <summary>The forwarder of the next process, if that has ended on this node. It gets everything.</summary>
     private MailForwarder? onward;
@@ -97,6 +101,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
     public void Collect(HostedName name, ProcessCell cell, List<OneWayMessage> left)
     {
         IsClosed = true;
+        session = name.Session;
         foreach (OneWayMessage message in left)
             Runtime.Budget.Move(cell, this, message);
         if (left.Count > 0)
@@ -169,7 +174,11 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
     {
         while (queue.TryPeek(out ProcessMessage? first))
         {
-            if (onward is not null)
+            if (refusal is null && session is { IsLost: true })
+            {
+                Abandon("its node has lost its session, so they might arrive after newer ones");
+            }
+            else if (onward is not null)
             {
                 Runtime.Budget.Move(this, onward, first);
                 onward.Add(queue.Dequeue());

@@ -12,6 +12,9 @@ namespace Paxtor.Names;
 /// </remarks>
 internal static class NextProcessSearch
 {
+    /// <summary>When an unreachable process is tried again, if it still has the name.</summary>
+    private static readonly TimeSpan RetryFailed = TimeSpan.FromSeconds(1);
+
     /// <param name="service">The names of the node.</param>
     /// <param name="started">The request that started the last process.</param>
     /// <param name="last">The last process.</param>
@@ -24,14 +27,15 @@ internal static class NextProcessSearch
         Pid? failed
     )
     {
+        TimeProvider time = service.Loop.Time;
         RetryBackoff backoff = new(service.Loop.Random);
         TimeSpan limit = NameResolver.ReplyTimeoutOf(
             started.StartTimeout > TimeSpan.Zero ? started.StartTimeout : TimeSpan.Zero
         );
-        long begun = service.Loop.Time.GetTimestamp();
+        long begun = time.GetTimestamp();
         List<string> refused = [];
         string problem = "no other node takes its name";
-        while (service.Loop.Time.GetElapsedTime(begun) < limit && Choose(service, started, refused) is { } node)
+        while (time.GetElapsedTime(begun) < limit && Choose(service, started, refused) is { } node)
         {
             StartNameRequest request = started with
             {
@@ -47,7 +51,8 @@ internal static class NextProcessSearch
                         : await service.RequestStartAsync(node, request, limit).ConfigureAwait(false);
                 switch (reply.Outcome)
                 {
-                    case StartNameOutcome.Running when reply.Pid != last && reply.Pid != failed:
+                    case StartNameOutcome.Running
+                        when reply.Pid != last && (reply.Pid != failed || time.GetElapsedTime(begun) >= RetryFailed):
                         return (reply.Pid, "");
                     case StartNameOutcome.Running or StartNameOutcome.NoQuorum:
                         problem = $"its name had no process for {limit.TotalSeconds:0.#} s";

@@ -135,8 +135,10 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
         long now = NowMs;
         startsWithReminder = RemindersGoFirst && NextReminder(now)?.AtMs <= now;
-        if (RemindersGoFirst)
-            RemindIfDue(now);
+        if (startsWithReminder)
+            PostFirst(Deliver(NextReminder(now)!.Value.Reminder, now));
+        else if (RemindersGoFirst)
+            TimeNextReminder();
         else
             callsUntilMs = long.MaxValue;
         return null;
@@ -268,10 +270,15 @@ internal sealed class StatefulName : HostedName, IStateOwner
             return;
         }
 
-        delivered = first;
-        Reminder reminder = new(first.Name, LatestDue(first, DateTimeOffset.FromUnixTimeMilliseconds(nowMs)));
-        if (!TryPost(new ReminderMessage(reminder, TryBegin, OnHandled, OnFailed)))
+        if (!TryPost(Deliver(first, nowMs)))
             delivered = null;
+    }
+
+    private ReminderMessage Deliver(ReminderRecord due, long nowMs)
+    {
+        delivered = due;
+        Reminder reminder = new(due.Name, LatestDue(due, DateTimeOffset.FromUnixTimeMilliseconds(nowMs)));
+        return new ReminderMessage(reminder, TryBegin, OnHandled, OnFailed);
     }
 
     /// <summary>Whether a reminder is not removed, replaced or handled. Thread-safe.</summary>

@@ -147,6 +147,42 @@ public sealed class MailForwardingTests
         Assert.Equal(Numbers(50), board.Lines);
     }
 
+    [Fact]
+    public void Messages_OfANodeThatLostItsSession_DoNotFollowNewerOnes()
+    {
+        SimulatedCluster cluster = Start(8);
+        SimulatedNode sender = cluster[Other];
+        Run(cluster, sender, async () =>
+        {
+            await PostboxOf(sender).HoldAsync();
+            Send(PostboxOf(sender), 0, 50);
+            await sender.Delay(TimeSpan.FromSeconds(1));
+        });
+        cluster.Partition([Host], [.. cluster.Nodes.Select(static n => n.Name).Where(static n => n != Host)]);
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(12));
+        Run(cluster, sender, () => PostboxOf(sender).SignAsync("newer"));
+        cluster.Heal();
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Equal(["newer"], board.Lines);
+        Assert.Equal(50, cluster[Host].ProcessRuntime!.Lost.Total);
+    }
+
+    [Fact]
+    public void LocalMessage_TooLargeForAnotherNode_IsNotWrittenWhole()
+    {
+        SimulatedCluster cluster = Start(9);
+        Paxtor.Processes.RemoteEndpoint endpoint = null!;
+        Run(cluster, cluster[Host], async () =>
+        {
+            Pid remote = await cluster[Host]
+                .Processes.StartAsync(ProcessSpec.For<Postbox>(board.Id), new StartOptions { Node = Other });
+            endpoint = (Paxtor.Processes.RemoteEndpoint)cluster[Host].ProcessRuntime!.EndpointOf(remote, Patient);
+        });
+        Huge message = new();
+        Assert.IsType<LimitReachedException>(endpoint.ForwardAsync(message).AsTask().Exception?.InnerException);
+        Assert.InRange(message.WrittenMiB, 1, 17);
+    }
+
     [Theory]
     [InlineData("start fails")]
     [InlineData("removed")]
@@ -297,6 +333,24 @@ public sealed class MailForwardingTests
         Task AddAndExitAsync();
 
         Task<int> SumAsync();
+    }
+
+    private sealed class Huge : Paxtor.Processes.OneWayMessage
+    {
+        public int WrittenMiB { get; private set; }
+
+        public override Paxtor.Processes.ContractMethod Method =>
+            Paxtor.Processes.ContractCatalog.Get(typeof(IPostbox)).Methods[0];
+
+        public override bool FollowsName => true;
+
+        public override void WriteArguments(Paxtor.Foundation.Wire.ProtoWriter writer, IPayloadSerializer serializer)
+        {
+            for (byte[] part = new byte[1 << 20]; WrittenMiB < 64; WrittenMiB++)
+                writer.Bytes(1, part);
+        }
+
+        protected override ValueTask Handle(Paxtor.Processes.ProcessCell cell) => throw new NotSupportedException();
     }
 
     internal sealed record Takings(int Sum = 0);

@@ -7,6 +7,10 @@ public interface IErrands
 {
     /// <summary>Runs <see cref="ErrandsScript.OnCall"/>.</summary>
     ValueTask CallAsync();
+
+    /// <summary>The same as a one-way message.</summary>
+    [OneWay]
+    ValueTask SendAsync();
 }
 
 /// <summary>What an <see cref="Errands"/> does, and the reminders that it got.</summary>
@@ -45,6 +49,8 @@ public sealed class Errands([StartArgument] string key, DurableState<string> sta
     }
 
     public ValueTask CallAsync() => script.OnCall(context);
+
+    public ValueTask SendAsync() => CallAsync();
 
     public ValueTask OnReminderAsync(Reminder reminder)
     {

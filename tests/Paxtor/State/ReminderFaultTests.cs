@@ -100,6 +100,30 @@ public sealed class ReminderFaultTests : IDisposable
         Assert.Single(Got("good"));
     }
 
+    [Fact]
+    public void BacklogOfMessagesThatEndTheProcess_DoesNotStarveItsReminders()
+    {
+        Start(4);
+        Set(("good", Soon), ("bad", Soon));
+        int handled = 0;
+        script.OnCall = async context =>
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100), context.Time);
+            handled++;
+            context.Exit();
+        };
+        Run(async () =>
+        {
+            for (int i = 0; i < 100; i++)
+                await Caller.Names.Get<IErrands>(key).SendAsync();
+        });
+        RunFor(4);
+        Assert.Single(Got("good"));
+        Assert.InRange(handled, 1, 99);
+        RunFor(30);
+        Assert.Equal(100, handled);
+    }
+
     /// <summary>Together they take longer than the longest pause, so one of them is always ready.</summary>
     [Fact]
     public void SlowRemindersThatThrow_DoNotStarveCalls()

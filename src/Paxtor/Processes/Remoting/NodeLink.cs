@@ -60,8 +60,7 @@ internal sealed partial class NodeLink : LoopItem
     private long handed;
 
     /// <summary>The one-way messages that wait for room, by the mailbox that is full. Under the lock.</summary>
-    private readonly Dictionary<FlowControlFrame, Queue<WaitingFrame>> busy = [];
-    private int busyCount;
+    private readonly HeldBackFrames busy = new();
 
     public NodeLink(Remoting remoting, string name)
     {
@@ -693,7 +692,7 @@ internal sealed partial class NodeLink : LoopItem
     /// <summary>Under the lock.</summary>
     private WaitingFrame[] TakeWaiting()
     {
-        WaitingFrame[] all = [.. waiting, .. TakeBusy()];
+        WaitingFrame[] all = [.. waiting, .. busy.TakeAll()];
         waiting.Clear();
         waitingBytes = 0;
         return all;
@@ -714,10 +713,10 @@ internal sealed partial class NodeLink : LoopItem
     /// <summary>Returns whether a one-way message of some size to a process must wait. Thread-safe.</summary>
     public bool IsBusy(in FlowControlFrame process, int bytes = 0)
     {
-        if (Volatile.Read(ref busyCount) == 0)
+        if (busy.IsEmpty)
             return false;
         lock (gate)
-            return HeldBackFor(process, bytes) is not null;
+            return busy.MustWait(process, bytes);
     }
 
     /// <summary>Lets a one-way message wait for room in a mailbox. Thread-safe.</summary>
@@ -731,8 +730,9 @@ internal sealed partial class NodeLink : LoopItem
     {
         lock (gate)
         {
-            if (HeldBackFor(process, frame.Length) is not { } frames)
+            if (!busy.MustWait(process, frame.Length))
                 return null;
+            Queue<WaitingFrame> frames = busy.QueueOf(process);
             // The oldest have timed out first.
             while (frames.TryPeek(out WaitingFrame first) && !first.Sender!.IsWanted)
             {
@@ -748,29 +748,20 @@ internal sealed partial class NodeLink : LoopItem
         }
     }
 
-    private Queue<WaitingFrame>? HeldBackFor(in FlowControlFrame process, int bytes) =>
-        busy.GetValueOrDefault(process)
-        ?? (bytes >= MailboxBudget.LargeBytes ? busy.GetValueOrDefault(FlowControlFrame.WholeNode) : null);
-
     /// <summary>Called when the other node says that a mailbox is nearly full. On the loop.</summary>
     public void OnBusy(in FlowControlFrame process)
     {
         lock (gate)
-        {
-            busy.TryAdd(process, []);
-            Volatile.Write(ref busyCount, busy.Count);
-        }
+            busy.OnBusy(process);
     }
 
     /// <summary>Called when the other node says that a mailbox has room again. On the loop.</summary>
     public void OnRoom(in FlowControlFrame process)
     {
-        Queue<WaitingFrame>? frames;
+        WaitingFrame[] frames;
         lock (gate)
         {
-            if (!busy.Remove(process, out frames))
-                return;
-            Volatile.Write(ref busyCount, busy.Count);
+            frames = busy.OnRoom(process);
             foreach (WaitingFrame frame in frames)
                 waitingBytes -= frame.Length;
         }
@@ -786,14 +777,5 @@ internal sealed partial class NodeLink : LoopItem
 
             frame.Release();
         }
-    }
-
-    /// <summary>Under the lock.</summary>
-    private IEnumerable<WaitingFrame> TakeBusy()
-    {
-        WaitingFrame[] all = [.. busy.Values.SelectMany(static f => f)];
-        busy.Clear();
-        Volatile.Write(ref busyCount, 0);
-        return all;
     }
 }

@@ -150,12 +150,18 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
     public ValueTask ForwardAsync(OneWayMessage message)
     {
         ProtoWriter writer = FrameWriter.Take();
+        writer.LimitBytes = target.Link.MaxFrameBytes;
         try
         {
             CallFrame frame = new() { Number = target.Pid.Number, Method = message.Method.Id };
             int mark = frame.Begin(writer, ProcessFrameKind.Send);
             message.WriteArguments(writer, remoting.Serializer);
             writer.EndMessage(mark);
+            writer.ThrowIfOverLimit();
+        }
+        catch (Exception) when (writer.IsOverLimit)
+        {
+            return ValueTask.FromException(MessageLimits.TooLarge($"The message {message.Method}", writer));
         }
         catch (Exception e) when (IsCallers(e))
         {

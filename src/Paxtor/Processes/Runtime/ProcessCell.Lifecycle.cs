@@ -414,8 +414,9 @@ internal sealed partial class ProcessCell
         }
     }
 
-    /// <summary>Puts messages before those in the mailbox. Before the process begins, or in its last turn.</summary>
-    public void Inherit(ProcessMessage? oldest, int count) => (batch, batchLeft) = (oldest, count);
+    /// <summary>Puts messages before all posted ones. Before the process begins, or in its last turn.</summary>
+    public void Inherit(ProcessMessage? oldest, int count) =>
+        (batch, batchLeft) = (UnservedMessages.Join(batch, oldest), batchLeft + count);
 
     /// <summary>Reports the waiting messages of an exiting process as lost. Thread-safe.</summary>
     public void ReportUnserved() => UnservedMessages.Report(this, batch, extras!.Unserved);

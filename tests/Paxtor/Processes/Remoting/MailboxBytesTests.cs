@@ -133,6 +133,24 @@ public sealed class MailboxBytesTests
         await Wait.UntilAsync(() => !link.IsBusy(another, MiB));
     }
 
+    [Fact]
+    public void SmallMessage_WaitsBehindALargeOneToTheSameProcess()
+    {
+        (FlowControlFrame process, FlowControlFrame other) = (new(1, null), new(2, null));
+        HeldBackFrames held = new();
+        held.OnBusy(FlowControlFrame.WholeNode);
+        Assert.True(held.MustWait(process, MiB));
+        held.QueueOf(process).Enqueue(default);
+        held.QueueOf(other).Enqueue(default);
+        Assert.Equal((true, false), (held.MustWait(process, 1), held.MustWait(new(3, null), 1)));
+
+        held.OnBusy(other);
+        Assert.Single(held.OnRoom(FlowControlFrame.WholeNode));
+        Assert.Equal((false, true), (held.MustWait(process, MiB), held.MustWait(other, 1)));
+        Assert.Single(held.OnRoom(other));
+        Assert.True(held.IsEmpty);
+    }
+
     [Theory]
     [InlineData("a")]
     [InlineData("b")]
