@@ -48,4 +48,6 @@ if (
 )
     StandardOutput.Bytes.Install();
 int code = await parsed.InvokeAsync(invocation).ConfigureAwait(false);
-return parsed.Errors.Count > 0 ? ExitCodes.Usage : StandardOutput.Bytes.ExitCodeFor(code);
+return parsed.Errors.Count > 0
+    ? ExitCodes.Usage
+    : StandardOutput.Bytes.ExitCodeFor(code, isExport: parsed.CommandResult.Command.Name == "export");

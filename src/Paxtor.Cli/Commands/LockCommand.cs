@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Running;
+using Paxtor.Foundation.Text;
 using Paxtor.Locks;
 using Paxtor.Node;
 
@@ -146,7 +147,7 @@ internal static class LockCommand
             {
                 return Output.Fail(
                     ExitCodes.Busy,
-                    $"'{key}' could not be locked within "
+                    $"'{VisibleText.Line(key)}' could not be locked within "
                         + $"{options.Timeout!.Value.TotalSeconds.ToString(CultureInfo.InvariantCulture)} s"
                 );
             }
@@ -165,7 +166,7 @@ internal static class LockCommand
                 .WaitAsync(MaxWarningDelay, TimeProvider.System, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!answer.IsAcquired)
-                return Output.Fail(ExitCodes.Busy, $"'{key}' is held by {answer.Holder}");
+                return Output.Fail(ExitCodes.Busy, $"'{VisibleText.Line(key)}' is held by {answer.Holder}");
             LockHandle held = answer.Handle;
             await using (held.ConfigureAwait(false))
             {
@@ -187,7 +188,7 @@ internal static class LockCommand
                     : guard.RunAsync(command, environment, (LockHold)held, grace, fatal.Task, cancellationToken);
                 int code = await run.ConfigureAwait(false);
                 if (code == ExitCodes.LockLost)
-                    Output.Fail(code, $"'{key}' was lost; the command was ended");
+                    Output.Fail(code, $"'{VisibleText.Line(key)}' was lost; the command was ended");
                 return code;
             }
         }

@@ -47,9 +47,11 @@ internal sealed class StandardOutput : Stream
     }
 
     /// <summary>Returns the exit code of a command, which is not 0 if a part of its output was lost.</summary>
-    public int ExitCodeFor(int exitCode)
+    /// <param name="exitCode">The code of the command.</param>
+    /// <param name="isExport">Whether a closed pipe counts. Scripts pipe other commands into <c>grep -q</c>.</param>
+    public int ExitCodeFor(int exitCode, bool isExport)
     {
-        if (failure is not var (code, message))
+        if (failure is not var (code, message) || code == BrokenPipe && !isExport)
             return exitCode;
         // As other programs do when SIGPIPE ends them, so that `| head` prints no error.
         int failed =

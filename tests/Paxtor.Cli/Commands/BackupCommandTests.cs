@@ -39,6 +39,7 @@ public sealed class BackupCommandTests : IDisposable
         await RestoreAsync(
             cluster,
             stopped,
+            isAhead: false,
             "--above",
             seen.ToString(System.Globalization.CultureInfo.InvariantCulture)
         );
@@ -47,7 +48,7 @@ public sealed class BackupCommandTests : IDisposable
         // Restored from a backup that knows of tokens above those of this moment.
         await GoesWellAsync("backup", folder["third.backup"], "--quorum", cluster.Quorum);
         await KillAllAsync(cluster);
-        await RestoreAsync(cluster, folder["third.backup"]);
+        await RestoreAsync(cluster, folder["third.backup"], isAhead: true);
         Greater(await TokenAsync(cluster), token);
     }
 
@@ -109,10 +110,15 @@ public sealed class BackupCommandTests : IDisposable
             await cluster.KillAsync(i);
     }
 
-    private static async Task RestoreAsync(Cluster cluster, string backup, params string[] more)
+    private static async Task RestoreAsync(Cluster cluster, string backup, bool isAhead = false, params string[] more)
     {
         string to = $"{cluster.DataOf(0)}-{Path.GetFileName(backup)}"; // A move needs the same file system.
-        await GoesWellAsync(["restore", backup, "--quorum", cluster.Quorum, "--to", to, .. more]);
+        (int code, _, string errors) = await ChildProcess.RunAsync(
+            "Paxtor.Cli",
+            ["restore", backup, "--quorum", cluster.Quorum, "--to", to, .. more]
+        );
+        Assert.Equal(0, code);
+        Assert.Matches(isAhead ? "an earlier restore may have given greater tokens" : "^$", errors);
         for (int i = 0; i < Cluster.Voters; i++)
         {
             Assert.Contains(

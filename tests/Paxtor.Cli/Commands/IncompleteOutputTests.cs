@@ -49,6 +49,7 @@ public sealed class IncompleteOutputTests : IAsyncLifetime
         // More than a pipe holds.
         await cluster.PutAsync(StateKeys.OfName("a"), new StateRecord { Value = new byte[500_000] }.Encode());
         await cluster.ExpectAsync(141, "paxtor state export | true");
+        await cluster.ExpectAsync(0, "paxtor state show --raw a | true");
         await cluster.ExpectAsync(74, "paxtor state > /dev/full", "the output is incomplete");
     }
 

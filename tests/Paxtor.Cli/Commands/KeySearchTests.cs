@@ -79,9 +79,30 @@ public sealed class KeySearchTests : IAsyncLifetime
         KeySearch number = await SearchAsync(new GivenKey(LockKey.Tuple("cart.v1", 7), IsExact: true));
         Assert.Contains("(\"cart.v1\", \"7\")", number.Hint, StringComparison.Ordinal);
         foreach (
-            string words in (string[])["cart.v1|eve", "cart.v1|Zoe", "cart.v1|7", "cart.v2|ada", "shop|ada", "ada"]
+            string words in (string[])
+                [
+                    "cart.v1|eve",
+                    "cart.v1|Zoe",
+                    "cart.v1|7",
+                    "cart.v2|ada",
+                    "shop|ada",
+                    "card.v1|ada",
+                    "ada",
+                    @"cart.v1|dir\new",
+                ]
         )
             Assert.False((await SearchAsync(words)).IsDoubtful, words);
+    }
+
+    [Fact]
+    public async Task WordsThatFitNoKeyOfTheirClass_AndEscapesFromAListing_AreDoubtful()
+    {
+        await SaveAsync("(\"order\", 4)", "(\"event\", wall(2024-03-04T10:00:00.0000000))", "(\"user\", \"a\u202eb\")");
+        foreach (string words in (string[])["order|4.0", "event|2024-03-04T10:00:00+02:00", @"user|a\u202eb"])
+        {
+            KeySearch search = await SearchAsync(words);
+            Assert.Equal((words, search.Given, true), (words, search.Meant, search.IsDoubtful));
+        }
     }
 
     [Fact]

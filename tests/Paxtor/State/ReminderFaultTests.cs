@@ -108,7 +108,7 @@ public sealed class ReminderFaultTests : IDisposable
         int handled = 0;
         script.OnCall = async context =>
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), context.Time);
+            await WorkAsync(context, 0.1);
             handled++;
             context.Exit();
         };
@@ -129,10 +129,10 @@ public sealed class ReminderFaultTests : IDisposable
     public void SlowRemindersThatThrow_DoNotStarveCalls()
     {
         Start(5);
-        script.OnStart = static c => new(Task.Delay(TimeSpan.FromSeconds(1.5), c.Time));
+        script.OnStart = static c => new(WorkAsync(c, 1.5));
         script.OnReminder = static async (e, _) =>
         {
-            await Task.Delay(TimeSpan.FromSeconds(3), e.Context.Time);
+            await WorkAsync(e.Context, 3);
             throw new IOException("no mail");
         };
         Set([.. Enumerable.Range(0, 16).Select(static i => ($"bad{i}", Soon))]);
@@ -277,6 +277,13 @@ public sealed class ReminderFaultTests : IDisposable
 
     private static bool Names(string line, params string[] parts) =>
         parts.All(p => line.Contains(p, StringComparison.Ordinal));
+
+    /// <summary>Takes some of the simulator's virtual time.</summary>
+    private static Task WorkAsync(ProcessContext context, double seconds)
+    {
+        TimeSpan span = TimeSpan.FromSeconds(seconds);
+        return Task.Delay(span, context.Time);
+    }
 
     private static ValueTask Exit(ProcessContext context)
     {

@@ -120,10 +120,11 @@ internal sealed class KeySearch
         List<LockKey> similar = [.. known.Where(k => Spelling.IsSame(words, KeyShape.WordsOf(k))).Take(MaxNamed)];
         // The sample lacks most keys of a large class.
         string[] clean = [.. words.Select(Spelling.Clean)];
+        string[] unescaped = [.. words.Select(KeyShape.Unescape)];
         string[] lower = [.. clean.Select((w, i) => i == 0 && className is not null ? w : w.ToLowerInvariant())];
         foreach (
             LockKey guess in types
-                .SelectMany(t => new[] { words, clean, lower }.Select(w => KeyShape.Fit(w, t)))
+                .SelectMany(t => new[] { words, clean, lower, unescaped }.Select(w => KeyShape.Fit(w, t)))
                 .OfType<LockKey>()
                 .Distinct()
         )
@@ -139,7 +140,7 @@ internal sealed class KeySearch
             CompareClasses(known, words, className);
         if (Hint.Length == 0 && types.Length > 0 && !isUsualType && className is not null)
             (IsDoubtful, classHint) = (
-                types.All(KeyShape.HasRecord),
+                true,
                 $" The keys of {className} look like {types[0]}. Give such a key with --value."
             );
         else if (Hint.Length == 0 && types.Length == 0 && !isExact && typed != Given)
@@ -163,8 +164,8 @@ internal sealed class KeySearch
         [
             .. near.SelectMany(static g => g).Where(k => Spelling.IsSame(own, KeyShape.WordsOf(k).Skip(1))),
         ];
-        // A new version of a class may get its states before it first runs.
-        IsDoubtful = className is not null && same.Any(k => !Spelling.AreVersions(className, KeyShape.ClassOf(k)!));
+        // A new class or version, such as stock-us beside stock-eu, may get its states before it first runs.
+        IsDoubtful = className is not null && same.Any(k => Spelling.IsSameClass(className, KeyShape.ClassOf(k)!));
         HasSimilar = same.Length > 0;
         if (HasSimilar)
             keyHint = Ask(same);

@@ -20,9 +20,6 @@ internal static class KeyShape
         : KindOf(key) == KeyKind.True ? nameof(KeyKind.False)
         : KindOf(key).ToString();
 
-    /// <summary>Whether a key is a record or an enum, or has one as a part.</summary>
-    public static bool HasRecord(LockKey key) => KindOf(key) == KeyKind.Record || PartsOf(key)?.Any(HasRecord) == true;
-
     /// <summary>
     /// Whether a text in a key has quotation marks, by which the user may have meant to say its type.
     /// </summary>
@@ -70,6 +67,10 @@ internal static class KeyShape
                 ),
         ];
 
+    /// <summary>Reads the escapes in a word that was copied from a listing, such as <c>\u202e</c>.</summary>
+    public static string Unescape(string word) =>
+        word.Contains('\\') && Parse($"\"{word}\"") is { } shown ? TextOf(shown) ?? word : word;
+
     /// <summary>Makes a key with the type of another one from words. Null if they do not fit that type.</summary>
     public static LockKey? Fit(string[] words, LockKey example)
     {
@@ -115,6 +116,8 @@ internal static class KeyShape
         string Time(DateTimeStyles styles) =>
             bare is [_, _, _, _, '-', ..]
             && DateTime.TryParse(bare, CultureInfo.InvariantCulture, styles, out DateTime time)
+            // A time with an offset would become this machine's local time.
+            && time.Kind != DateTimeKind.Local
                 ? time.ToString("O", CultureInfo.InvariantCulture)
                 : "";
     }

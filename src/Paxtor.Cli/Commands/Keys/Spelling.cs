@@ -53,9 +53,12 @@ internal static class Spelling
         return IsTypo(given, known) || IsTypo(given, known.Split('.')[0]) || given == known.Split('.')[^1];
     }
 
-    /// <summary>Whether two classes differ only in numbers, as <c>cart.v1</c> and <c>cart.v2</c> do.</summary>
-    public static bool AreVersions(string a, string b) =>
-        a.Where(static c => !char.IsAsciiDigit(c)).SequenceEqual(b.Where(static c => !char.IsAsciiDigit(c)));
+    /// <summary>Whether a name is a class in another case, with letters swapped, or without its version.</summary>
+    public static bool IsSameClass(string given, string known)
+    {
+        (given, known) = (Clean(given).ToLowerInvariant(), Clean(known).ToLowerInvariant());
+        return known.Split('.').Contains(given) || given.Order().SequenceEqual(known.Order());
+    }
 
     private static bool IsTypo(string a, string b)
     {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using System.Text.Json;
 using System.Text.Unicode;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
@@ -71,6 +72,8 @@ internal static class SingleStateCommands
                 return await AbsentAsync(node, address, record, target.Search).ConfigureAwait(false);
             if (parsed.GetValue(raw))
                 Print(value.Span);
+            else if (StateJson.Read(value.Span) is { IsPortable: true })
+                Output.Json(JsonElement.Parse(value.Span));
             else if (Utf8.IsValid(value.Span) && StateJson.Read(value.Span) is { } state)
                 Print([.. state.Visible().Indented().Span, (byte)'\n']);
             else
