@@ -31,7 +31,10 @@ internal static class RoundTrip
         // Other threads may change an argument meanwhile, such as live counters. A loss is the same each time.
         ProtoWriter again = new(bytes.Length + 16);
         json.Write(again, value);
-        if (Find(json, value, again.Written, isState: false) == first)
+        if (
+            Find(json, value, again.Written, isState: false) is { } second
+            && (second == first || bytes.SequenceEqual(again.Written))
+        )
             throw new ContractException($"The value would not arrive as it was sent: {Describe<T>(first)}");
     }
 
