@@ -38,6 +38,12 @@ internal sealed class PermanentName(LockKey key)
     /// <summary>The number of starts in a row that failed, or whose process ended soon.</summary>
     public int Failures { get; set; }
 
+    /// <summary>
+    /// The failed starts on this node that the watch has not reported yet. Without them, a node whose watch lags would
+    /// fail many times without a pause, and all other nodes would then take the longest one.
+    /// </summary>
+    public int Unreported { get; set; }
+
     /// <summary>The nodes of these failures, the latest last. They are chosen last for the next start.</summary>
     public IReadOnlyList<string> FailedOn => failedOn ?? [];
 
@@ -87,7 +93,10 @@ internal sealed class PermanentName(LockKey key)
     /// failure, up to 30 s.
     /// </summary>
     public TimeSpan Pause =>
-        Failures <= 1 ? TimeSpan.Zero
-        : Failures >= 12 ? MaxPause
-        : TimeSpan.FromTicks(Math.Min(MaxPause.Ticks, FirstPause.Ticks << (Failures - 2)));
+        (Failures + Unreported) switch
+        {
+            <= 1 => TimeSpan.Zero,
+            >= 12 => MaxPause,
+            int failures => TimeSpan.FromTicks(Math.Min(MaxPause.Ticks, FirstPause.Ticks << (failures - 2))),
+        };
 }

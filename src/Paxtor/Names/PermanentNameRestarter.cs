@@ -182,6 +182,10 @@ internal sealed class PermanentNameRestarter
                 name.Failures++;
                 name.RecordFailure(service.Node);
             }
+            else if (name.Restarts == request.Restarts)
+            {
+                name.Unreported++;
+            }
 
             pause = TimeSpan.FromTicks(Math.Max(name.Pause.Ticks, CheckInterval.Ticks));
             if (name.Failures >= FailingFrom)
@@ -199,6 +203,7 @@ internal sealed class PermanentNameRestarter
         if (before is not null)
         {
             name.Restarts++;
+            name.Unreported = 0;
             if (name.HasLived(Loop.Time))
             {
                 name.RecordLife();
