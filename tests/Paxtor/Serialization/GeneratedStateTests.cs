@@ -84,8 +84,8 @@ public sealed class GeneratedStateTests
                 3 => Items(static a => new Stack<T>(a), static c => c),
                 4 => Items(static a => new Queue<T>(a), static c => c),
                 5 => Items(static a => a.AsReadOnly(), static c => c),
-                6 => Items<IReadOnlySet<T>>(static a => a.ToImmutableHashSet(), InAnyOrder),
-                7 => Items(static a => a.ToImmutableHashSet(), InAnyOrder),
+                6 => Items<IReadOnlySet<T>>(SetOf, InAnyOrder),
+                7 => Items(SetOf, InAnyOrder),
                 8 => Items(static a => a.Aggregate(new Behind<T>(), static (b, v) => b.Add(v)), static c => c.Lines),
                 9 => Items(static a => a.Aggregate(new Aggregate<T>(), static (b, v) => b.Add(v)), static c => c.Lines),
                 10 => One(static v => new Box<T>(v), static c => c.Value),
@@ -141,6 +141,9 @@ public sealed class GeneratedStateTests
                     a.DistinctBy(static p => p.Item1, comparer)
                         .ToImmutableDictionary(static p => p.Item1, static p => p.Item2, comparer)
                 );
+
+        // Two empty collections may be two objects, and come back as one.
+        private ImmutableHashSet<T> SetOf(T[] items) => [.. items.DistinctBy(print, StringComparer.Ordinal)];
 
         private IEnumerable<T> InAnyOrder(IEnumerable<T> items) => items.OrderBy(print, StringComparer.Ordinal);
 

@@ -10,7 +10,8 @@ public sealed class ReminderFaultTests : IDisposable
     private static readonly Schedule Soon = Schedule.In(TimeSpan.FromSeconds(1));
     private static readonly Schedule EveryFive = Schedule.Every(TimeSpan.FromSeconds(5));
 
-    private readonly string key = Guid.NewGuid().ToString();
+    /// <summary>Fixed, because it decides the node, and a seed must repeat.</summary>
+    private readonly string key = "ada-of-the-errands";
     private readonly TestLog log = new();
     private ErrandsScript script = null!;
     private SimulatedCluster cluster = null!;
@@ -324,7 +325,7 @@ public sealed class ReminderFaultTests : IDisposable
     private void Call(Func<ProcessContext, ValueTask> body)
     {
         script.OnCall = body;
-        Run(async () => await Caller.Names.Get<IErrands>(key).CallAsync());
+        Run(async () => await Caller.Names.Get<IErrands>(key, Deadlines.PatientCalls).CallAsync());
     }
 
     private (StoreKey Key, StateRecord Value) Stored()
