@@ -147,7 +147,9 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             )
                 return null;
             return new Difference(
-                $"is a {Difference.NameOf(type)}, and comes back as a {Difference.NameOf(copy.GetType())}. Declare it as what it is, or name the type by [JsonDerivedType] on {Difference.NameOf(declared)}"
+                $"is a {Difference.NameOf(type)}, and comes back as a {Difference.NameOf(copy.GetType())}. "
+                    + $"Declare it as what it is, or "
+                    + $"name the type by [JsonDerivedType] on {Difference.NameOf(declared)}"
             );
         }
 
@@ -165,7 +167,9 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                     continue;
                 string readers = string.Join(" and ", field.Readers.Select(static p => p.Name));
                 return new Difference(
-                    $"{(readers.Length > 0 ? $"(read by {readers}) " : "")}has data that is not read back. Mark it with [JsonInclude] (not on a readonly field), or with [JsonIgnore] if it may be lost",
+                    $"{(readers.Length > 0 ? $"(read by {readers}) " : "")}has data that is not read back. "
+                        + "Mark it with [JsonInclude] (not on a readonly field), "
+                        + "or with [JsonIgnore] if it may be lost",
                     found.Seen
                 ).In("." + field.Name);
             }
@@ -286,7 +290,9 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             order.IsDefault
                 ? new("is sorted, and comes back in another order. Declare it as a sorted collection")
                 : new(
-                    $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. Apply it in the constructor, or in the initializer of a property (with set, not init, for a JsonSerializerContext); or use the default comparer"
+                    $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. "
+                        + "Apply it in the constructor, or in the initializer of a property "
+                        + "(with set, not init, for a JsonSerializerContext); or use the default comparer"
                 );
 
         private static bool AreEqual(object value, object copy) =>
@@ -306,7 +312,8 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
         private static string WhyNot(object value) =>
             value is string text && text.EnumerateRunes().Contains(Rune.ReplacementChar) && !text.Contains('\uFFFD')
                 ? "has half of a surrogate pair, which UTF-8 cannot hold. Do not cut text inside a character"
-                : $"{Changed}. Give it a setter or constructor parameter that keeps the value as it is, or mark it with [JsonIgnore] if it may be lost";
+                : $"{Changed}. Give it a setter or constructor parameter that keeps the value as it is, "
+                    + "or mark it with [JsonIgnore] if it may be lost";
     }
 }
 

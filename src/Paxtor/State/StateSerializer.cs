@@ -81,7 +81,8 @@ internal sealed partial class StateSerializer(
             Volatile.Write(ref left.Value, long.MaxValue);
             LogRefused(log, owner.Key, loss);
             throw new ContractException(
-                $"The state of {owner.Key} is not saved, because it would not come back as it is: {loss} The old state is unchanged."
+                $"The state of {owner.Key} is not saved, because it would not come back as it is: {loss} "
+                    + "The old state is unchanged."
             );
         }
 
@@ -105,7 +106,9 @@ internal sealed partial class StateSerializer(
     [LoggerMessage(
         EventId = 370,
         Level = LogLevel.Warning,
-        Message = "The state of {Key} (version {Version}) has data that its type does not read, and that the next save drops: {Dropped}. To keep it, read the old type with [StateFrom]. To drop it without this warning, keep the property and mark it with [JsonIgnore]."
+        Message = "The state of {Key} (version {Version}) has data that its type does not read, and that the next save "
+            + "drops: {Dropped}. To keep it, read the old type with [StateFrom]. "
+            + "To drop it without this warning, keep the property and mark it with [JsonIgnore]."
     )]
     private static partial void LogDropped(ILogger log, LockKey key, int version, string dropped);
 

@@ -101,7 +101,10 @@ internal sealed class ProcessFactory
 #pragma warning restore CA1031
         {
             throw new ContractException(
-                $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) cannot be read by {name}: {e.Message} It is unchanged. Make the type fit again. If it changed on purpose, read the old type by [StateFrom]; to drop a property, raise [Process(StateVersion)].",
+                $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) "
+                    + $"cannot be read by {name}: {e.Message} It is unchanged. Make the type fit again. "
+                    + "If it changed on purpose, read the old type by [StateFrom]; "
+                    + "to drop a property, raise [Process(StateVersion)].",
                 e
             );
         }
