@@ -22,12 +22,12 @@ internal sealed class DemoChecks
             countInFile == history.Written,
             $"the count in the file is exact: {countInFile}, and {history.Written} increments were written"
         );
-        checks.Claim(ReadWhatWasWritten(tenures), "every owner read what the owner before it had written");
+        checks.Claim(ReadWhatWasWritten(tenures), "every owner read what the previous owner had written");
         checks.Claim(
             Grow(tenures),
-            $"tokens only grew: {tenures.Count} grants, from {tenures[0].Token} to {tenures[^1].Token}"
+            $"fencing tokens only increased: {tenures.Count} grants, from {tenures[0].Token} to {tenures[^1].Token}"
         );
-        checks.Claim(NoOverlap(tenures), "never two owners at once");
+        checks.Claim(NoOverlap(tenures), "the lock never had two owners at once");
         return checks;
     }
 

@@ -85,7 +85,7 @@ internal sealed class DemoCluster : IAsyncDisposable
             .FirstOrDefault(c => c.HasExited && !expectedDead(c));
         if (dead is not null)
             throw new InvalidOperationException(
-                $"{dead.Name} ended by itself:{Environment.NewLine}{dead.LastErrors()}"
+                $"{dead.Name} exited unexpectedly:{Environment.NewLine}{dead.LastErrors()}"
             );
     }
 
@@ -111,7 +111,7 @@ internal sealed class DemoQuorum : DemoEngine
     public DemoQuorum(string folder, EventStream events)
         : base(folder, events) { }
 
-    public override string Headline => $"{DemoSettings.Voters} durable nodes";
+    public override string Headline => $"{DemoSettings.Voters} durable voters";
 
     public override string[] WorkerArguments => ["--quorum", string.Join(',', voters)];
 

@@ -22,7 +22,7 @@ internal sealed class DemoDashboard(Narrator narrator, DemoCluster cluster, Paxt
         LocalDashboard page = await LocalDashboard
             .StartAsync(client, null, NullLoggerFactory.Instance, cancellationToken)
             .ConfigureAwait(false);
-        narrator.Plain($"See the cluster at {page.Url}");
+        narrator.Plain($"The dashboard is at {page.Url}");
         Browser.Open(page.UrlForOnce());
         return new DemoDashboard(narrator, cluster, client, page);
     }
@@ -44,7 +44,7 @@ internal sealed class DemoDashboard(Narrator narrator, DemoCluster cluster, Paxt
         cluster.StartHosts();
         foreach ((_, DemoChild host) in cluster.Hosts.ExceptBy(before, static h => h.Key))
             await host.SendAsync(DemoHost.Call).ConfigureAwait(false);
-        narrator.Plain($"The cluster goes on: see it at {dashboard.Url} and act on it. End it with Ctrl+C.");
+        narrator.Plain($"The cluster is still running. Explore it at {dashboard.Url} and press Ctrl+C to stop it.");
         try
         {
             while (true)

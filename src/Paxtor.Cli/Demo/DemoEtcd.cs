@@ -22,7 +22,7 @@ internal sealed class DemoEtcd : DemoEngine
         peers = urls[DemoSettings.Voters..];
     }
 
-    public override string Headline => $"{DemoSettings.Voters} members of etcd";
+    public override string Headline => $"{DemoSettings.Voters} etcd members";
 
     public override string[] WorkerArguments => ["--endpoints", string.Join(',', clients)];
 
@@ -54,7 +54,8 @@ internal sealed class DemoEtcd : DemoEngine
             .Select(static f => Path.Combine(f, OperatingSystem.IsWindows() ? "etcd.exe" : "etcd"))
             .FirstOrDefault(File.Exists)
             ?? throw new PaxtorConfigurationException(
-                "demo --engine etcd starts members of etcd itself, and the program 'etcd' was not found in the PATH. Install it, on Debian by: apt-get install etcd-server"
+                "demo --engine etcd starts its own etcd members, but 'etcd' was not found on the PATH. Install it; "
+                    + "on Debian: apt-get install etcd-server"
             );
     }
 

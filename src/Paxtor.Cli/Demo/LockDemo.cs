@@ -51,16 +51,16 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
                 if (!holds)
                     narrator.Bad("A check failed.");
                 else if (dashboard is null)
-                    narrator.Good("All of it holds. Nothing is left running, and no file is left behind.");
+                    narrator.Good("All checks passed. No processes or files are left behind.");
                 else
-                    narrator.Good("All of it holds.");
+                    narrator.Good("All checks passed.");
                 if (dashboard is not null)
                     await dashboard.StayAsync(events, cancellationToken).ConfigureAwait(false);
                 return holds ? ExitCodes.Ok : ExitCodes.Failed;
             }
             catch (OperationCanceledException) when (limit.IsCancellationRequested)
             {
-                narrator.Bad($"The demo did not come to its end within {DemoSettings.Limit.TotalSeconds} s.");
+                narrator.Bad($"The demo did not complete within {DemoSettings.Limit.TotalSeconds} s.");
                 return ExitCodes.Failed;
             }
             finally
@@ -74,7 +74,8 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
     private async Task PlayAsync(DemoCluster cluster, CancellationToken cancellationToken)
     {
         narrator.Headline(
-            $"Paxtor: {cluster.Engine.Headline}, {DemoSettings.Workers} workers, one lock, one file; each a process of its own"
+            $"Paxtor: {cluster.Engine.Headline}, {DemoSettings.Workers} worker processes, one distributed lock, "
+                + "one shared file"
         );
         cluster.Engine.StartAll();
         PaxtorNode observer = await PaxtorNode
@@ -85,7 +86,7 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
             string leader = await LeaderAsync(cluster.Engine, observer, null, cancellationToken).ConfigureAwait(false);
             narrator.Say(
                 MachineClock.Micros,
-                $"{string.Join(", ", cluster.Engine.Names)} have formed a quorum; {leader} leads"
+                $"{string.Join(", ", cluster.Engine.Names)} formed a cluster; {leader} is the leader"
             );
             cluster.StartWorkers(DemoSettings.Workers);
             await UntilWrittenAsync(DemoSettings.IncrementsEachAct, cluster, cancellationToken).ConfigureAwait(false);
@@ -99,11 +100,11 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
             long at = MachineClock.Micros;
             await cluster.Engine.KillAsync(leader).ConfigureAwait(false);
             await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
-            narrator.Blow(at, $"{leader}, which led the quorum, was killed");
+            narrator.Blow(at, $"the leader, {leader}, was killed");
             string next = await LeaderAsync(cluster.Engine, observer, leader, cancellationToken).ConfigureAwait(false);
             at = MachineClock.Micros;
             await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
-            narrator.Say(at, $"{next} leads now");
+            narrator.Say(at, $"{next} is the new leader");
             await UntilWrittenAsync(3 * DemoSettings.IncrementsEachAct, cluster, cancellationToken)
                 .ConfigureAwait(false);
 
@@ -111,7 +112,7 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
             killed.Remove(leader);
             at = MachineClock.Micros;
             await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
-            narrator.Say(at, $"{leader} was started again with its data");
+            narrator.Say(at, $"{leader} was restarted with its data");
             await UntilWrittenAsync(4 * DemoSettings.IncrementsEachAct, cluster, cancellationToken)
                 .ConfigureAwait(false);
             await StopWorkersAsync(cluster).ConfigureAwait(false);
@@ -145,8 +146,8 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         history.Killed(victim, at);
         string wait = witnessed.Contains(victim)
             ? "etcd, Consul and ZooKeeper would wait 7 to 10 s"
-            : $"its session ends {DemoSettings.SessionTimeToLive.TotalSeconds} s after its last renewal";
-        narrator.Blow(at, $"{victim}, which owns the lock, was killed; {wait}");
+            : $"its session expires {DemoSettings.SessionTimeToLive.TotalSeconds} s after its last renewal";
+        narrator.Blow(at, $"{victim} was killed while holding the lock; {wait}");
     }
 
     private async Task UntilWrittenAsync(int count, DemoCluster cluster, CancellationToken cancellationToken)
@@ -185,7 +186,7 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         else if (e.Kind == DemoEventKind.Witnessed)
             witnessed.Add(from.Name);
         else if (e.Kind == DemoEventKind.Lost)
-            narrator.Blow(e.At, $"{from.Name} was told that its lock is lost");
+            narrator.Blow(e.At, $"{from.Name} was notified that it lost the lock");
     }
 
     private async Task StopWorkersAsync(DemoCluster cluster)
@@ -223,11 +224,11 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         DemoChecks checks = DemoChecks.Of(history, countInFile);
         double[] released = DemoChecks.HandOverMillis(history, afterKill: false);
         double[] afterKill = DemoChecks.HandOverMillis(history, afterKill: true);
-        checks.Claim(afterKill.Length > 0, "the owner that was killed was succeeded");
+        checks.Claim(afterKill.Length > 0, "another worker took over from the killed owner");
         if (killed.Overlaps(witnessed))
             checks.Claim(
                 afterKill.All(static t => t < DemoSettings.ShortestExpiry.TotalMilliseconds),
-                "the next owner did not wait until its session had expired"
+                "the next owner did not have to wait for the session to expire"
             );
         narrator.Plain(string.Empty);
         narrator.Headline("Checks");
@@ -235,11 +236,13 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
             narrator.Plain(line);
         if (released.Length > 0)
             narrator.Plain(
-                $"  hand-over after a release: {released.Length} times, median {DemoChecks.Millis(released[released.Length / 2])}, longest {DemoChecks.Millis(released[^1])} (the leader's death is among them)"
+                $"  handover after a release: {released.Length} times, median "
+                    + $"{DemoChecks.Millis(released[released.Length / 2])}, max {DemoChecks.Millis(released[^1])} "
+                    + "(includes the leader failover)"
             );
         if (afterKill.Length > 0)
             narrator.Plain(
-                $"  hand-over after the owner's death: {string.Join(", ", afterKill.Select(DemoChecks.Millis))}"
+                $"  failover after the owner was killed: {string.Join(", ", afterKill.Select(DemoChecks.Millis))}"
             );
         return checks.Holds;
     }

@@ -18,7 +18,8 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
     {
         narrator.Plain(string.Empty);
         narrator.Headline(
-            $"{DemoSettings.Hosts} hosts, one named process that all of them call, and one hosted singleton"
+            $"Virtual actor and leader election: {DemoSettings.Hosts} hosts, one actor that they all call, "
+                + "and one singleton"
         );
         cluster.StartHosts();
         await UntilAsync(
@@ -40,14 +41,15 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
         killedAt = MachineClock.Micros;
         await cluster.Hosts[host].KillAsync().ConfigureAwait(false);
         await SettleAsync(cancellationToken).ConfigureAwait(false);
-        narrator.Blow(killedAt, $"{host}, which runs both, was killed after ticket {Text(history.Process[^1].Given)}");
+        narrator.Blow(killedAt, $"{host}, which ran both, was killed after ticket {Text(history.Process[^1].Given)}");
         await UntilAsync(() => history.Process.Count > 1 && history.Singleton.Count > 1, cancellationToken)
             .ConfigureAwait(false);
         await UntilCalledByAsync(cluster.Hosts.Keys.Where(h => h != host), cancellationToken).ConfigureAwait(false);
         if (history.FirstAnswerAfter(history.Process[1].BegunAt) is { } answered)
             narrator.Say(
                 answered,
-                $"calls go on, {DemoChecks.Millis((answered - killedAt) / 1000.0)} after the kill; the new process counts on from ticket {Text(history.Process[1].First)}"
+                $"calls resume {DemoChecks.Millis((answered - killedAt) / 1000.0)} after the kill; the new "
+                    + $"activation continues at ticket {Text(history.Process[1].First)}"
             );
         await StopAsync().ConfigureAwait(false);
         return Conclude(host);
@@ -85,7 +87,7 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
     {
         if (history.Add(from.Name, e) is not { } run)
             return;
-        string what = e.Kind == DemoEventKind.SingletonBegan ? "the singleton" : "the named process";
+        string what = e.Kind == DemoEventKind.SingletonBegan ? "the singleton" : "the actor";
         string after = victim is null
             ? string.Empty
             : $"   {DemoChecks.Millis((run.BegunAt - killedAt) / 1000.0)} after {victim} was killed";
@@ -116,7 +118,7 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
             checks.Claim(
                 Math.Max(history.Process[1].BegunAt, history.Singleton[1].BegunAt) - killedAt
                     < DemoSettings.ShortestExpiry.TotalMicroseconds,
-                $"neither waited until the session of {killed} had expired"
+                $"neither had to wait for the session of {killed} to expire"
             );
         narrator.Plain(string.Empty);
         narrator.Headline("Checks");
@@ -137,24 +139,24 @@ internal static class NameDemoChecks
         IReadOnlyCollection<Ticket> tickets = history.Tickets;
         // When the hosts stop, the process moves to the last one, where it may give none.
         List<ServiceRun> counting = history.Process.FindAll(static r => r.Given > 0);
-        checks.Claim(OneAtATime(history.Process), "never two of the named process at once");
-        checks.Claim(OneAtATime(history.Singleton), "never two of the singleton at once");
+        checks.Claim(OneAtATime(history.Process), "the actor never had two activations at once");
+        checks.Claim(OneAtATime(history.Singleton), "the singleton never ran on two hosts at once");
         checks.Claim(
             Grow(history.Process) && Grow(history.Singleton),
-            $"their tokens grew: {Tokens(history.Process)} and {Tokens(history.Singleton)}"
+            $"their fencing tokens increased: {Tokens(history.Process)} and {Tokens(history.Singleton)}"
         );
         checks.Claim(
             tickets.Select(static t => t.Number).Distinct().Count() == tickets.Count,
-            $"no ticket was given twice: {tickets.Count} answers, {history.Unknown} calls of unknown outcome"
+            $"no ticket was issued twice: {tickets.Count} replies, {history.Unknown} calls with unknown outcome"
         );
         checks.Claim(
             history.Process[0].First == 1 && history.Process.TrueForAll(static s => s.CountedInOrder),
-            "one process answered all hosts: it counted 1, 2, 3, …"
+            "one actor served all hosts: it counted 1, 2, 3, …"
         );
-        checks.Claim(CountedOn(counting), $"the count outlived {killed}: tickets {Numbers(counting)}");
+        checks.Claim(CountedOn(counting), $"the count survived the loss of {killed}: tickets {Numbers(counting)}");
         checks.Claim(
             CameBack(history.Process, killed) && CameBack(history.Singleton, killed),
-            $"both came back on another host than {killed}"
+            $"both failed over from {killed} to another host"
         );
         return checks;
     }

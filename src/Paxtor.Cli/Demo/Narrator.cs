@@ -28,7 +28,7 @@ internal sealed class Narrator(TextWriter output, bool color)
                 $"{DemoChecks.Millis((tenure.BegunAt - before.EndedAt!.Value) / 1000.0)} after {before.Worker} was killed",
             { EndedAt: { } end } =>
                 $"{DemoChecks.Millis((tenure.BegunAt - end) / 1000.0)} after {before.Worker} released it",
-            _ => $"while {before.Worker} still owned it",
+            _ => $"while {before.Worker} still held it",
         };
         output.WriteLine(
             $"{Clock(tenure.BegunAt)}  {Paint("36", tenure.Worker)} owns the lock, token {tenure.Token.ToString(CultureInfo.InvariantCulture), 5}, reads {tenure.CountRead.ToString(CultureInfo.InvariantCulture), 3}   {Paint("90", from)}"

@@ -18,7 +18,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         narrator.Plain(string.Empty);
-        narrator.Headline($"{DemoSettings.Movers} workers take the lock all the time, while every voter is replaced");
+        narrator.Headline($"Replacing every voter while {DemoSettings.Movers} workers keep acquiring the lock");
         await File.WriteAllTextAsync(cluster.CounterFile, "0", cancellationToken).ConfigureAwait(false);
         stopped.UnionWith(cluster.Workers.Keys);
         stopped.UnionWith(cluster.Hosts.Keys);
@@ -52,7 +52,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         await Quorum.KillAsync(victim).ConfigureAwait(false);
         Quorum.LoseDisk(victim);
         Quorum.Restart(victim);
-        narrator.Blow(MachineClock.Micros, $"{victim} has lost its disk, and runs again with an empty one");
+        narrator.Blow(MachineClock.Micros, $"{victim} lost its disk and restarted with an empty one");
         await CommandAsync(["replace", Short(victim)], leader, cancellationToken).ConfigureAwait(false);
     }
 
@@ -64,7 +64,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         stopped.Add(leader);
         await Quorum.KillAsync(leader).ConfigureAwait(false);
         Quorum.LoseDisk(leader);
-        narrator.Blow(MachineClock.Micros, $"{leader}, which led the quorum, is gone for good with its disk");
+        narrator.Blow(MachineClock.Micros, $"the leader, {leader}, is permanently lost, along with its disk");
         await CommandAsync(
                 ["replace", Short(leader), "--by", Short(next)],
                 Quorum.Names.First(n => n != leader && n != next),
@@ -86,7 +86,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         }
 
         Quorum.MoveTo(next);
-        narrator.Say(MachineClock.Micros, $"{string.Join(", ", old)} were stopped: none of the first nodes is left");
+        narrator.Say(MachineClock.Micros, $"{string.Join(", ", old)} were stopped: no original node remains");
     }
 
     /// <summary>
@@ -114,7 +114,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         long now = MachineClock.Micros;
         string tokens =
             history.Tenures.Count == before
-                ? "no grant"
+                ? "no grants"
                 : $"{history.Tenures.Count - before} grants, up to token {history.Tenures[^1].Token}";
         narrator.Say(now, $"done after {DemoChecks.Millis((now - begun) / 1000.0)}; meanwhile {tokens}");
     }

@@ -20,13 +20,13 @@ public sealed class NameDemoChecksTests
     }
 
     [Theory]
-    [InlineData("never two of the named process at once", DemoEventKind.Served, 10, 3)]
-    [InlineData("never two of the singleton at once", DemoEventKind.SingletonAlive, 11, 0)]
-    [InlineData("their tokens grew", DemoEventKind.ProcessStarted, 9, 0)]
-    [InlineData("no ticket was given twice", DemoEventKind.Answered, 10, 1)]
+    [InlineData("the actor never had two activations at once", DemoEventKind.Served, 10, 3)]
+    [InlineData("the singleton never ran on two hosts at once", DemoEventKind.SingletonAlive, 11, 0)]
+    [InlineData("their fencing tokens increased", DemoEventKind.ProcessStarted, 9, 0)]
+    [InlineData("no ticket was issued twice", DemoEventKind.Answered, 10, 1)]
     [InlineData("it counted 1, 2, 3", DemoEventKind.Served, 20, 7)]
-    [InlineData("the count outlived host1", DemoEventKind.Served, 10, 3)]
-    [InlineData("both came back on another host", DemoEventKind.SingletonBegan, 22, 0)]
+    [InlineData("the count survived the loss of host1", DemoEventKind.Served, 10, 3)]
+    [InlineData("both failed over from host1 to another host", DemoEventKind.SingletonBegan, 22, 0)]
     internal void WhatMustNotHappen_FailsTheClaimThatSpeaksOfIt(
         string claim,
         DemoEventKind kind,
