@@ -43,7 +43,7 @@ internal static class CommandWords
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(words) is [['-', ..] unknown, ..])
-                parsed.AddError($"There is no option '{unknown}'. See paxtor pool {command.Name} --help.");
+                parsed.AddError($"Unknown option '{unknown}'. See paxtor pool {command.Name} --help.");
         });
 
     /// <summary>Returns how many words follow an option as its value. Null if it is no option.</summary>

@@ -10,7 +10,8 @@ internal sealed class HostOptions
     private readonly Option<string[]> hosts = new("--host")
     {
         Description =
-            "A host for a worker, or host:count to run that many jobs there at a time. Can be repeated. Replaces the hosts file.",
+            "A worker host, or host:count to run that many concurrent jobs on it. Can be repeated. "
+            + "Overrides the hosts file.",
         HelpName = "host[:count]",
     };
 
@@ -22,7 +23,7 @@ internal sealed class HostOptions
 
     private readonly Option<string?> shell = new("--remote-shell")
     {
-        Description = "The program that runs a command on another host. Default: ssh.",
+        Description = "The program used to run commands on other hosts. Default: ssh.",
         HelpName = "program",
     };
 
@@ -73,6 +74,6 @@ internal sealed class HostOptions
             return new PoolHost(host);
         return int.TryParse(text[(colon + 1)..], out int count) && count > 0
             ? new PoolHost(host, count)
-            : throw new PaxtorConfigurationException($"--host {text}: a number of slots must follow the colon.");
+            : throw new PaxtorConfigurationException($"--host {text}: expected a slot count after the colon.");
     }
 }

@@ -9,19 +9,20 @@ namespace Paxtor.Cli.Commands;
 internal static class PoolCommand
 {
     private const string Description = """
-        Runs commands, or a pool of worker nodes, on this machine and others.
+        Runs commands or a worker pool on this machine and on remote hosts.
 
-        'map' and 'run' run commands, with workers that end with them. 'start' runs a pool until it is stopped, and
-        the other commands reach it from the same machine, as the same user. A program can have its own pool with the
-        class WorkerPool: see docs/pool.md.
+        'map' and 'run' run commands on temporary workers. 'start' runs a pool until it is stopped; the other commands
+        manage that pool from the same machine, as the same user. To run a pool from your own program, use the
+        WorkerPool class: see docs/pool.md.
         """;
 
     private const string StatusDescription = """
-        Shows the nodes of a pool, with their loads.
+        Shows the nodes of a pool and their load.
 
-        The load is the number of jobs that wait for a slot.
+        The load is the number of jobs waiting for a slot.
 
-        Exit codes: 0 shown; 66 no pool with this name runs here; 75 it is starting; 78 wrong configuration.
+        Exit codes: 0 shown; 66 no pool with this name is running here; 75 the pool is starting; 78 invalid
+        configuration.
 
         Examples:
           paxtor pool status
@@ -29,32 +30,33 @@ internal static class PoolCommand
         """;
 
     private const string StopDescription = """
-        Stops a pool, with its running jobs and the workers that it started.
+        Stops a pool, its running jobs and the workers that it started.
 
         Waits until the pool has stopped.
 
-        Exit codes: 0 stopped; 66 no pool with this name runs here; 75 it is starting; 78 wrong configuration.
+        Exit codes: 0 stopped; 66 no pool with this name is running here; 75 the pool is starting; 78 invalid
+        configuration.
         """;
 
     private const string AttachDescription = """
         Adds a running node of the application's cluster to a pool.
 
-        The pool must have been started with that cluster (paxtor pool start --quorum …). The program of the node must
-        call AddPaxtorPoolMember().
+        The pool must have been started with that cluster (paxtor pool start --quorum …), and the node's application
+        must call AddPaxtorPoolMember().
 
-        Exit codes: 0 attached, now or earlier; 1 the node cannot be attached, and the message says why; 66 no pool
-        with this name runs here; 75 it is starting; 78 wrong configuration.
+        Exit codes: 0 attached, or already attached; 1 the node cannot be attached (see the message); 66 no pool with
+        this name is running here; 75 the pool is starting; 78 invalid configuration.
         """;
 
     private const string DrainDescription = """
-        Takes a worker or an attached node out of a pool without a loss.
+        Gracefully removes a worker or an attached node from a pool.
 
-        It gets no new jobs, finishes those that it has, and leaves the pool. The command waits until then; if you
-        interrupt it, the node is drained all the same. A worker ends then, and is not started again. The master and
-        the last worker cannot be drained: stop the pool instead.
+        The node receives no new jobs, completes its current ones, and leaves the pool. The command waits for that; if
+        you interrupt it, draining continues. A drained worker exits and is not restarted. The master and the last
+        worker cannot be drained: stop the pool instead.
 
-        Exit codes: 0 drained; 1 the node cannot be drained, and the message says why; 66 no pool with this name runs
-        here; 75 it is starting; 78 wrong configuration.
+        Exit codes: 0 drained; 1 the node cannot be drained (see the message); 66 no pool with this name is running
+        here; 75 the pool is starting; 78 invalid configuration.
 
         Examples:
           paxtor pool drain render-2@render1.example --name render
@@ -78,7 +80,7 @@ internal static class PoolCommand
             CreateForNode(
                 "drain",
                 DrainDescription,
-                "The node's name in the pool, name@host. 'paxtor pool status' shows it.",
+                "The node's name in the pool, name@host, as listed by 'paxtor pool status'.",
                 PoolRequest.Drain,
                 static _ => "drained"
             ),
@@ -184,7 +186,9 @@ internal static class PoolCommand
         {
             case null:
                 await Console
-                    .Error.WriteLineAsync($"paxtor: no pool '{name}' runs here. Start one: paxtor pool start {name}")
+                    .Error.WriteLineAsync(
+                        $"paxtor: no pool '{name}' is running here. To start it: paxtor pool start {name}"
+                    )
                     .ConfigureAwait(false);
                 return ExitCodes.Absent;
             case { IsStarting: true } starting:

@@ -15,17 +15,17 @@ internal static partial class PoolMapCommand
     private const int MaxSlots = 256;
 
     private const string Description = """
-        Runs a command for each input, on this machine or on the hosts of a hosts file.
+        Runs a command for each input, on this machine or on the hosts in a hosts file.
 
         The inputs are the lines of standard input, the values after ':::', or the lines of the files after '::::'.
-        Output comes in the order of the inputs. Most options are those of GNU parallel.
+        Output is printed in input order. Most options match those of GNU parallel.
 
-        {}   the input, quoted; appended if there is none    {/}  a/b.txt -> b.txt     {#}  the input's number
+        {}   the input, quoted; appended by default          {/}  a/b.txt -> b.txt     {#}  the input's number
         {.}  a/b.txt -> a/b                                  {//} a/b.txt -> a         {%}  the slot's number
         {1}  the value of the first source or column         {/.} a/b.txt -> b         {2.} and so on
 
-        Exit codes: 0 all commands succeeded; 1 some failed; 64 wrong usage; 74 no host is left; 78 wrong configuration,
-        or no host can be used; 130 interrupted; 141 the reader of the output has gone.
+        Exit codes: 0 all commands succeeded; 1 some failed; 64 usage error; 74 all hosts were lost; 78 invalid
+        configuration, or no usable host; 130 interrupted; 141 the output pipe was closed.
 
         Examples:
           ls *.png | paxtor pool map convert {} {.}.jpg
@@ -38,7 +38,7 @@ internal static partial class PoolMapCommand
         Argument<string[]> words = CommandWords.Argument(ArgumentArity.ZeroOrMore);
         HostOptions hosts = new();
         Option<string?> jobs = Text(
-            "How many commands run at a time on each host: 8, +1, -1 or 50%; 0 for 256.",
+            "The number of concurrent commands per host: 8, +1, -1 or 50%; 0 means 256.",
             "N",
             "--jobs",
             "-j",
@@ -46,48 +46,50 @@ internal static partial class PoolMapCommand
         );
         Option<int?> retries = new("--retries")
         {
-            Description = "How often a command is started that fails. Default: 1.",
+            Description = "The maximum number of attempts for a command that fails. Default: 1.",
             HelpName = "N",
         };
         Option<string?> timeout = Text(
-            "End a command with its children after this time: 90, 90s, 5m or 2h.",
+            "Terminate a command and its children after this time: 90, 90s, 5m or 2h.",
             "time",
             "--timeout"
         );
-        Option<string?> log = Text("Write a line for each command that has ended.", "file", "--joblog");
+        Option<string?> log = Text("Log each completed command to this file.", "file", "--joblog");
         Option<bool> resume = new("--resume") { Description = "Skip the commands that are in the job log." };
         Option<bool> resumeFailed = new("--resume-failed")
         {
-            Description = "Skip those that succeeded by the job log.",
+            Description = "Skip only the commands that succeeded according to the job log.",
         };
         Option<string?> halt = new("--halt")
         {
-            Description = "End early: now,fail=1 ends all commands at the first failure; soon,fail=10% begins no more.",
+            Description =
+                "Stop early: now,fail=1 terminates all commands at the first failure; "
+                + "soon,fail=10% starts no new ones.",
             HelpName = "rule",
         };
-        Option<bool> tag = new("--tag") { Description = "Begin each line of output with the input." };
+        Option<bool> tag = new("--tag") { Description = "Prefix each output line with the input." };
         Option<bool> dryRun = new("--dry-run") { Description = "Print the commands instead of running them." };
-        Option<bool> asTheyEnd = new("--no-keep-order") { Description = "Print outputs in the order of the ends." };
+        Option<bool> asTheyEnd = new("--no-keep-order") { Description = "Print output in completion order." };
         Option<string[]> files = new("--arg-file", "-a")
         {
             Description = "Read inputs from a file.",
             HelpName = "file",
         };
-        Option<bool> zero = new("--null", "-0") { Description = "Inputs end with a null character: find -print0." };
-        Option<string?> columns = Text("Split inputs at this expression, for {1}, {2}, …", "regex", "--colsep", "-C");
+        Option<bool> zero = new("--null", "-0") { Description = "Inputs are null-terminated, as from find -print0." };
+        Option<string?> columns = Text("Split inputs on this pattern, for {1}, {2}, …", "regex", "--colsep", "-C");
         Option<int?> together = new("--max-args", "-n", "-N")
         {
-            Description = "How many inputs each command gets. Default: 1.",
+            Description = "The number of inputs per command. Default: 1.",
             HelpName = "N",
         };
         Option<string[]> send = new("--send", "--transferfile")
         {
-            Description = "A file that a command needs on its host, such as {}. Can be repeated.",
+            Description = "A file to copy to the command's host, such as {}. Can be repeated.",
             HelpName = "file",
         };
         Option<string[]> fetch = new("--fetch", "--return")
         {
-            Description = "Files that a command makes there, such as {.}.jpg or 'out/*'. Can be repeated.",
+            Description = "Files to copy back from the command's host, such as {.}.jpg or 'out/*'. Can be repeated.",
             HelpName = "pattern",
         };
         Option<string?> shell = new("--shell")
@@ -124,9 +126,9 @@ internal static partial class PoolMapCommand
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(log) is null && (parsed.GetValue(resume) || parsed.GetValue(resumeFailed)))
-                parsed.AddError("--resume needs the log of the first run: --joblog FILE.");
+                parsed.AddError("--resume requires the job log of the first run: --joblog FILE.");
             if (parsed.GetValue(retries) < 1 || parsed.GetValue(together) < 1)
-                parsed.AddError("--retries and --max-args take a number from 1.");
+                parsed.AddError("--retries and --max-args must be at least 1.");
         });
         command.SetAction(
             (parsed, cancellationToken) =>
@@ -134,7 +136,7 @@ internal static partial class PoolMapCommand
                 {
                     if (OperatingSystem.IsWindows())
                         throw new PaxtorConfigurationException(
-                            "Commands need a POSIX shell: run this on Linux, or in the Windows Subsystem for Linux."
+                            "Commands require a POSIX shell: run this on Linux, or in the Windows Subsystem for Linux."
                         );
                     string? perHost = parsed.GetValue(jobs);
                     PoolOptions? pool = hosts.AreNamed(parsed) ? new PoolOptions { Name = Name } : null;
@@ -203,13 +205,14 @@ internal static partial class PoolMapCommand
     {
         if (Slots().Match(text) is not { Success: true } match)
             throw new PaxtorConfigurationException(
-                $"--jobs is '{text}'; expected is a number such as 8, +1, -1 or 50%."
+                $"--jobs is '{text}'; expected a number such as 8, +1, -1 or 50%."
             );
         int number = int.Parse(match.Groups["number"].Value, CultureInfo.InvariantCulture);
         string kind = match.Groups["sign"].Value + match.Groups["share"].Value;
         if (kind.Length > 0 && processors is null)
             throw new PaxtorConfigurationException(
-                $"--jobs {text} works on this machine only. For other hosts, give a number, or write one after each host in the hosts file."
+                $"--jobs {text} is supported only on this machine. For other hosts, specify a plain number, or add "
+                    + "one after each host in the hosts file."
             );
         int slots = kind switch
         {
@@ -218,7 +221,7 @@ internal static partial class PoolMapCommand
             "-" => processors!.Value - number,
             "%" => processors!.Value * number / 100,
             _ => throw new PaxtorConfigurationException(
-                $"--jobs is '{text}'; expected is a number such as 8, +1, -1 or 50%."
+                $"--jobs is '{text}'; expected a number such as 8, +1, -1 or 50%."
             ),
         };
         return Math.Max(1, slots);
@@ -241,7 +244,7 @@ internal static partial class PoolMapCommand
         }
 
         throw new PaxtorConfigurationException(
-            $"--timeout is '{text}'; expected is a time up to 40 days, such as 90, 5m or 2h."
+            $"--timeout is '{text}'; expected a time up to 40 days, such as 90, 5m or 2h."
         );
     }
 
@@ -253,7 +256,7 @@ internal static partial class PoolMapCommand
         }
         catch (ArgumentException e)
         {
-            throw new PaxtorConfigurationException($"--colsep is no regular expression: {e.Message}", e);
+            throw new PaxtorConfigurationException($"--colsep is not a valid regular expression: {e.Message}", e);
         }
     }
 

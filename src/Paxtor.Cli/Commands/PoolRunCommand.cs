@@ -11,12 +11,12 @@ internal static class PoolRunCommand
     public const string Name = "run";
 
     private const string Description = """
-        Runs one command on the least loaded host of a hosts file, or on this machine if there is none.
+        Runs one command on the least loaded host in a hosts file, or locally if there is no such file.
 
-        A single word with blanks is a command line for the shell: paxtor pool run 'make && make test'.
+        A single argument that contains spaces is run by the shell: paxtor pool run 'make && make test'.
 
-        Exit codes: that of the command (128 + n if signal n ended it); 64 wrong usage; 78 wrong configuration, or no
-        host can be used; 126 the command cannot be run; 127 it was not found.
+        Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 78 invalid configuration,
+        or no usable host; 126 the command cannot be executed; 127 the command was not found.
 
         Examples:
           paxtor pool run --hosts machines make -j8
@@ -29,7 +29,7 @@ internal static class PoolRunCommand
         HostOptions hosts = new();
         Option<bool> input = new("--input")
         {
-            Description = "Send standard input, read to its end, to the command. On this machine it gets it anyway.",
+            Description = "Read all of standard input and send it to the command. A local command always receives it.",
         };
         Command command = new(Name, Description) { words, input };
         hosts.AddTo(command);

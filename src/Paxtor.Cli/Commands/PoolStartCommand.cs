@@ -10,17 +10,16 @@ internal static class PoolStartCommand
     private const string Description = """
         Starts a pool, with a worker on each host in the hosts file.
 
-        Workers on other machines are started through ssh. The pool runs until it is stopped (paxtor pool stop,
-        SIGTERM, SIGINT), and all its workers end with it. If a host fails, the command reports it, and the others
-        start all the same.
+        Remote workers are started over ssh. The pool runs until it is stopped (paxtor pool stop, SIGTERM, SIGINT), and
+        all its workers exit with it. If a host fails, the command reports it and still starts the others.
 
-        The hosts file is the first one called .hosts.paxtor or .hosts.erlang in the working directory, then in the
-        home directory, then beside the program. It has one host per line, and '#' begins a comment.
+        The hosts file is the first .hosts.paxtor or .hosts.erlang found in the working directory, the home directory or
+        the program's directory, in that order. It lists one host per line, and '#' starts a comment.
 
         With --quorum, nodes of that cluster can be attached (paxtor pool attach).
 
-        Exit codes: 0 stopped in order; 1 no worker could be started; 69 no quorum; 75 a pool with this name runs
-        here; 78 wrong configuration, or no hosts file.
+        Exit codes: 0 shut down gracefully; 1 no worker could be started; 69 no quorum; 75 a pool with this name is
+        already running here; 78 invalid configuration, or no hosts file.
 
         Examples:
           paxtor pool start
@@ -32,7 +31,7 @@ internal static class PoolStartCommand
     public static Command Create()
     {
         Argument<string> name = PoolCommand.NameArgument();
-        name.Description = "The first part of the workers' names. Default: pool.";
+        name.Description = "The pool's name, and the prefix of its workers' names. Default: pool.";
         HostOptions hosts = new();
         Option<string[]> arguments = new("--arg")
         {
@@ -41,14 +40,13 @@ internal static class PoolStartCommand
         };
         Option<double?> grace = new("--master-grace")
         {
-            Description =
-                "Seconds for which a worker may be without contact with the master before it ends itself. Default: 10.",
+            Description = "How long a worker may be out of contact with the master before it exits. Default: 10.",
             HelpName = "seconds",
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Warning);
         Option<bool> untilInputCloses = new("--until-input-closes")
         {
-            Description = "Also end when the standard input closes.",
+            Description = "Also exit when standard input is closed.",
             Hidden = true,
         };
         Option<bool> noMasterJobs = new("--no-master-jobs")
@@ -100,7 +98,7 @@ internal static class PoolStartCommand
         if (await PoolServer.OpenAsync(socket, cancellationToken).ConfigureAwait(false) is not { } server)
         {
             await Console
-                .Error.WriteLineAsync($"paxtor: a pool '{options.Name}' runs here already.")
+                .Error.WriteLineAsync($"paxtor: a pool '{options.Name}' is already running here.")
                 .ConfigureAwait(false);
             return ExitCodes.Busy;
         }
@@ -153,16 +151,16 @@ internal static class PoolStartCommand
         foreach (string started in pool.Report.Started)
             Console.Out.WriteLine($"started {started}");
         foreach (string taken in pool.Report.TakenIn)
-            Console.Out.WriteLine($"taken in {taken}");
+            Console.Out.WriteLine($"adopted {taken}");
         foreach (PoolStartFailure failure in pool.Report.Failures)
         {
-            Console.Error.WriteLine($"paxtor: {failure.Node} was not started: {failure.Reason}");
+            Console.Error.WriteLine($"paxtor: {failure.Node} failed to start: {failure.Reason}");
             if (failure.OutputFile is { } file)
                 Console.Error.WriteLine($"  the last lines of {file} on {failure.Host}:");
             foreach (string line in failure.LastLines)
                 Console.Error.WriteLine($"  {line}");
         }
 
-        Console.Out.WriteLine($"The pool {pool.Name} runs. Stop it: paxtor pool stop {pool.Name}");
+        Console.Out.WriteLine($"The pool {pool.Name} is running. To stop it: paxtor pool stop {pool.Name}");
     }
 }

@@ -54,7 +54,7 @@ internal sealed class CommandInputs : IDisposable
             bool isLinked = mark.EndsWith('+');
             if (isLinked && sources.Count == 0)
                 throw new PaxtorConfigurationException(
-                    $"{mark} links its inputs with the ones before it: begin with :::"
+                    $"{mark} links its inputs to the preceding ones: start with :::"
                 );
             if (mark.StartsWith("::::", StringComparison.Ordinal))
                 sources.AddRange(given.Select(f => (isLinked, options.Split(options.ReadFile(f)))));

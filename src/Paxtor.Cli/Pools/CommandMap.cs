@@ -109,10 +109,10 @@ internal sealed class CommandMap : IDisposable
         {
             string total = options.Inputs.Count is { } count ? $" of {count - skipped}" : "";
             string again = options.Log is { } log
-                ? $"To go on, run the same command with --resume. {log.Path} has what is done."
-                : "With --joblog FILE, it could go on from here.";
+                ? $"To continue, run the same command with --resume. Completed commands are recorded in {log.Path}."
+                : "Use --joblog FILE to make a run resumable.";
             await Console
-                .Error.WriteLineAsync($"paxtor: {stopped}: {ended}{total} commands have ended. {again}")
+                .Error.WriteLineAsync($"paxtor: {stopped}: {ended}{total} commands completed. {again}")
                 .ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             return ExitCodes.Fatal;
@@ -171,7 +171,8 @@ internal sealed class CommandMap : IDisposable
         string relative = Path.GetRelativePath(options.Settings.Directory, full);
         if (Path.IsPathRooted(path) || relative.StartsWith("..", StringComparison.Ordinal))
             throw new PaxtorConfigurationException(
-                $"--send {path}: the path must be relative, and below the working directory. Change to a directory above the file."
+                $"--send {path}: the path must be relative and inside the working directory. "
+                    + "Change to a parent directory of the file."
             );
         if (!File.Exists(full))
             throw new PaxtorConfigurationException($"--send {path}: there is no such file.");

@@ -23,11 +23,11 @@ internal static class CommandPool
 
         foreach (PoolStartFailure failure in pool.Report.Failures)
             await Console
-                .Error.WriteLineAsync($"paxtor: {failure.Host} is not used: {failure.Reason}")
+                .Error.WriteLineAsync($"paxtor: {failure.Host} was skipped: {failure.Reason}")
                 .ConfigureAwait(false);
         if (pool.Report.Started.Count > 0)
             return pool;
         await pool.DisposeAsync().ConfigureAwait(false);
-        throw new PaxtorConfigurationException("No host can be used.");
+        throw new PaxtorConfigurationException("No usable host.");
     }
 }

@@ -34,7 +34,8 @@ internal sealed partial class CommandTemplate
         {
             if (match.Groups["code"].Success)
                 throw new PaxtorConfigurationException(
-                    $"{match.Value}: expressions of Perl are not there. Use the replacement strings of --help, or change the value in the command."
+                    $"{match.Value}: Perl expressions are not supported. Use the replacement strings listed in "
+                        + "--help, or transform the value in the command."
                 );
             if (match.Index > end)
                 parts.Add(new Part(text[end..match.Index], null, 0));

@@ -24,7 +24,8 @@ internal sealed partial record HaltRule(bool Now, string Counted, double Limit, 
         };
         if (Format().Match(rule) is not { Success: true } match)
             throw new PaxtorConfigurationException(
-                $"--halt is '{text}'; expected is 'now' or 'soon', what counts, and how many: now,fail=1 or soon,success=3 or soon,fail=10%."
+                $"--halt is '{text}'; expected 'now' or 'soon', a condition and a count, such as now,fail=1 or "
+                    + "soon,success=3 or soon,fail=10%."
             );
         double limit = double.Parse(match.Groups["limit"].Value, CultureInfo.InvariantCulture);
         bool isShare = match.Groups["share"].Success;

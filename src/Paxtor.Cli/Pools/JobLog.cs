@@ -99,7 +99,7 @@ internal sealed class JobLog : IDisposable
             string[] fields = line.Split('\t', Columns);
             if (fields.Length < Columns)
                 throw new PaxtorConfigurationException(
-                    $"{Path} is no job log: the line '{line}' has {fields.Length} columns, and not {Columns}."
+                    $"{Path} is not a job log: the line '{line}' has {fields.Length} columns instead of {Columns}."
                 );
             last[(fields[0], fields[8])] = fields[6] == "0" && fields[7] == "0";
         }

@@ -59,7 +59,7 @@ internal sealed class LocalPool(PoolSocket socket) : IPoolView
             .AskAsync(socket, new PoolRequest(PoolRequest.Drain, node), cancellationToken)
             .ConfigureAwait(false);
         if (answer is null)
-            throw new PoolException($"The pool {socket.Pool} does not run any more.");
+            throw new PoolException($"The pool {socket.Pool} is no longer running.");
         if (answer.Error is { } error)
             throw new PoolException(error);
     }

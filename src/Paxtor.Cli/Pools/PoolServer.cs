@@ -104,7 +104,7 @@ internal sealed class PoolServer : IAsyncDisposable
                 PoolAnswer answer = await PoolClient.ReadAsync<PoolRequest>(stream, closing.Token).ConfigureAwait(false)
                     is { } request
                     ? await AnswerAsync(request).ConfigureAwait(false)
-                    : new PoolAnswer("The request is no line of JSON.");
+                    : new PoolAnswer("The request is not a line of JSON.");
                 await PoolClient.WriteAsync(stream, answer, CancellationToken.None).ConfigureAwait(false);
             }
         }
@@ -148,7 +148,7 @@ internal sealed class PoolServer : IAsyncDisposable
                 }
 
             default:
-                return new PoolAnswer($"'{request.Verb}' is not a request to a pool.");
+                return new PoolAnswer($"Unknown pool request '{request.Verb}'.");
         }
     }
 }

@@ -35,7 +35,7 @@ internal sealed class PoolSocket
             || pool.StartsWith('.')
         )
             throw new PaxtorConfigurationException(
-                $"'{pool}' is not a valid name of a pool: use only letters, digits, '-', '_' and '.'."
+                $"'{pool}' is not a valid pool name: use only letters, digits, '-', '_' and '.'."
             );
         string folder = Folder();
         try
@@ -45,13 +45,14 @@ internal sealed class PoolSocket
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new PaxtorConfigurationException(
-                $"The directory {folder} for the sockets of pools cannot be created: {e.Message} Set {Variable} to another one."
+                $"Cannot create the pool socket directory {folder}: {e.Message} Set {Variable} to another directory."
             );
         }
 
         if (OwnerOnly.ModeIfOpen(folder) is not null)
             throw new PaxtorConfigurationException(
-                $"Other users may enter {folder}, the directory for the sockets of pools. Run chmod 700 {folder}, or set {Variable} to another one."
+                $"The pool socket directory {folder} is accessible to other users. Run chmod 700 {folder}, or set "
+                    + $"{Variable} to another directory."
             );
         return new PoolSocket(pool, System.IO.Path.Combine(folder, $"{pool}.sock"));
     }

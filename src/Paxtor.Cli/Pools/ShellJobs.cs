@@ -116,7 +116,7 @@ internal static class ShellJobs
                 if (made.Count > before)
                     continue;
                 end = end with { Code = ExitCodes.Absent };
-                errors = [.. errors, .. Encoding.UTF8.GetBytes($"paxtor: the command made no file '{pattern}'\n")];
+                errors = [.. errors, .. Encoding.UTF8.GetBytes($"paxtor: no output file matches '{pattern}'\n")];
             }
 
             return new ShellAnswer(end, output, errors, made, sent, received);

@@ -202,7 +202,7 @@ internal sealed class ShellSlot : IDisposable
             catch (Win32Exception e)
             {
                 throw new PaxtorConfigurationException(
-                    $"Commands need the programs 'setsid' and '{program}' on this machine: {e.Message}",
+                    $"Commands require the programs 'setsid' and '{program}' on this machine: {e.Message}",
                     e
                 );
             }
@@ -214,7 +214,7 @@ internal sealed class ShellSlot : IDisposable
             {
                 started.WaitForExit();
                 throw new PaxtorConfigurationException(
-                    $"The shell '{program}' ended with code {started.ExitCode} instead of running a command."
+                    $"The shell '{program}' exited with code {started.ExitCode} instead of running a command."
                 );
             }
 

@@ -46,7 +46,7 @@ public sealed class PoolCommandTests : IDisposable
 
         (code, _, errors) = await RunAsync("pool", "start", "crew", "--host", "localhost");
         Assert.Equal(75, code);
-        Assert.Contains("runs here already", errors, StringComparison.Ordinal);
+        Assert.Contains("is already running here", errors, StringComparison.Ordinal);
         (code, _, errors) = await RunAsync("pool", "attach", "web@127.0.0.1", "--name", "crew");
         Assert.Equal(1, code);
         Assert.Contains("without a node of the application's cluster", errors, StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class PoolCommandTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(folder.Path, "*.sock"));
         (code, _, errors) = await RunAsync("pool", "status", "crew");
         Assert.Equal(66, code);
-        Assert.Contains("no pool 'crew' runs here", errors, StringComparison.Ordinal);
+        Assert.Contains("no pool 'crew' is running here", errors, StringComparison.Ordinal);
     }
 
     /// <summary>As the dashboard does it, which is another process.</summary>
@@ -150,11 +150,11 @@ public sealed class PoolCommandTests : IDisposable
 
     [Theory]
     [InlineData(78, "There is no hosts file", "pool", "start")]
-    [InlineData(78, "is not a valid name of a pool", "pool", "start", "../x", "--host", "localhost")]
-    [InlineData(78, "a number of slots must follow the colon", "pool", "start", "--host", "localhost:none")]
-    [InlineData(66, "no pool 'pool' runs here", "pool", "stop")]
-    [InlineData(66, "no pool 'pool' runs here", "pool", "attach", "a@b")]
-    [InlineData(1, "was not started", "pool", "start", "--host", "render.invalid", "--remote-shell", "false")]
+    [InlineData(78, "is not a valid pool name", "pool", "start", "../x", "--host", "localhost")]
+    [InlineData(78, "expected a slot count after the colon", "pool", "start", "--host", "localhost:none")]
+    [InlineData(66, "no pool 'pool' is running here", "pool", "stop")]
+    [InlineData(66, "no pool 'pool' is running here", "pool", "attach", "a@b")]
+    [InlineData(1, "failed to start", "pool", "start", "--host", "render.invalid", "--remote-shell", "false")]
     public async Task Pool_WhatCannotBe_IsToldInALine(int code, string said, params string[] arguments)
     {
         (int exit, _, string errors) = await RunAsync(arguments);
