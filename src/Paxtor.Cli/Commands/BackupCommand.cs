@@ -12,14 +12,14 @@ internal static class BackupCommand
     private const string Description = """
         Writes a backup of a cluster to a file.
 
-        Copies a running cluster (--quorum), or the data directory of a voter that does not run (--data). Use --data
-        if the cluster cannot be started any more. 'paxtor restore' makes a new cluster from the file. Locks and
-        sessions are not in it, because they belong to running nodes.
+        Backs up a running cluster (--quorum), or the data directory of a stopped voter (--data). Use --data if the
+        cluster can no longer be started. 'paxtor restore' creates a new cluster from the file. Locks and sessions are
+        not included, because they belong to running nodes.
 
-        With --data, choose the voter whose log ends last (LOG in the list of 'paxtor status'). Other voters may lack
-        the newest changes.
+        With --data, choose the voter with the most recent log (the LOG column of 'paxtor status'). Other voters may be
+        missing the latest changes.
 
-        Exit codes: 0 written; 64 wrong usage; 69 no quorum; 74 the file or the directory cannot be used; 78 wrong
+        Exit codes: 0 written; 64 usage error; 69 no quorum; 74 the file or directory cannot be used; 78 invalid
         configuration.
 
         Examples:
@@ -38,7 +38,7 @@ internal static class BackupCommand
         };
         Option<string?> data = new("--data", "-d")
         {
-            Description = "The data directory of a voter that does not run, instead of a cluster that does.",
+            Description = "Back up the data directory of a stopped voter instead of a running cluster.",
             HelpName = "directory",
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Error);
@@ -66,7 +66,7 @@ internal static class BackupCommand
                             revision = await node.BackupAsync(path, cancellationToken).ConfigureAwait(false);
                     }
 
-                    await Console.Out.WriteLineAsync($"Revision {revision} is in {path}.").ConfigureAwait(false);
+                    await Console.Out.WriteLineAsync($"Backed up revision {revision} to {path}.").ConfigureAwait(false);
                     return ExitCodes.Ok;
                 })
         );

@@ -14,13 +14,13 @@ internal sealed class ClusterOptions
     private readonly Option<string[]> quorum = new("--quorum", "-q")
     {
         Description =
-            "All voters, name@host:port each, separated by commas or repeated; or 'single'. Environment: PAXTOR_QUORUM.",
+            "All voters as name@host:port, comma-separated or repeated; or 'single'. Environment: PAXTOR_QUORUM.",
         HelpName = "voters",
     };
 
     private readonly Option<string?> name = new("--name", "-n")
     {
-        Description = "This node's name, name@host; a voter's as in --quorum. Environment: PAXTOR_NAME.",
+        Description = "This node's name, name@host. For a voter, it must match --quorum. Environment: PAXTOR_NAME.",
         HelpName = "name@host",
     };
     private readonly Option<string?> cluster = new("--cluster")
@@ -31,7 +31,7 @@ internal sealed class ClusterOptions
     private readonly Option<string?> secretFile = new("--secret-file")
     {
         Description =
-            "The file with the cluster's secret. Environment: PAXTOR_SECRET_FILE, or the secret itself in PAXTOR_SECRET.",
+            "The cluster secret file. Environment: PAXTOR_SECRET_FILE, or the secret itself in PAXTOR_SECRET.",
         HelpName = "file",
     };
     private readonly Option<string?> certificate = new("--certificate")
@@ -46,22 +46,25 @@ internal sealed class ClusterOptions
     };
     private readonly Option<string?> authority = new("--authority")
     {
-        Description = "The authorities that every node's certificate comes from (PEM). Environment: PAXTOR_AUTHORITY.",
+        Description = "The CA certificates that issue the nodes' certificates (PEM). Environment: PAXTOR_AUTHORITY.",
         HelpName = "file",
     };
     private readonly Option<string?> revocation = new("--revocation-file")
     {
-        Description = "The list of revoked certificates (PEM, CRLs). Environment: PAXTOR_REVOCATION_FILE.",
+        Description = "The certificate revocation lists (PEM). Environment: PAXTOR_REVOCATION_FILE.",
         HelpName = "file",
     };
     private readonly Option<double?> sessionTimeToLive = new("--session-ttl")
     {
-        Description = "Seconds after its last contact when this node loses its locks and names. Default: 10.",
+        Description =
+            "Session TTL: this node loses its locks and actors this long after its last contact. Default: 10.",
         HelpName = "seconds",
     };
     private readonly Option<double?> sessionMargin = new("--session-margin")
     {
-        Description = "Seconds by which this node stops using them earlier, because clocks may differ. Default: 1.",
+        Description =
+            "Safety margin for clock drift: "
+            + "this node stops using its locks and actors this long before its session expires. Default: 1.",
         HelpName = "seconds",
     };
 
@@ -123,7 +126,9 @@ internal sealed class ClusterOptions
         options.QuorumOrigin = Variables.ReadList(result, quorum, "PAXTOR_QUORUM")?.Fill(options.Quorum);
         if (isClient && options.Quorum is [PaxtorOptions.SingleQuorum])
             throw new PaxtorConfigurationException(
-                $"--quorum is '{PaxtorOptions.SingleQuorum}': list the cluster's voters. To ask a node whose own setting is '{PaxtorOptions.SingleQuorum}', start it with Paxtor:Listen, such as 127.0.0.1:47401, and use --quorum NAME=127.0.0.1:47401. The node logs its NAME when it starts."
+                $"--quorum is '{PaxtorOptions.SingleQuorum}': list the cluster's voters. To connect to a node whose "
+                    + $"own setting is '{PaxtorOptions.SingleQuorum}', start it with Paxtor:Listen, such as "
+                    + "127.0.0.1:47401, and use --quorum NAME=127.0.0.1:47401. The node logs its NAME at startup."
             );
         return options;
     }
@@ -141,7 +146,7 @@ internal sealed class ClusterOptions
             : int.TryParse(text, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 60
                 ? TimeSpan.FromSeconds(seconds)
             : throw new PaxtorConfigurationException(
-                $"{TimeoutVariable} is '{text}'; it takes whole seconds, from 1 to 60."
+                $"{TimeoutVariable} is '{text}'; expected a whole number of seconds from 1 to 60."
             );
         return options;
     }
@@ -152,7 +157,7 @@ internal sealed class ClusterOptions
     {
         if (!(seconds >= 0) || seconds > TimeSpan.FromDays(365).TotalSeconds)
             throw new PaxtorConfigurationException(
-                $"{option} is {seconds.ToString(CultureInfo.InvariantCulture)}; it takes seconds, from 0 to a year."
+                $"{option} is {seconds.ToString(CultureInfo.InvariantCulture)}; expected seconds, from 0 to one year."
             );
         return TimeSpan.FromSeconds(seconds);
     }

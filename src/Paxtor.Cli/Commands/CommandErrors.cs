@@ -25,7 +25,7 @@ internal static class CommandErrors
         }
         catch (QuorumUnavailableException e)
         {
-            return Output.Fail(ExitCodes.NoQuorum, $"{e.Message} See which voters can be reached: paxtor status");
+            return Output.Fail(ExitCodes.NoQuorum, $"{e.Message} To see which voters are reachable: paxtor status");
         }
         catch (AccessDeniedException e)
         {

@@ -7,7 +7,7 @@ internal static class CommandTree
 {
     public static RootCommand Create()
     {
-        RootCommand root = new("Paxtor: cluster-wide locks, named processes, singletons and worker pools.")
+        RootCommand root = new("Paxtor: distributed locks, virtual actors, leader election and worker pools.")
         {
             NodeCommand.Create(),
             LockCommand.Create(),

@@ -9,10 +9,10 @@ namespace Paxtor.Cli.Commands;
 internal static class CompletionCommand
 {
     private const string Description = """
-        Prints a script by which a shell completes the commands and options of paxtor.
+        Prints a shell completion script for paxtor.
 
         Examples:
-          source <(paxtor completion bash)                                   # or put this line into ~/.bashrc
+          source <(paxtor completion bash)                                   # or add this line to ~/.bashrc
           paxtor completion zsh > "${fpath[1]}/_paxtor"
           paxtor completion fish > ~/.config/fish/completions/paxtor.fish
         """;

@@ -14,21 +14,21 @@ internal static class DashboardCommand
     public const string Name = "dashboard";
 
     private const string Description = """
-        Shows the cluster in a browser, live, and lets you act on it.
+        Serves a live web dashboard to monitor and manage the cluster.
 
-        The command joins as a client, and serves a page to this machine alone until it is stopped (Ctrl+C). It prints
-        the address of the page. With the address, a user may do what the credential of this command allows. Without a
-        quorum, the page says what is missing.
+        Joins the cluster as a client, prints the dashboard's URL, and serves it on localhost only until stopped
+        (Ctrl+C). Anyone with the URL can do whatever this command's credential allows. If there is no quorum, the
+        dashboard shows what is missing.
 
-        To see a cluster from another machine, forward the port: ssh -L 4790:127.0.0.1:4790 HOST. Then open the address
-        that the command has printed there.
+        For access from another machine, forward the port: ssh -L 4790:127.0.0.1:4790 HOST. Then open the URL that the
+        command printed on HOST.
 
-        Exit codes: 0 stopped; 78 wrong configuration, or ASP.NET Core is not installed.
+        Exit codes: 0 stopped; 78 invalid configuration, or ASP.NET Core is not installed.
 
         Examples:
           paxtor dashboard --open --secret-file paxtor.secret \
             --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
-          paxtor dashboard --data /var/lib/paxtor          # on the machine of a voter; can also replace voters
+          paxtor dashboard --data /var/lib/paxtor          # on a voter's machine; can also replace voters
           paxtor dashboard --engine etcd --endpoints https://etcd1.example:2379
         """;
 
@@ -38,20 +38,20 @@ internal static class DashboardCommand
         EngineOptions engine = new();
         Option<int?> port = new("--port", "-p")
         {
-            Description = "The port of the page. Default: 4790, or a free one if that is in use.",
+            Description = "The port to listen on. Default: 4790, or a free port if that is in use.",
             HelpName = "port",
         };
         port.Validators.Add(static result =>
         {
             if (result.Tokens is [{ Value: var text }] && !(ushort.TryParse(text, out ushort number) && number > 0))
-                result.AddError($"--port is '{text}': a number from 1 to 65535 is expected.");
+                result.AddError($"--port is '{text}'; expected a number from 1 to 65535.");
         });
-        Option<bool> open = new("--open", "-o") { Description = "Open the page in the browser." };
+        Option<bool> open = new("--open", "-o") { Description = "Open the dashboard in a browser." };
         Option<string?> data = QuorumAction.DataOption();
         Option<LogLevel> log = Logging.Option(LogLevel.Error);
         Option<bool> untilInputCloses = new("--until-input-closes")
         {
-            Description = "Also end when the standard input closes.",
+            Description = "Also exit when standard input is closed.",
             Hidden = true,
         };
         Command command = new(Name, Description) { port, open, data, log, untilInputCloses };

@@ -8,10 +8,10 @@ namespace Paxtor.Cli.Commands;
 internal static class DemoCommand
 {
     private const string Description = """
-        Runs a cluster on this machine, kills some of its processes, and checks the result.
+        Runs a local cluster, kills some of its processes, and verifies the result.
 
-        With --open, a browser shows the cluster meanwhile. After the checks, the cluster goes on until you end it with
-        Ctrl+C: look at it, and act on it.
+        With --open, the dashboard shows the cluster in a browser while the demo runs. After the checks, the cluster
+        keeps running for you to explore until you press Ctrl+C.
 
         Examples:
           paxtor demo
@@ -20,7 +20,7 @@ internal static class DemoCommand
 
     public static Command Create()
     {
-        Option<bool> open = new("--open", "-o") { Description = "Show the cluster in the browser, and keep it." };
+        Option<bool> open = new("--open", "-o") { Description = "Open the dashboard, and keep the cluster running." };
         Option<string?> engine = EngineOptions.Engine();
         Command command = new("demo", Description) { open, engine };
         command.SetAction(
@@ -45,7 +45,7 @@ internal static class DemoCommand
     public static Command CreateMember()
     {
         Argument<string[]> program = new("program") { Arity = ArgumentArity.OneOrMore };
-        Command command = new("demo-member", "Keeps a member of the demo's etcd.") { program };
+        Command command = new("demo-member", "Runs an etcd member for the demo.") { program };
         command.Hidden = true;
         command.SetAction(
             (result, _) => CommandErrors.RunAsync(() => DemoMember.RunAsync(result.GetRequiredValue(program)))
@@ -88,7 +88,7 @@ internal static class DemoCommand
         Option<string> name = new("--name") { Required = true };
         Option<string?> quorum = new("--quorum");
         Option<string?> endpoints = new("--endpoints");
-        Command command = new("demo-host", "A host of the demo of names.") { name, quorum, endpoints };
+        Command command = new("demo-host", "An actor host of the demo.") { name, quorum, endpoints };
         command.Hidden = true;
         command.SetAction(
             (result, _) =>

@@ -15,7 +15,8 @@ internal sealed class EngineOptions
     private readonly Option<string[]> endpoints = new("--endpoints")
     {
         Description =
-            "With --engine etcd: the client URLs of etcd's members, separated by commas or repeated. Environment: PAXTOR_ETCD_ENDPOINTS.",
+            "With --engine etcd: the client URLs of the etcd members, comma-separated or repeated. "
+            + "Environment: PAXTOR_ETCD_ENDPOINTS.",
         HelpName = "urls",
         AllowMultipleArgumentsPerToken = true,
     };
@@ -23,28 +24,29 @@ internal sealed class EngineOptions
     private readonly Option<bool> allowPlainHttp = new("--etcd-allow-plain-http")
     {
         Description =
-            "Allow http:// endpoints beyond this machine: keys and passwords then travel unencrypted. Environment: PAXTOR_ETCD_ALLOW_PLAIN_HTTP=true.",
+            "Allow http:// endpoints on other machines. Keys and passwords are then sent unencrypted. "
+            + "Environment: PAXTOR_ETCD_ALLOW_PLAIN_HTTP=true.",
     };
 
     private readonly Option<string?> prefix = new("--etcd-prefix")
     {
         Description =
-            "The beginning of all keys. Environment: PAXTOR_ETCD_PREFIX. Default: the cluster's name and a slash.",
+            "The prefix of all etcd keys. Environment: PAXTOR_ETCD_PREFIX. Default: the cluster's name and a slash.",
         HelpName = "text",
     };
     private readonly Option<string?> user = new("--etcd-user")
     {
-        Description = "etcd's user. Environment: PAXTOR_ETCD_USER; the password in PAXTOR_ETCD_PASSWORD.",
+        Description = "The etcd user name. Environment: PAXTOR_ETCD_USER, with the password in PAXTOR_ETCD_PASSWORD.",
         HelpName = "name",
     };
     private readonly Option<string?> passwordFile = new("--etcd-password-file")
     {
-        Description = "The file with the user's password. Environment: PAXTOR_ETCD_PASSWORD_FILE.",
+        Description = "The file that contains the etcd password. Environment: PAXTOR_ETCD_PASSWORD_FILE.",
         HelpName = "file",
     };
     private readonly Option<string?> authority = new("--etcd-authority")
     {
-        Description = "The authorities that etcd's certificates come from (PEM). Environment: PAXTOR_ETCD_AUTHORITY.",
+        Description = "The CA certificates that issue etcd's certificates (PEM). Environment: PAXTOR_ETCD_AUTHORITY.",
         HelpName = "file",
     };
     private readonly Option<string?> certificate = new("--etcd-certificate")
@@ -54,7 +56,7 @@ internal sealed class EngineOptions
     };
     private readonly Option<string?> certificateKey = new("--etcd-certificate-key")
     {
-        Description = "Its private key (PEM). Environment: PAXTOR_ETCD_CERTIFICATE_KEY.",
+        Description = "The client certificate's private key (PEM). Environment: PAXTOR_ETCD_CERTIFICATE_KEY.",
         HelpName = "file",
     };
 
@@ -63,8 +65,7 @@ internal sealed class EngineOptions
     {
         Option<string?> option = new("--engine")
         {
-            Description =
-                "'quorum' (the default): the nodes' own; 'etcd': an etcd cluster. Environment: PAXTOR_ENGINE.",
+            Description = "'quorum' (the default): built-in Raft; 'etcd': an etcd cluster. Environment: PAXTOR_ENGINE.",
             HelpName = "quorum|etcd",
         };
         option.AcceptOnlyFromAmong("quorum", Etcd);
@@ -86,12 +87,12 @@ internal sealed class EngineOptions
     {
         string name = result.GetValue(engine) ?? Variables.ReadClean("PAXTOR_ENGINE")?.ToLowerInvariant() ?? "quorum";
         if (name is not ("quorum" or Etcd))
-            throw new PaxtorConfigurationException($"PAXTOR_ENGINE is '{name}': quorum or etcd is expected.");
+            throw new PaxtorConfigurationException($"PAXTOR_ENGINE is '{name}'; expected quorum or etcd.");
         if (name != Etcd)
         {
             if (result.GetValue(endpoints) is { Length: > 0 })
                 throw new PaxtorConfigurationException(
-                    $"--endpoints names members of etcd, but the engine is '{name}': add --engine etcd."
+                    $"--endpoints applies only to etcd, but the engine is '{name}': add --engine etcd."
                 );
             return;
         }

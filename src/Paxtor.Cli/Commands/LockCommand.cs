@@ -21,15 +21,15 @@ internal static class LockCommand
     public const string Name = "lock";
 
     private const string Description = """
-        Runs a command while holding a cluster-wide lock.
+        Runs a command while holding a distributed lock.
 
-        The command finds its fencing token in PAXTOR_TOKEN. If the lock is lost, the command is ended. On Linux, the
-        command and all processes that it has started are gone before another node can own the lock, also if paxtor is
-        killed or stopped. Background processes that outlive the command are terminated.
+        The command receives its fencing token in PAXTOR_TOKEN. If the lock is lost, the command is terminated. On
+        Linux, the command and all processes that it started have exited before another node can acquire the lock, even
+        if paxtor is killed or suspended. Background processes that outlive the command are terminated.
 
-        Exit codes: that of the command (128 + n if signal n ended it); 64 wrong usage; 69 no quorum; 75 held by
-        another process, or timed out; 77 not allowed for this credential; 78 wrong configuration; 79 the lock was
-        lost, and the command was ended; 126 the command cannot be run; 127 the command was not found.
+        Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 69 no quorum; 75 the lock
+        is held by another owner, or timed out; 77 access denied for this credential; 78 invalid configuration; 79 the
+        lock was lost and the command was terminated; 126 the command cannot be executed; 127 the command was not found.
 
         Examples:
           paxtor lock nightly-report --no-wait -- ./report.sh --all
@@ -47,7 +47,7 @@ internal static class LockCommand
         EngineOptions engine = new();
         Argument<string> key = new("key")
         {
-            Description = "The key of the lock. It is always a text, even 42.",
+            Description = "The lock key. It is always a string, even 42.",
             HelpName = "KEY",
         };
         Argument<string[]> command = new(CommandWords.Name)
@@ -56,16 +56,17 @@ internal static class LockCommand
             Arity = ArgumentArity.OneOrMore,
             HelpName = "-- COMMAND",
         };
-        Option<bool> noWait = new("--no-wait") { Description = "Do not wait if the lock is held: end with code 75." };
+        Option<bool> noWait = new("--no-wait") { Description = "If the lock is held, exit with code 75 at once." };
         Option<double?> timeout = new("--timeout", "-t")
         {
-            Description = "Wait at most this many seconds, then end with code 75.",
+            Description = "Wait at most this many seconds, then exit with code 75.",
             HelpName = "seconds",
         };
         Option<NoQuorum> noQuorum = new("--no-quorum")
         {
             Description =
-                "While there is no quorum: 'retry' as long as it takes (the default); 'fail' or 'return' end within 2 s with code 69, 'return' silently.",
+                "What to do without a quorum: 'retry' indefinitely (the default); 'fail' or 'return' exit with code "
+                + "69 within 2 s, 'return' silently.",
             DefaultValueFactory = static _ => NoQuorum.Retry,
             HelpName = "retry|fail|return",
         };
@@ -77,7 +78,7 @@ internal static class LockCommand
         {
             if (parsed.GetValue(noWait) && parsed.GetValue(timeout) is not null)
                 parsed.AddError(
-                    "--no-wait and --timeout contradict each other: with --no-wait there is no wait to limit."
+                    "--no-wait and --timeout cannot be combined: --no-wait does not wait at all."
                 );
         });
         result.SetAction(
@@ -139,7 +140,7 @@ internal static class LockCommand
                 if (await Task.WhenAny(asked, fatal.Task).ConfigureAwait(false) == fatal.Task)
                     return Output.Fail(
                         ExitCodes.Fatal,
-                        $"the node ends: {(await fatal.Task.ConfigureAwait(false)).Message}"
+                        $"fatal node error: {(await fatal.Task.ConfigureAwait(false)).Message}"
                     );
                 answer = await asked.ConfigureAwait(false);
             }
@@ -188,7 +189,7 @@ internal static class LockCommand
                     : guard.RunAsync(command, environment, (LockHold)held, grace, fatal.Task, cancellationToken);
                 int code = await run.ConfigureAwait(false);
                 if (code == ExitCodes.LockLost)
-                    Output.Fail(code, $"'{VisibleText.Line(key)}' was lost; the command was ended");
+                    Output.Fail(code, $"'{VisibleText.Line(key)}' was lost; the command was terminated");
                 return code;
             }
         }
@@ -203,8 +204,8 @@ internal static class LockCommand
         {
             if (await KeySearch.TwinAsync(node.Admin.Keys, KeyScope.Locks, key).ConfigureAwait(false) is { } twin)
                 Output.Warn(
-                    $"locking the text {LockKey.From(key)}. That does not exclude the owner of {twin}, "
-                        + "which is another lock."
+                    $"locking the string {LockKey.From(key)}. "
+                        + $"This does not exclude the owner of {twin}, which is a different lock."
                 );
         }
         catch (PaxtorException)

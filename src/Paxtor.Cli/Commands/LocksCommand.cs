@@ -9,15 +9,16 @@ namespace Paxtor.Cli.Commands;
 internal static class LocksCommand
 {
     private const string Description = """
-        Shows the locks that are held, and the processes that wait for them.
+        Lists the locks that are held, with their owners and waiters.
 
-        Each line has the key, the pid, the fencing token and the time since when the process holds the lock or waits.
-        With --graph, shows who waits for whom, and names each deadlock with the calls that made it.
-        With KEY, shows only that lock. KEY is a text, as for 'paxtor lock'. Use --value for any other key, as it is
-        shown: 42, ("order", 42), guid(…).
+        Each line shows the key, the pid, the fencing token, and how long the lock has been held or waited for. With
+        --graph, shows the wait-for graph and reports each deadlock with the calls that caused it.
 
-        Exit codes: 0 listed, also if there is none; 64 wrong usage; 65 records cannot be read, and are left out; 69 no
-        quorum; 78 wrong configuration.
+        With KEY, shows only that lock. KEY is a string, as in 'paxtor lock'. For any other key, use --value with the
+        key as displayed: 42, ("order", 42), guid(…).
+
+        Exit codes: 0 listed, even if there are none; 64 usage error; 65 unreadable records were skipped; 69 no quorum;
+        78 invalid configuration.
 
         Examples:
           paxtor locks --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
@@ -30,18 +31,18 @@ internal static class LocksCommand
         """;
 
     private const string ReleaseDescription = """
-        Releases a lock that a process of any node holds.
+        Forcibly releases a lock that is held on any node.
 
-        The owner is notified that it has lost the lock, and the next one in the queue gets it. An owner that requires
-        the end of its node (OnLost.FailFast) keeps the lock until it has ended its work, or its node has ended. A
-        hosted singleton stops, and another node runs it. Shared locks and semaphores lose all owners. With --token,
-        only one owner loses the lock, or one request leaves the queue and fails.
+        The owner is notified that it has lost the lock, and the next waiter acquires it. An owner that uses
+        OnLost.FailFast keeps the lock until it has stopped its work or its node has exited. A hosted singleton stops,
+        and another node takes over. Shared locks and semaphores lose all their owners. With --token, only that owner
+        loses the lock, or that waiter is removed from the queue and its request fails.
 
-        Only an operator may do this. The lock of a node that has died is free when its session has ended.
+        Requires the operator role. A lock held by a crashed node is released when its session expires.
 
-        Exit codes: 0 released; 64 wrong usage; 65 the owner's node cannot be reached, or runs an older version; 66 no
-        process holds the lock; 69 no quorum; 75 the owner's node has not released it in time; 77 not allowed for this
-        credential; 78 wrong configuration.
+        Exit codes: 0 released; 64 usage error; 65 the owner's node is unreachable or runs an older version; 66 the lock
+        is not held; 69 no quorum; 75 the owner's node did not release the lock in time; 77 access denied for this
+        credential; 78 invalid configuration.
 
         Examples:
           paxtor locks release nightly-report
@@ -54,23 +55,23 @@ internal static class LocksCommand
         EngineOptions engine = new();
         Argument<string?> key = new("key")
         {
-            Description = "The key of one lock, a text.",
+            Description = "Show only the lock with this string key.",
             HelpName = "KEY",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string?> value = new("--value")
         {
-            Description = "The key of one lock, as it is shown.",
+            Description = "Show only the lock with this key, written as Paxtor displays it.",
             HelpName = "key",
         };
         Option<string?> prefix = new("--prefix")
         {
-            Description = "Only locks whose key begins with this text. Leave out its first quotation mark or bracket.",
+            Description = "Show only locks whose key starts with this text. Omit the opening quote or bracket.",
             HelpName = "text",
         };
         Option<bool> graph = new("--graph")
         {
-            Description = "Show who waits for whom, and deadlocks. A request is in it after a second.",
+            Description = "Show the wait-for graph and any deadlocks. A request appears after one second.",
         };
         Option<bool> json = Output.JsonOption();
         Option<LogLevel> log = Logging.Option(LogLevel.Error);
@@ -83,9 +84,9 @@ internal static class LocksCommand
                 static o => o is not null
             );
             if (which > 1)
-                parsed.AddError("KEY, --value and --prefix each say which locks to show: give one of them.");
+                parsed.AddError("KEY, --value and --prefix cannot be combined: specify only one of them.");
             else if (parsed.GetValue(graph) && which > 0)
-                parsed.AddError("--graph shows all locks: leave out KEY, --value and --prefix.");
+                parsed.AddError("--graph shows all locks and cannot be combined with KEY, --value or --prefix.");
         });
         command.SetAction(
             (parsed, cancellationToken) =>
@@ -121,7 +122,7 @@ internal static class LocksCommand
                         else if (locks.Count > 0)
                             Output.Table(view.Table());
                         else if (skipped.All.Count == 0)
-                            Output.Line(given is { } free ? $"{free.Key} is not held." : "No lock is held.");
+                            Output.Line(given is { } free ? $"{free.Key} is not held." : "No locks are held.");
                         return Unreadable.Report(skipped);
                     }
                 })
@@ -135,7 +136,7 @@ internal static class LocksCommand
         KeyArgument key = new();
         Option<long?> token = new("--token")
         {
-            Description = "The token of one owner, or of a request that waits, from 'paxtor locks'.",
+            Description = "The fencing token of one owner or waiter, as listed by 'paxtor locks'.",
             HelpName = "token",
         };
         Command command = new("release", ReleaseDescription) { token };
@@ -150,7 +151,7 @@ internal static class LocksCommand
             if (!search.Exists)
                 return Output.Fail(
                     ExitCodes.Absent,
-                    search.Absent($"no process holds {name}.", "See which locks are held: paxtor locks")
+                    search.Absent($"{name} is not held.", "To list held locks: paxtor locks")
                 );
             search.Take();
             long? one = parsed.GetValue(token);
@@ -175,7 +176,7 @@ internal static class LocksCommand
                 Output.Line(
                     entry.IsHolder
                         ? $"Released: {entry.Pid} has lost {name}."
-                        : $"Removed: {entry.Pid} does not wait for {name} any more."
+                        : $"Removed: {entry.Pid} is no longer waiting for {name}."
                 );
             }
 
@@ -184,8 +185,8 @@ internal static class LocksCommand
             return Output.Fail(
                 ExitCodes.Absent,
                 one is null
-                    ? $"no process holds {name}. See which locks are held: paxtor locks"
-                    : $"{name} has no owner or waiter with the token {one}. See which there are: paxtor locks"
+                    ? $"{name} is not held. To list held locks: paxtor locks"
+                    : $"{name} has no owner or waiter with token {one}. To list them: paxtor locks"
             );
         });
         return command;

@@ -17,7 +17,7 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
     public List<string[]> Table()
     {
         bool hasModes = locks.Any(static l => l.Entries.Any(static e => e.Mode != LockMode.Exclusive));
-        List<string[]> rows = [Row("KEY", "PLACE", "MODE", "PID", "TOKEN", "SINCE")];
+        List<string[]> rows = [Row("KEY", "STATUS", "MODE", "PID", "TOKEN", "SINCE")];
         foreach (LockQueue queue in locks)
         {
             int holders = 0;
@@ -25,8 +25,8 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
             foreach (LockQueueEntry entry in queue.Entries)
             {
                 string place = entry.IsHolder
-                    ? string.Create(CultureInfo.InvariantCulture, $"holds{Share(entry, ++holders)}")
-                    : string.Create(CultureInfo.InvariantCulture, $"waits, {++waiting}.");
+                    ? string.Create(CultureInfo.InvariantCulture, $"owner{Share(entry, ++holders)}")
+                    : string.Create(CultureInfo.InvariantCulture, $"waiter {++waiting}");
                 rows.Add(
                     Row(
                         holders + waiting == 1 ? queue.Key.ToString() : "",
@@ -68,7 +68,7 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
             .Where(static l => l.Entries.Any(Waits))
             .ToDictionary(static l => l.Key);
         if (left.Count == 0)
-            return "No request waits for a lock.\n";
+            return "No requests are waiting for a lock.\n";
         HashSet<LockKey> nested =
         [
             .. left
@@ -111,7 +111,7 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
     private static bool Waits(LockQueueEntry entry) => !entry.IsHolder || entry.IsUpgrading;
 
     private static string Share(LockQueueEntry holder, int number) =>
-        holder.IsUpgrading ? ", upgrades"
+        holder.IsUpgrading ? ", upgrading"
         : holder.Mode.Limit > 0 ? $", {number} of {holder.Mode.Limit}"
         : "";
 
@@ -130,7 +130,7 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
             Add(text, member);
         text.AppendLine(CultureInfo.InvariantCulture, $"  {deadlock.Remedy}");
         text.AppendLine(
-            "  It ends when one of the requests is cancelled or has a timeout, or with: paxtor locks release"
+            "  It lasts until a request is cancelled or times out. To break it: paxtor locks release"
         );
         text.AppendLine();
     }
@@ -138,7 +138,7 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
     private void Add(StringBuilder text, LockDeadlock.Member member)
     {
         (LockPlace has, LockPlace waits) = member;
-        string does = has.Entry.IsHolder ? "holds" : "stands in the queue of";
+        string does = has.Entry.IsHolder ? "holds" : "is queued for";
         text.AppendLine(CultureInfo.InvariantCulture, $"  {has.Entry.Pid} {does} {has.Key} ({Since(has.Entry)})");
         string what = waits.Entry.IsUpgrading ? "waits to upgrade" : "waits for";
         string asked = Output.Ago(now - waits.Entry.AskedAt);

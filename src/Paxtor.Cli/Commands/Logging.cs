@@ -10,7 +10,8 @@ internal static class Logging
         new("--log")
         {
             Description =
-                $"The lowest level that is logged to standard error: Trace, Debug, Information, Warning, Error, None. Default: {usual}.",
+                "The minimum level logged to standard error: Trace, Debug, Information, Warning, Error, None. "
+                + $"Default: {usual}.",
             DefaultValueFactory = _ => usual,
             HelpName = "level",
         };

@@ -8,13 +8,12 @@ namespace Paxtor.Cli.Commands;
 internal static class NamesCommand
 {
     private const string Description = """
-        Shows the names of the cluster, and the processes that have them.
+        Lists the virtual actors of the cluster.
 
-        Each line has the key, the pid, the class, the kind, the fencing token, the time since when the process runs,
-        and the number of its restarts.
+        Each line shows the key, pid, class, kind, fencing token, uptime and number of restarts.
 
-        Exit codes: 0 listed, also if there is none; 64 wrong usage; 65 records cannot be read, and are left out; 69 no
-        quorum; 78 wrong configuration.
+        Exit codes: 0 listed, even if there are none; 64 usage error; 65 unreadable records were skipped; 69 no quorum;
+        78 invalid configuration.
 
         Examples:
           paxtor names --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
@@ -24,47 +23,47 @@ internal static class NamesCommand
         """;
 
     private const string MoveDescription = """
-        Moves all names of a node to other nodes, for its maintenance.
+        Moves all virtual actors off a node, for maintenance.
 
-        The node stays in the cluster. It takes no new names until it restarts, or until 'paxtor names take NODE'. Calls
-        wait while their name moves, and are answered. A process that is not idle within 5 s is asked to exit: its
-        handler finishes, and one-way messages in its mailbox are lost.
+        The node stays in the cluster, but accepts no new actors until it restarts or you run 'paxtor names take NODE'.
+        Calls wait while their actor moves, and are then answered. An actor that is not idle within 5 s is asked to
+        exit: its current handler completes, and one-way messages in its mailbox are lost.
 
-        Only an operator may do this.
+        Requires the operator role.
 
-        Exit codes: 0 moved; 64 wrong usage; 65 some names stay, because no other node takes them, or the
-        node cannot be reached or runs an older version; 69 no quorum; 77 not allowed for this credential; 78 wrong
+        Exit codes: 0 moved; 64 usage error; 65 some actors remain because no other node accepts them, or the node is
+        unreachable or runs an older version; 69 no quorum; 77 access denied for this credential; 78 invalid
         configuration.
         """;
 
     private const string TakeDescription = """
-        Lets a node take names again after 'paxtor names move'.
+        Lets a node accept actors again after 'paxtor names move'.
 
-        New names go to the emptiest nodes, and idle processes with a durable state move there by themselves.
+        New actors are placed on the least loaded nodes, and idle actors with durable state move there automatically.
 
-        Exit codes: 0 done; 64 wrong usage; 65 the node cannot be reached, or runs an older version; 69 no quorum; 77
-        not allowed for this credential; 78 wrong configuration.
+        Exit codes: 0 done; 64 usage error; 65 the node is unreachable or runs an older version; 69 no quorum; 77 access
+        denied for this credential; 78 invalid configuration.
         """;
 
     private const string RemoveDescription = """
-        Removes a permanent name, and ends its process.
+        Stops and removes a permanent actor.
 
-        The process is not restarted. The command waits until it has ended. The state and the reminders of the name
-        stay. The reminders wait until the name is used again. 'paxtor state delete' deletes both.
+        The actor is not restarted. The command waits until it has exited. Its state and reminders are kept, and the
+        reminders are suspended until the actor is used again. 'paxtor state delete' deletes both.
 
-        Exit codes: 0 removed; 64 wrong usage; 66 no permanent name has this key; 69 no quorum; 77 not allowed for
-        this credential; 78 wrong configuration.
+        Exit codes: 0 removed; 64 usage error; 66 no permanent actor has this key; 69 no quorum; 77 access denied for
+        this credential; 78 invalid configuration.
         """;
 
     private const string WhereIsDescription = """
-        Shows the pid of the process that has a name.
+        Prints the pid of a running virtual actor.
 
-        Does not start a process.
+        Does not activate the actor.
 
-        Exit codes: 0 shown; 64 wrong usage; 66 no process has the name; 69 no quorum; 78 wrong configuration.
+        Exit codes: 0 shown; 64 usage error; 66 no running actor has this key; 69 no quorum; 78 invalid configuration.
         """;
 
-    private const string Listed = "See which there are: paxtor names";
+    private const string Listed = "To list the actors: paxtor names";
 
     public static Command Create()
     {
@@ -91,23 +90,24 @@ internal static class NamesCommand
                 int moved = await ClientAction
                     .RecordedAsync(
                         node,
-                        $"moves the names of {name} to other nodes",
+                        $"moves the actors of {name} to other nodes",
                         () => node.Admin.MoveNamesAsync(name, cancellationToken),
                         cancellationToken
                     )
                     .ConfigureAwait(false);
-                return $"{moved} names have moved. {name} takes no new ones until it restarts, or: paxtor names take {name}";
+                return $"Actors moved: {moved}. {name} accepts no new actors until it restarts or you run: "
+                    + $"paxtor names take {name}";
             }));
         command.Add(CreateForNode("take", TakeDescription, async (node, name, cancellationToken) =>
             {
                 return await ClientAction
                     .RecordedAsync(
                         node,
-                        $"lets {name} take names again",
+                        $"lets {name} accept actors again",
                         async () =>
                         {
                             await node.Admin.TakeNamesAsync(name, cancellationToken).ConfigureAwait(false);
-                            return $"{name} takes names again.";
+                            return $"{name} accepts actors again.";
                         },
                         cancellationToken
                     )
@@ -157,7 +157,7 @@ internal static class NamesCommand
                 await node.NameService.Public.HolderAsync(name, null, cancellationToken).ConfigureAwait(false)
                 is not { } pid
             )
-                return Output.Fail(ExitCodes.Absent, search.Absent($"no process has the name {name}.", Listed));
+                return Output.Fail(ExitCodes.Absent, search.Absent($"the actor {name} is not running.", Listed));
             Output.Line(pid.ToString());
             return ExitCodes.Ok;
         });
@@ -174,7 +174,7 @@ internal static class NamesCommand
             if (key.Read(parsed) is not { Key: var name } given)
                 return ExitCodes.Usage;
             KeySearch search = await SearchAsync(node, given, cancellationToken).ConfigureAwait(false);
-            string absent = $"there is no permanent name {name}.";
+            string absent = $"there is no permanent actor {name}.";
             if (search.Exists && await node.Names.RemoveAsync(search.Take(), cancellationToken).ConfigureAwait(false))
                 return ExitCodes.Ok;
             return Output.Fail(
@@ -183,7 +183,7 @@ internal static class NamesCommand
                     .NameService.Public.HolderAsync(name, NameRestart.Temporary, cancellationToken)
                     .ConfigureAwait(false)
                     is { } pid
-                    ? $"{absent} It is the temporary name of {pid}, which is free again when that process ends."
+                    ? $"{absent} The key belongs to the temporary actor {pid}, and is released when that actor exits."
                     : search.Absent(absent, Listed)
             );
         });
@@ -210,7 +210,7 @@ internal static class NamesCommand
     {
         if (names.Count == 0)
         {
-            Console.Out.WriteLine("There is no name.");
+            Console.Out.WriteLine("No actors found.");
             return;
         }
 

@@ -9,10 +9,10 @@ namespace Paxtor.Cli.Commands;
 internal static class NodeCommand
 {
     private const string Description = """
-        Runs a node of the quorum until it is stopped (SIGTERM, SIGINT).
+        Runs a cluster node until it is stopped (SIGTERM, SIGINT).
 
-        Exit codes: 0 stopped in order; 74 the node cannot go on, because its disk failed or an invariant was broken;
-        78 wrong configuration.
+        Exit codes: 0 shut down gracefully; 74 fatal error: a disk failure or a violated invariant; 78 invalid
+        configuration.
 
         Example:
           paxtor node --name n1@n1.example --data /var/lib/paxtor --secret-file paxtor.secret \
@@ -30,7 +30,8 @@ internal static class NodeCommand
         };
         Option<string?> advertise = new("--advertise")
         {
-            Description = "The endpoint for other nodes, if it differs. Default: as in --quorum, or as --listen.",
+            Description =
+                "The endpoint to advertise to other nodes, if it differs. Default: as in --quorum or --listen.",
             HelpName = "host:port",
         };
         Option<string?> zone = new("--zone")
@@ -41,25 +42,28 @@ internal static class NodeCommand
         Option<bool?> found = new("--found")
         {
             Description =
-                "Whether an empty --data may found a cluster; with 'false' it only joins one. Default: true. Environment: PAXTOR_FOUND.",
+                "Whether a node with an empty --data may bootstrap a cluster; with 'false' it can only join one. "
+                + "Default: true. Environment: PAXTOR_FOUND.",
             HelpName = "true|false",
         };
         Option<string?> data = new("--data", "-d")
         {
             Description =
-                "The directory of this voter's log and snapshots. A node that --quorum does not name can vote later. Environment: PAXTOR_DATA.",
+                "The directory for this voter's log and snapshots. With it, a node that is not in --quorum is "
+                + "eligible to become a voter. Environment: PAXTOR_DATA.",
             HelpName = "directory",
         };
         Option<string?> health = new("--health")
         {
             Description =
-                "Answer probes over HTTP at this address: /live and /ready. Anybody may ask. '*' is all addresses.",
+                "Serve the HTTP health probes /live and /ready at this address, without authentication. "
+                + "'*' means all addresses.",
             HelpName = "address:port",
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Information);
         Option<bool> untilInputCloses = new("--until-input-closes")
         {
-            Description = "Also end when the standard input closes.",
+            Description = "Also exit when standard input is closed.",
             Hidden = true,
         };
         Command command = new("node", Description)
@@ -100,7 +104,7 @@ internal static class NodeCommand
                         // No part of the node may go on, so there is no orderly stop.
                         await Console
                             .Error.WriteLineAsync(
-                                $"paxtor: the node ends: {(await fatal.Task.ConfigureAwait(false)).Message}"
+                                $"paxtor: fatal node error: {(await fatal.Task.ConfigureAwait(false)).Message}"
                             )
                             .ConfigureAwait(false);
                         Environment.Exit(ExitCodes.Fatal);

@@ -24,7 +24,7 @@ internal static class Output
     };
 
     /// <summary>Creates the option for output as JSON.</summary>
-    public static Option<bool> JsonOption() => new("--json") { Description = "Print JSON, for programs." };
+    public static Option<bool> JsonOption() => new("--json") { Description = "Print the output as JSON." };
 
     public static void Json(object value) => Line(JsonSerializer.Serialize(value, Format));
 

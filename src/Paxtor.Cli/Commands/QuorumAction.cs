@@ -56,7 +56,8 @@ internal static class QuorumAction
         new("--data", "-d")
         {
             Description =
-                "The data directory of a voter on this machine. Its key allows changes, and it knows the voters if --quorum is missing. Environment: PAXTOR_DATA.",
+                "The data directory of a voter on this machine. Its key authorizes changes, and it supplies the "
+                + "voters if --quorum is omitted. Environment: PAXTOR_DATA.",
             HelpName = "directory",
         };
 
@@ -67,7 +68,8 @@ internal static class QuorumAction
         directory = DataDirectorySetting.Read("--data", directory);
         if (directory is null)
             throw new PaxtorConfigurationException(
-                "Only a voter may change the voters. Run this on the machine of a voter, and name its data directory with --data."
+                "Only a voter may change the voters. "
+                    + "Run this command on a voter's machine, and specify its data directory with --data."
             );
         try
         {

@@ -9,20 +9,21 @@ namespace Paxtor.Cli.Commands;
 internal static class QuorumChangeCommands
 {
     private const string SetDescription = """
-        Makes exactly these nodes the voters.
+        Changes the voters to exactly these nodes.
 
-        New voters are running nodes with an empty data directory: 'paxtor quorum' lists them as willing. The leader
-        copies the data to them, and then replaces one voter after the other. The cluster works on meanwhile. The part
-        of a name before the @ is enough if only one node has it.
+        A new voter must be a running node with an empty data directory; 'paxtor quorum' lists such nodes as eligible.
+        The leader replicates the data to them, then replaces the voters one at a time. The cluster stays available
+        during the change. The part of a name before the @ is enough if it is unique.
 
-        A node with the quorum 'single' gets other voters only after a restart with all of them in its settings, or with
-        PAXTOR_FOUND=false. Otherwise it would found a second cluster after the loss of its disk.
+        A node whose quorum is 'single' accepts more voters only after a restart with all of them in its settings, or
+        with PAXTOR_FOUND=false. Otherwise it would bootstrap a second cluster after losing its disk.
 
-        The command shows each step, waits for the last one, and says what to set on the nodes that it removes. If you
-        end it earlier, the change goes on. You can repeat it, and another 'set' replaces it.
+        The command prints each step, waits for the last one, and tells you what to configure on the nodes that it
+        removes. If you interrupt it, the change continues. The command is idempotent, and a later 'set' supersedes it.
 
-        Exit codes: 0 these nodes vote; 64 wrong usage; 65 the quorum refuses the change, and says why; 69 no quorum;
-        75 not yet (--timeout), and the change goes on; 77 only a voter may do this; 78 wrong configuration.
+        Exit codes: 0 these nodes are the voters; 64 usage error; 65 the change was rejected (see the message); 69 no
+        quorum; 75 timed out (--timeout), but the change continues; 77 only a voter may do this; 78 invalid
+        configuration.
 
         Examples:
           paxtor quorum set n1 n2 n3 n4 n5 --data /var/lib/paxtor --secret-file paxtor.secret \
@@ -31,16 +32,16 @@ internal static class QuorumChangeCommands
         """;
 
     private const string ReplaceDescription = """
-        Lets another node take the place of a voter.
+        Replaces a voter with another node.
 
-        Without --by, the voter has lost its disk: its node runs again under the same name with an empty data
-        directory. With --by, another node with an empty data directory takes the place. It votes before the old voter
-        goes, if that one still works.
+        Without --by, re-adds a voter that has lost its disk: its node must be running again under the same name, with
+        an empty data directory. With --by, another node with an empty data directory replaces it. If the old voter is
+        still healthy, the new one becomes a voter before the old one is removed.
 
-        The command shows each step, and waits for the last one. If you end it earlier, the change goes on.
+        The command prints each step and waits for the last one. If you interrupt it, the change continues.
 
-        Exit codes: 0 replaced; 64 wrong usage; 65 the quorum refuses the change, and says why; 69 no quorum; 75 not
-        yet (--timeout), and the change goes on; 77 only a voter may do this; 78 wrong configuration.
+        Exit codes: 0 replaced; 64 usage error; 65 the change was rejected (see the message); 69 no quorum; 75 timed out
+        (--timeout), but the change continues; 77 only a voter may do this; 78 invalid configuration.
 
         Examples:
           paxtor quorum replace n2 --data /var/lib/paxtor --secret-file paxtor.secret \
@@ -49,13 +50,13 @@ internal static class QuorumChangeCommands
         """;
 
     private const string PolicyDescription = """
-        Sets when silent voters are replaced without an operator, or switches that off.
+        Configures or disables the automatic replacement of unreachable voters.
 
-        It is off at first: a long restart looks like a lost machine, and each replacement costs a copy of the data. A
-        time that you do not give stays as it is.
+        It is off by default, because a slow restart looks like a lost machine, and each replacement copies all the
+        data. A duration that you omit keeps its current value.
 
-        Exit codes: 0 set; 64 wrong usage; 65 the quorum refuses the change, and says why; 69 no quorum; 77 only a
-        voter may do this; 78 wrong configuration.
+        Exit codes: 0 set; 64 usage error; 65 the change was rejected (see the message); 69 no quorum; 77 only a voter
+        may do this; 78 invalid configuration.
 
         Examples:
           paxtor quorum policy --readmit-after 5m --replace-after 30m --data /var/lib/paxtor
@@ -66,14 +67,15 @@ internal static class QuorumChangeCommands
     {
         Argument<string[]> nodes = new("nodes")
         {
-            Description = "The nodes that shall vote, and no others, separated by spaces or commas.",
+            Description = "The complete list of voters, separated by spaces or commas.",
             HelpName = "NODE",
             Arity = ArgumentArity.OneOrMore,
         };
         Option<bool> force = new("--force")
         {
             Description =
-                "Go on while a majority works, even if another voter is away. That one may have to be replaced later.",
+                "Proceed as long as a majority is healthy, even if another voter is unreachable. "
+                + "That voter may have to be replaced later.",
         };
         return Create("set", SetDescription, [nodes, force], (quorum, parsed, cancellationToken) =>
             quorum.ChangeVotersAsync(
@@ -90,10 +92,10 @@ internal static class QuorumChangeCommands
 
     public static Command CreateReplace()
     {
-        Argument<string> voter = new("voter") { Description = "The voter that goes.", HelpName = "NODE" };
+        Argument<string> voter = new("voter") { Description = "The voter to replace.", HelpName = "NODE" };
         Option<string?> by = new("--by")
         {
-            Description = "The node that takes its place. Default: the one with the same name and a new directory.",
+            Description = "The replacement. Default: the node with the same name and an empty data directory.",
             HelpName = "node",
         };
         return Create("replace", ReplaceDescription, [voter, by], (quorum, parsed, cancellationToken) =>
@@ -105,23 +107,26 @@ internal static class QuorumChangeCommands
     {
         Argument<string?> off = new("off")
         {
-            Description = "Switches automatic replacement off.",
+            Description = "Disables automatic replacement.",
             HelpName = "off",
             Arity = ArgumentArity.ZeroOrOne,
         };
         off.AcceptOnlyFromAmong("off");
         Option<string?> readmit = Time(
             "--readmit-after",
-            "The silence after which the voter's own node takes its place again with a new data directory."
+            "How long a voter may be unreachable before its own node replaces it with an empty data directory."
         );
-        Option<string?> replace = Time("--replace-after", "The silence after which any willing node takes its place.");
+        Option<string?> replace = Time(
+            "--replace-after",
+            "How long a voter may be unreachable before any eligible node replaces it."
+        );
         Option<bool> json = Output.JsonOption();
         Command command = new("policy", PolicyDescription) { off, readmit, replace, json };
         command.Validators.Add(parsed =>
         {
             bool hasTime = parsed.GetValue(readmit) is not null || parsed.GetValue(replace) is not null;
             if (hasTime == parsed.GetValue(off) is not null)
-                parsed.AddError("Give --readmit-after, --replace-after or both, or 'off'.");
+                parsed.AddError("Specify --readmit-after, --replace-after or both, or else 'off'.");
         });
         QuorumAction.Set(
             command,
@@ -168,11 +173,15 @@ internal static class QuorumChangeCommands
 
     private static Option<string?> Time(string name, string description)
     {
-        Option<string?> option = new(name) { Description = $"{description} Such as 90s, 5m or 2h.", HelpName = "time" };
+        Option<string?> option = new(name)
+        {
+            Description = $"{description} For example 90s, 5m or 2h.",
+            HelpName = "time",
+        };
         option.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: var text }] && ReadTime(text) is null)
-                result.AddError($"{name} is '{text}'; it takes a time such as 90s, 5m or 2h, up to a year.");
+                result.AddError($"{name} is '{text}'; expected a duration such as 90s, 5m or 2h, up to one year.");
         });
         return option;
     }
@@ -188,7 +197,7 @@ internal static class QuorumChangeCommands
         Option<double?> timeout = new("--timeout", "-t")
         {
             Description =
-                "How many seconds to wait for the last step. The change goes on after that. Default: no limit.",
+                "How long to wait for the last step. The change continues after a timeout. Default: no limit.",
             HelpName = "seconds",
         };
         Option<bool> json = Output.JsonOption();
@@ -224,7 +233,7 @@ internal static class QuorumChangeCommands
                 catch (OperationCanceledException)
                 {
                     await Console
-                        .Error.WriteLineAsync("The change goes on without this command. See it with: paxtor quorum")
+                        .Error.WriteLineAsync("The change continues in the background. To check it: paxtor quorum")
                         .ConfigureAwait(false);
                     if (cancellationToken.IsCancellationRequested)
                         throw;

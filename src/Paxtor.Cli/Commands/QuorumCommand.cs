@@ -7,12 +7,12 @@ namespace Paxtor.Cli.Commands;
 internal static class QuorumCommand
 {
     private const string Description = """
-        Shows the voters of a cluster, and the nodes that can become voters.
+        Shows the voters of a cluster, and the nodes that are eligible to become voters.
 
-        A learner gets a copy of the data and does not vote yet. A willing node has an empty data directory; 'paxtor
-        quorum set' and 'paxtor quorum replace' can make a voter of it.
+        A learner is receiving a copy of the data and does not vote yet. An eligible node has an empty data directory;
+        'paxtor quorum set' and 'paxtor quorum replace' can make it a voter.
 
-        Exit codes: 0 shown; 69 no quorum; 78 wrong configuration.
+        Exit codes: 0 shown; 69 no quorum; 78 invalid configuration.
 
         Examples:
           paxtor quorum --secret-file paxtor.secret \
@@ -52,40 +52,45 @@ internal static class QuorumCommand
         QuorumMemberStatus[] voters = [.. status.Members.Where(static m => m.IsVoter)];
         List<string[]> rows =
         [
-            ["NODE", "ENDPOINT", "STATE", "LAST HEARD", "ID"],
+            ["NODE", "ENDPOINT", "STATE", "LAST SEEN", "ID"],
             .. status.Members.Select(static m => Row(m, StateOf(m))),
-            .. status.Willing.Select(static m => Row(m, "willing")),
+            .. status.Willing.Select(static m => Row(m, "eligible")),
         ];
         List<string> lines =
         [
-            $"{Count(voters.Length, "voter")}: {status.Spare.ToString(CultureInfo.InvariantCulture)} more may fail",
+            $"{Count(voters.Length, "voter")}: {status.Spare.ToString(CultureInfo.InvariantCulture)} more can fail",
             "",
             Output.Aligned(rows).TrimEnd(),
         ];
         if (!status.IsReached)
-            lines.Add($"These shall vote: {string.Join(", ", status.Goal)}. {Waiting(status)}");
+            lines.Add($"Target voters: {string.Join(", ", status.Goal)}. {Waiting(status)}");
         if (status.Policy.ReadmitAfter is { } readmit)
-            lines.Add($"A voter that is silent for {Output.Ago(readmit)} gives its place to its new data directory.");
+            lines.Add(
+                $"A voter that is unreachable for {Output.Ago(readmit)} is readmitted with its new data directory."
+            );
         if (status.Policy.ReplaceAfter is { } replace)
-            lines.Add($"A voter that is silent for {Output.Ago(replace)} gives its place to a willing node.");
+            lines.Add($"A voter that is unreachable for {Output.Ago(replace)} is replaced by an eligible node.");
         lines.AddRange(Warnings(status, voters));
         return string.Join(Environment.NewLine, lines) + Environment.NewLine;
     }
 
     /// <summary>Says what the next step waits for.</summary>
     public static string Waiting(QuorumStatus status) =>
-        status.WaitsFor is { } reason ? $"Waits for {reason}." : "The leader takes the next step.";
+        status.WaitsFor is { } reason ? $"Waiting for {reason}." : "The leader is taking the next step.";
 
     private static IEnumerable<string> Warnings(QuorumStatus status, QuorumMemberStatus[] voters)
     {
         QuorumMemberStatus[] silent = [.. voters.Where(static v => !v.IsHeard && !v.IsLeaving)];
         string[] empty = [.. silent.Select(static v => v.Name).Intersect(status.Willing.Select(static w => w.Name))];
         foreach (string name in empty)
-            yield return $"{name} is back with an empty data directory. Let it vote again: paxtor quorum replace {name}";
+            yield return $"{name} is back with an empty data directory. To readmit it: paxtor quorum replace {name}";
         if (status.Spare == 0 && silent.Length > empty.Length)
-            yield return $"The next failure stops the cluster. Start {string.Join(" and ", silent.Select(static v => v.Name).Except(empty))}, or let other nodes vote: paxtor quorum replace, or paxtor quorum set.";
+            yield return "One more failure will make the cluster unavailable. "
+                + $"Start {string.Join(" and ", silent.Select(static v => v.Name).Except(empty))}, "
+                + "or replace voters with paxtor quorum replace or paxtor quorum set.";
         if (status.IsReached && voters.Length % 2 == 0)
-            yield return $"{Count(voters.Length, "voter")} bear no more failures than {voters.Length - 1}. Add one, or remove one: paxtor quorum set.";
+            yield return $"{Count(voters.Length, "voter")} tolerate no more failures than {voters.Length - 1}. "
+                + "Add or remove one with paxtor quorum set.";
     }
 
     private static string[] Row(QuorumMemberStatus member, string state) =>
@@ -100,10 +105,10 @@ internal static class QuorumCommand
     private static string StateOf(QuorumMemberStatus member)
     {
         string state =
-            member.IsLeader ? "leads"
-            : member.IsVoter ? "votes"
+            member.IsLeader ? "leader"
+            : member.IsVoter ? "follower"
             : "learner";
-        return member.IsLeaving ? $"{state}, is replaced" : state;
+        return member.IsLeaving ? $"{state}, being replaced" : state;
     }
 
     private static string Count(int number, string noun) =>

@@ -11,20 +11,22 @@ namespace Paxtor.Cli.Commands;
 internal static class QuorumRecoverCommand
 {
     private const string Description = """
-        Makes a new cluster of one voter from what is left of a cluster. Dangerous.
+        Recovers from permanent quorum loss by creating a new cluster with one voter. Dangerous.
 
-        Only for a cluster that has lost the disks of most voters for good. If they can run again, start them instead.
+        Use it only if a majority of the voters have permanently lost their disks. If they can run again, start them
+        instead. Run it on the data directory of a surviving voter that is stopped. If several survived, inspect each
+        with --show and choose the one with the highest term; if the terms are equal, the one with the highest index.
+        Changes that only the lost voters had are lost, as are all locks and sessions. The old files stay in the
+        directory.
 
-        Run it on the data directory of a voter that is left and does not run. With several, show each with --show, and
-        take the one with the greatest term. Of equal terms, take the one with the greatest index. Changes that only
-        the lost voters had are lost, and all locks and sessions end. The old files stay in the directory.
+        Never start the lost voters on their old disks: together they would form the old cluster and grant the same
+        locks.
 
-        Never start the lost voters on their old disks: together they are the old cluster, and grant the same locks.
-        If this machine's clock is right, the new fencing tokens are greater than all earlier ones. Use --above if the
+        If this machine's clock is correct, the new fencing tokens are greater than all earlier ones. Use --above if the
         clock may be wrong, or if an earlier restore used --above.
 
-        Exit codes: 0 made or shown; 64 wrong usage; 74 the directory cannot be used, or --lost names wrong voters;
-        130 not confirmed.
+        Exit codes: 0 recovered or shown; 64 usage error; 74 the directory cannot be used, or --lost lists the wrong
+        voters; 130 not confirmed.
 
         Examples:
           paxtor quorum recover --data /var/lib/paxtor --show
@@ -35,31 +37,31 @@ internal static class QuorumRecoverCommand
     {
         Option<string> data = new("--data", "-d")
         {
-            Description = "The data directory of a voter that is left and does not run.",
+            Description = "The data directory of a surviving voter, which must be stopped.",
             HelpName = "directory",
             Required = true,
         };
         Option<string[]> lost = new("--lost")
         {
-            Description = "Every lost voter, separated by commas or repeated. The part before the @ is enough.",
+            Description = "All lost voters, comma-separated or repeated. The part before the @ is enough.",
             HelpName = "voters",
         };
         Option<long> above = new("--above")
         {
-            Description = "A token that all new ones must exceed: the greatest that any resource has seen.",
+            Description = "A fencing token that all new tokens must exceed: the highest that any resource has seen.",
             HelpName = "token",
         };
-        Option<bool> show = new("--show") { Description = "Only show whose data it is, and where its log ends." };
-        Option<bool> yes = new("--yes", "-y") { Description = "Do not ask, for scripts." };
+        Option<bool> show = new("--show") { Description = "Only show the voter and its last log entry." };
+        Option<bool> yes = new("--yes", "-y") { Description = "Skip the confirmation prompt." };
         Command command = new("recover", Description) { data, lost, above, show, yes };
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(above) < 0)
-                parsed.AddError("--above is a token, and no token is negative.");
+                parsed.AddError("--above must not be negative.");
             if (parsed.GetValue(lost) is not { Length: > 0 } == !parsed.GetValue(show))
-                parsed.AddError("Name every lost voter with --lost, or use --show.");
+                parsed.AddError("List all lost voters with --lost, or use --show.");
             else if (!parsed.GetValue(show) && !parsed.GetValue(yes) && Console.IsInputRedirected)
-                parsed.AddError("There is no terminal to ask on. Use --yes if you are sure.");
+                parsed.AddError("Cannot prompt for confirmation without a terminal. Use --yes if you are sure.");
         });
         command.SetAction(
             (parsed, _) =>
@@ -101,11 +103,13 @@ internal static class QuorumRecoverCommand
                                 CultureInfo.InvariantCulture,
                                 $"""
 
-                                {found.Identity.NodeName} is the only voter of the new cluster {made.ClusterId:x32}. Its tokens begin above {made.TokensAbove}.
+                                {found.Identity.NodeName} is the only voter of the new cluster {made.ClusterId:x32}.
+                                Its fencing tokens start above {made.TokensAbove}.
                                 The old files are {Path.Combine(directory, made.OldFiles)}*
                                 Never start {others} on the old disks.
 
-                                Next, start this node. Then start the others with empty data directories, and let them vote:
+                                Next, start this node. Then start the others with empty data directories, and make
+                                them voters:
                                   paxtor quorum set {string.Join(' ', found.Voters)} --data {directory}
                                 """
                             )
@@ -123,7 +127,7 @@ internal static class QuorumRecoverCommand
                 CultureInfo.InvariantCulture,
                 $"""
                 {found.Identity.NodeName} of cluster {found.Identity.ClusterId:x32}
-                Its log ends with term {found.LastTerm}, index {found.LastIndex} (revision {found.State.Revision}).
+                Last log entry: term {found.LastTerm}, index {found.LastIndex} (revision {found.State.Revision}).
                 Voters: {string.Join(", ", found.Voters)}
                 """
             )
@@ -135,9 +139,9 @@ internal static class QuorumRecoverCommand
             .Out.WriteAsync(
                 $"""
 
-                This makes a new cluster of {survivor} alone. All locks and sessions end.
+                This creates a new cluster with {survivor} as its only voter. All locks and sessions will be lost.
                 The disks of {lost} must never be used again.
-                Type 'recover' to go on: 
+                Type 'recover' to continue: 
                 """
             )
             .ConfigureAwait(false);

@@ -16,7 +16,7 @@ internal sealed class QuorumSteps(TextWriter output)
     {
         if (status is null)
         {
-            Say("No quorum now; the change goes on when there is one.");
+            Say("No quorum; the change will resume when there is one.");
             return;
         }
 
@@ -26,17 +26,17 @@ internal sealed class QuorumSteps(TextWriter output)
             {
                 QuorumMemberStatus? before = last.Members.FirstOrDefault(m => m.Id == member.Id);
                 if (before is null)
-                    output.WriteLine($"{member.Name} gets a copy of the data.");
+                    output.WriteLine($"{member.Name} is receiving a copy of the data.");
                 if (member.IsVoter && before is not { IsVoter: true })
-                    output.WriteLine($"{member.Name} votes.");
+                    output.WriteLine($"{member.Name} is now a voter.");
                 if (member.IsLeader && before is not { IsLeader: true })
-                    output.WriteLine($"{member.Name} leads.");
+                    output.WriteLine($"{member.Name} is now the leader.");
             }
 
             foreach (QuorumMemberStatus gone in last.Members.Where(m => !status.Members.Any(n => n.Id == m.Id)))
             {
                 string lost = status.Members.Any(m => m.Name == gone.Name) ? ", with its old data directory," : "";
-                output.WriteLine($"{gone.Name}{lost} {(gone.IsVoter ? "votes no more" : "gets no copy any more")}.");
+                output.WriteLine($"{gone.Name}{lost} is no longer a {(gone.IsVoter ? "voter" : "learner")}.");
             }
         }
 
@@ -58,10 +58,8 @@ internal sealed class QuorumSteps(TextWriter output)
             last.Members.Concat(last.Willing).LastOrDefault(m => m.Name == name) is { } node ? Setting(node) : name
         );
         return $"""
-            Before {string.Join(
-                ", ",
-                removed
-            )} may start again, set this there. With the old settings and empty data directories, former voters can found a second cluster.
+            Before restarting {string.Join(", ", removed)}, apply these settings there.
+            With their old settings and empty data directories, former voters can bootstrap a second cluster.
               Paxtor:Found=false (PAXTOR_FOUND=false)
               Paxtor:Quorum={string.Join(',', voters)} (PAXTOR_QUORUM)
             A node that keeps its data directory also needs Paxtor:Listen (--listen).

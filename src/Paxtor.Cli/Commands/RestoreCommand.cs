@@ -10,17 +10,16 @@ namespace Paxtor.Cli.Commands;
 internal static class RestoreCommand
 {
     private const string Description = """
-        Makes a new cluster from a backup.
+        Creates a new cluster from a backup.
 
-        Writes the data directories of all voters into one directory. Each has the name of its voter. Move each to its
-        voter's machine, and start the voters with the same --quorum. Run this command once for a cluster: two runs
-        make two clusters.
+        Creates one data directory per voter, named after it, in the target directory. Move each to its voter's machine,
+        and start the voters with the same --quorum. Run this command only once per cluster: two runs create two
+        different clusters.
 
-        The old cluster must never run again. If this machine's clock is right, the fencing tokens of the new cluster
-        are greater than all earlier ones. Use --above if the clock may be wrong, or if an earlier restore used
-        --above.
+        The old cluster must never run again. If this machine's clock is correct, the fencing tokens of the new cluster
+        are greater than all earlier ones. Use --above if the clock may be wrong, or if an earlier restore used --above.
 
-        Exit codes: 0 made; 64 wrong usage; 74 the backup or the directory cannot be used; 78 wrong configuration.
+        Exit codes: 0 restored; 64 usage error; 74 the backup or directory cannot be used; 78 invalid configuration.
 
         Example:
           paxtor restore /backup/paxtor-monday --to restored \
@@ -29,29 +28,29 @@ internal static class RestoreCommand
 
     public static Command Create()
     {
-        Argument<string> file = new("file") { Description = "The backup.", HelpName = "FILE" };
+        Argument<string> file = new("file") { Description = "The backup file.", HelpName = "FILE" };
         Option<string[]> quorum = new("--quorum", "-q")
         {
-            Description = "All voters of the new cluster, name@host:port each, separated by commas or repeated.",
+            Description = "All voters of the new cluster as name@host:port, comma-separated or repeated.",
             HelpName = "voters",
             Required = true,
         };
         Option<string> to = new("--to")
         {
-            Description = "The directory to make. It must not exist, or be empty.",
+            Description = "The target directory. It must be empty or not exist.",
             HelpName = "directory",
             Required = true,
         };
         Option<long> above = new("--above")
         {
-            Description = "A token that all new ones must exceed: the greatest that any resource has seen.",
+            Description = "A fencing token that all new tokens must exceed: the highest that any resource has seen.",
             HelpName = "token",
         };
         Command command = new("restore", Description) { file, quorum, to, above };
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(above) < 0)
-                parsed.AddError("--above is a token, and no token is negative.");
+                parsed.AddError("--above must not be negative.");
         });
         command.SetAction(
             (parsed, _) =>
@@ -87,7 +86,8 @@ internal static class RestoreCommand
                         .Out.WriteLineAsync(
                             string.Create(
                                 CultureInfo.InvariantCulture,
-                                $"The cluster {id:x32} begins with revision {revision}, backed up at {takenAt:u}. Its tokens begin above {tokensAbove}."
+                                $"Restored revision {revision}, backed up at {takenAt:u}, as the new cluster "
+                                    + $"{id:x32}. Its fencing tokens start above {tokensAbove}."
                             )
                         )
                         .ConfigureAwait(false);
@@ -100,9 +100,9 @@ internal static class RestoreCommand
                     if (tokens.Above == 0 && (tokens.Now < takenAt || tokens.IsAheadOfClock(tokensAbove)))
                         await Console
                             .Error.WriteLineAsync(
-                                "paxtor: warning: this machine's clock is behind the time or the tokens of the backup, "
-                                    + "so an earlier restore may have given greater tokens. If there was one, restore "
-                                    + "again with the right time, or with --above."
+                                "paxtor: warning: this machine's clock is behind the backup's timestamp or tokens, "
+                                    + "so an earlier restore may have issued greater tokens. If there was one, "
+                                    + "restore again with the correct time, or with --above."
                             )
                             .ConfigureAwait(false);
                     return ExitCodes.Ok;

@@ -10,16 +10,16 @@ namespace Paxtor.Cli.Commands;
 internal static class SecretCommand
 {
     private const string Description = """
-        Makes a new secret for the nodes of a cluster.
+        Generates a new cluster secret.
 
-        Writes 256 random bits to a file that only you can read. Prints them if no file is given. All nodes of a
+        Writes 256 random bits to a file that only you can read, or prints them if no file is given. All nodes of a
         cluster need the same secret.
 
-        With --role and --from, makes a credential with fewer rights from an existing secret. A viewer can only read.
-        A member can use locks, names and processes, but does not vote. Voters need the secret itself.
+        With --role and --from, derives a restricted credential from an existing secret. A viewer has read-only access.
+        A member can use locks and actors, but cannot be a voter. Voters need the secret itself.
 
-        Exit codes: 0 made; 64 wrong usage; 74 the file exists already, or cannot be written; 78 --from cannot be
-        used: other users can read the file, or no credential can be made from it.
+        Exit codes: 0 created; 64 usage error; 74 the file already exists or cannot be written; 78 --from cannot be
+        used: other users can read the file, or no credential can be derived from it.
 
         Examples:
           paxtor secret new paxtor.secret
@@ -39,18 +39,18 @@ internal static class SecretCommand
         Option<bool> json = Output.JsonOption();
         Option<string?> role = new("--role")
         {
-            Description = "What the holder may do: viewer, member or operator.",
+            Description = "The credential's role: viewer, member or operator.",
             HelpName = "role",
         };
         role.AcceptOnlyFromAmong("viewer", "member", "operator");
         Option<string?> from = new("--from")
         {
-            Description = "The file with the cluster's secret, from which the credential is made.",
+            Description = "The cluster secret file to derive the credential from.",
             HelpName = "file",
         };
         Option<string[]> prefixes = new("--key-prefix")
         {
-            Description = "Limits a member to locks and names whose key begins with this text. Can be repeated.",
+            Description = "Restricts a member to locks and actors whose key starts with this text. Can be repeated.",
             HelpName = "text",
         };
         Command make = new("new", Description) { file, role, from, prefixes, json };
@@ -58,10 +58,10 @@ internal static class SecretCommand
         {
             if (parsed.GetResult(role) is null != parsed.GetResult(from) is null)
                 parsed.AddError(
-                    "--role and --from belong together: a credential with a role is made from the cluster's secret."
+                    "--role and --from must be used together: a credential is derived from the cluster secret."
                 );
             else if (parsed.GetResult(prefixes) is not null && parsed.GetValue(role) != "member")
-                parsed.AddError("--key-prefix limits members: add --role member.");
+                parsed.AddError("--key-prefix applies only to members: add --role member.");
             else if (parsed.GetValue(prefixes)?.Contains(string.Empty) == true)
                 parsed.AddError("--key-prefix is empty, which would allow all keys.");
         });
@@ -89,7 +89,7 @@ internal static class SecretCommand
                     return ExitCodes.Ok;
                 })
         );
-        return new Command("secret", "Makes secrets with which the nodes of a cluster authenticate each other.")
+        return new Command("secret", "Generates the secrets that nodes use to authenticate each other.")
         {
             make,
         };

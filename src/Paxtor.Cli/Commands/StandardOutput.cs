@@ -59,7 +59,7 @@ internal sealed class StandardOutput : Stream
                 ? ExitCodes.SignalBase + Libc.SIGPIPE
                 : Output.Fail(
                     ExitCodes.Fatal,
-                    $"the output is incomplete, because writing it failed: {message}. Write it to another place."
+                    $"the output is incomplete, because a write failed: {message}. Redirect it somewhere else."
                 );
         return exitCode == ExitCodes.Ok ? failed : exitCode;
     }

@@ -11,10 +11,10 @@ internal static class StatusCommand
     private const string Description = """
         Shows the voters of a cluster, and whether there is a quorum.
 
-        Each line has the role, the term, the log, the snapshot and the sessions of a voter. The command joins as a
-        client for a moment, so its own session is counted too. With --engine etcd, the voters are the members of etcd.
+        Each line shows a voter's role, term, log, snapshot and sessions. The command briefly joins as a client, so its
+        own session is included in the count. With --engine etcd, the voters are the etcd members.
 
-        Exit codes: 0 there is a quorum; 69 there is none, or the voters work in several clusters; 78 wrong
+        Exit codes: 0 there is a quorum; 69 no quorum, or the voters belong to different clusters; 78 invalid
         configuration.
 
         Examples:
@@ -34,7 +34,7 @@ internal static class StatusCommand
         EngineOptions engine = new();
         Option<double> wait = new("--timeout", "-t")
         {
-            Description = "How many seconds to wait for voters that do not answer. Default: 3.",
+            Description = "How long to wait for voters that do not respond. Default: 3.",
             DefaultValueFactory = static _ => 3,
             HelpName = "seconds",
         };
@@ -127,7 +127,7 @@ internal static class StatusCommand
         );
         Console.Out.WriteLine();
         string[] certificates = view.Voters.Any(static v => v.CertificateExpires is not null)
-            ? ["CERTIFICATE ENDS"]
+            ? ["CERTIFICATE EXPIRES"]
             : [];
         List<string[]> rows =
         [
@@ -158,7 +158,7 @@ internal static class StatusCommand
                     Text(v.CommitIndex),
                     Text(v.AppliedIndex),
                 ]
-                : ["not reached"];
+                : ["unreachable"];
             string[] store = v.IsReached
                 ? [.. OfNodes(v.SnapshotIndex == 0 ? "-" : Text(v.SnapshotIndex), Text(v.Sessions)), Text(v.Revision)]
                 : [];
@@ -179,7 +179,8 @@ internal static class StatusCommand
             Output.Line($"{v.Name}: {v.Problem}");
         if (view.Voters.Any(static v => !v.IsReached))
             Console.Out.WriteLine(
-                "Not reached: the voter does not run, has another address or secret, or a firewall blocks it. Use --log Information for more."
+                "Unreachable: the voter is not running, has a different address or secret, or is blocked by a "
+                    + "firewall. Use --log Information for details."
             );
         if (view.Credentials.Count > 1)
             Print(view.Credentials);
@@ -194,7 +195,7 @@ internal static class StatusCommand
         string[] issued = isSecret ? [] : ["CERTIFICATES"];
         List<string[]> rows =
         [
-            [isSecret ? "SECRET" : "AUTHORITY", "ACCEPTED BY", .. issued, "NOT ACCEPTED BY"],
+            [isSecret ? "SECRET" : "CA", "ACCEPTED BY", .. issued, "NOT ACCEPTED BY"],
         ];
         foreach (CredentialUse c in credentials)
         {

@@ -9,18 +9,18 @@ namespace Paxtor.Cli.Commands;
 internal static class TokensCommand
 {
     private const string Description = """
-        Shows how far fencing tokens have come, or raises them.
+        Shows the highest fencing token, or raises future tokens.
 
-        Raise the tokens when you move from one engine to the other, because no token may be given twice.
-        docs/engines.md describes the move.
+        Raise the tokens when you migrate from one engine to the other, so that no token is issued twice.
+        docs/engines.md describes the migration.
         """;
 
     private const string ShowDescription = """
-        Shows the greatest fencing token that can have been given so far.
+        Shows the highest fencing token that may have been issued so far.
 
-        It is the sum of the token base and the revision of the store. Every later token is greater.
+        It is the sum of the token base and the store's revision. Every later token is greater.
 
-        Exit codes: 0 shown; 64 wrong usage; 69 no quorum; 78 wrong configuration.
+        Exit codes: 0 shown; 64 usage error; 69 no quorum; 78 invalid configuration.
 
         Examples:
           paxtor tokens show --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
@@ -28,13 +28,13 @@ internal static class TokensCommand
         """;
 
     private const string RaiseDescription = """
-        Makes every fencing token from now on greater than a number.
+        Ensures that all future fencing tokens are greater than a given number.
 
-        If the tokens are greater already, nothing changes. Otherwise all sessions of the cluster end: the nodes lose
-        their locks and names, and are notified. You can repeat the command.
+        If they already are, nothing changes. Otherwise all sessions in the cluster are revoked: the nodes lose their
+        locks and actors, and are notified. The command is idempotent.
 
-        Exit codes: 0 tokens are greater than the number; 64 wrong usage; 69 no quorum, or it was lost meanwhile; 77
-        only an operator may do this; 78 wrong configuration.
+        Exit codes: 0 tokens are greater than the number; 64 usage error; 69 no quorum, or it was lost during the
+        change; 77 the operator role is required; 78 invalid configuration.
 
         Examples:
           paxtor tokens raise --above 73215 \
@@ -69,7 +69,7 @@ internal static class TokensCommand
         Option<bool> json = Output.JsonOption();
         Option<long> above = new("--above")
         {
-            Description = "The greatest token of the other engine, from 'paxtor tokens show' there.",
+            Description = "The highest token of the other engine, as printed by 'paxtor tokens show' for it.",
             HelpName = "token",
             Required = true,
         };
@@ -82,7 +82,7 @@ internal static class TokensCommand
                     || value is < 0 or > TokenState.MaxAbove
                 )
             )
-                result.AddError($"--above is '{text}'; it takes a token, from 0 to {TokenState.MaxAbove}.");
+                result.AddError($"--above is '{text}'; expected a token from 0 to {TokenState.MaxAbove}.");
         });
         Command command = new("raise", RaiseDescription) { above, json };
         ClientAction.Set(command, async (node, parsed, _) =>

@@ -20,9 +20,9 @@ internal static class Unreadable
 
     public static string Describe(StoreKey key, string reason)
     {
-        const string Newer = "If a newer version of Paxtor wrote it, use the command of that version.";
+        const string Newer = "If a newer version of Paxtor wrote it, use that version of the paxtor command.";
         const string Foreign =
-            "If another program wrote it, let that program remove the key, and give it another prefix.";
+            "If another program wrote it, remove the key with that program, and give the program a different prefix.";
         (string what, string remedy) =
             StateAddress.Read(key) is { } state
                 ? (
@@ -35,14 +35,14 @@ internal static class Unreadable
             : NameKeys.Read(key) switch
             {
                 (NameKeyKind.Spec, var name) => (
-                    $"the permanent name {name}",
+                    $"the permanent actor {name}",
                     $"{Newer} To remove it: paxtor names remove {KeyArgument.Exactly(name)}"
                 ),
                 (NameKeyKind.TemporaryClaim or NameKeyKind.PermanentClaim, var name) => (
-                    $"the owner of the name {name} ({key})",
+                    $"the ownership record of the actor {name} ({key})",
                     $"{Newer} {Foreign}"
                 ),
-                _ => ($"the store's key {key}", Foreign),
+                _ => ($"the store key {key}", Foreign),
             };
         return $"{what} cannot be read: {reason.TrimEnd('.')}. {remedy}";
     }

@@ -31,7 +31,7 @@ internal static class Variables
             null => null,
             "true" or "1" or "yes" or "on" => true,
             "false" or "0" or "no" or "off" => false,
-            var text => throw new PaxtorConfigurationException($"{name} is '{text}': true or false is expected."),
+            var text => throw new PaxtorConfigurationException($"{name} is '{text}'; expected true or false."),
         };
 
     /// <summary>Returns a required path without its padding: a script with Windows line endings appends a CR.</summary>

@@ -29,7 +29,9 @@ internal static partial class AspNetCore
         string host = Path.Combine(root, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
         if (!File.Exists(host) || !Directory.Exists(Path.Combine(root, "shared", Framework)))
             throw new PaxtorConfigurationException(
-                $"The dashboard needs ASP.NET Core {Environment.Version.Major}, which {root} does not have. Install the package aspnetcore-runtime-{Environment.Version.Major}.0, or see https://dotnet.microsoft.com/download."
+                $"The dashboard requires ASP.NET Core {Environment.Version.Major}, which is not installed in {root}. "
+                    + $"Install the package aspnetcore-runtime-{Environment.Version.Major}.0, or see "
+                    + "https://dotnet.microsoft.com/download."
             );
         string[] arguments =
         [

@@ -108,7 +108,7 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
         catch (Exception e) when (e is Win32Exception or AggregateException)
         {
             Console.Error.WriteLine(
-                $"paxtor: the lock is lost, and the command or a child of it cannot be killed: {e.Message}"
+                $"paxtor: the lock was lost, but the command or one of its children cannot be killed: {e.Message}"
             );
         }
     }

@@ -37,7 +37,8 @@ internal sealed class HealthServer : IDisposable
         string text = endpoint.StartsWith("*:", StringComparison.Ordinal) ? all + endpoint[1..] : endpoint;
         if (!IPEndPoint.TryParse(text, out IPEndPoint? address) || address.Port == 0)
             throw new PaxtorConfigurationException(
-                $"--health is '{endpoint}': 'address:port' is expected, such as 127.0.0.1:4701, or *:4701 for all addresses."
+                $"--health is '{endpoint}'; expected 'address:port', such as 127.0.0.1:4701, "
+                    + "or *:4701 for all addresses."
             );
         Socket opened = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -117,7 +118,7 @@ internal sealed class HealthServer : IDisposable
             "/ready" => ready,
             _ => null,
         };
-        (string status, string text) = ("404 Not Found", "There are /live and /ready.");
+        (string status, string text) = ("404 Not Found", "Not found. Use /live or /ready.");
         if (check is not null)
         {
             HealthCheckContext context = new()

@@ -118,7 +118,7 @@ public sealed class BackupCommandTests : IDisposable
             ["restore", backup, "--quorum", cluster.Quorum, "--to", to, .. more]
         );
         Assert.Equal(0, code);
-        Assert.Matches(isAhead ? "an earlier restore may have given greater tokens" : "^$", errors);
+        Assert.Matches(isAhead ? "an earlier restore may have issued greater tokens" : "^$", errors);
         for (int i = 0; i < Cluster.Voters; i++)
         {
             Assert.Contains(

@@ -27,7 +27,7 @@ public sealed class CommandTests
     [Theory]
     [InlineData("", 69, "within 5 s")]
     [InlineData("1", 69, "within 1 s")]
-    [InlineData("61", 78, "PAXTOR_REQUEST_TIMEOUT is '61'; it takes whole seconds, from 1 to 60")]
+    [InlineData("61", 78, "PAXTOR_REQUEST_TIMEOUT is '61'; expected a whole number of seconds from 1 to 60")]
     [InlineData("5s", 78, "PAXTOR_REQUEST_TIMEOUT is '5s'")]
     public async Task RequestTimeout_ComesFromTheEnvironment(string seconds, int expected, string said)
     {
@@ -124,7 +124,7 @@ public sealed class CommandTests
         {
             line = await demo.LineAsync();
             output.AppendLine(line);
-        } while (!line.StartsWith("The cluster goes on", StringComparison.Ordinal));
+        } while (!line.StartsWith("The cluster is still running", StringComparison.Ordinal));
         AssertProven(output.ToString());
 
         Uri address = new(line.Split(' ').Single(static w => w.StartsWith("http:", StringComparison.Ordinal)));
@@ -143,9 +143,9 @@ public sealed class CommandTests
     private static void AssertProven(string output)
     {
         Assert.Contains("the count in the file is exact", output, StringComparison.Ordinal);
-        Assert.Contains("never two of the named process at once", output, StringComparison.Ordinal);
-        Assert.Matches("both came back on another host than host[123]", output);
-        Assert.Matches("neither waited until the session of host[123] had expired", output);
+        Assert.Contains("the actor never had two activations at once", output, StringComparison.Ordinal);
+        Assert.Matches("both failed over from host[123] to another host", output);
+        Assert.Matches("neither had to wait for the session of host[123] to expire", output);
         Assert.DoesNotContain("FAILED", output, StringComparison.Ordinal);
     }
 

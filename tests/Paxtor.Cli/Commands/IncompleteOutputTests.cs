@@ -61,7 +61,7 @@ public sealed class IncompleteOutputTests : IAsyncLifetime
             65,
             $$"""{ {{Good}}; printf '{"key":"2","state":"'; head -c 150M /dev/zero | tr '\0' x; } | """
                 + "DOTNET_GCHeapHardLimit=0x4000000 paxtor state import",
-            "nothing is imported: line 2 is too long"
+            "nothing was imported: line 2 is too long"
         );
         await cluster.ExpectAsync(65, """paxtor state set 1 $'"Zo\xeb"'""", "Windows-1252");
         Assert.Empty(await cluster.Node.Admin.States.ListAsync().ToListAsync());

@@ -34,7 +34,7 @@ public sealed class InspectCommandTests
         (code, output, _) = await RunAsync("status", quorum, "--timeout", "10");
         Assert.Equal(0, code);
         Assert.Contains("quorum of 2 of 3 voters; 0 more may fail", output, StringComparison.Ordinal);
-        Assert.Contains("not reached", output, StringComparison.Ordinal);
+        Assert.Contains("unreachable", output, StringComparison.Ordinal);
 
         await quorum.KillAsync((gone + 1) % Cluster.Voters);
         (code, output, _) = await RunAsync("status", quorum, "--timeout", "10");
@@ -51,7 +51,7 @@ public sealed class InspectCommandTests
         await using LocalQuorum quorum = await LocalQuorum.StartAsync();
         await using PaxtorNode first = await PaxtorNode.StartAsync(quorum.ClientOptions("first"));
         await using PaxtorNode second = await PaxtorNode.StartAsync(quorum.ClientOptions("second"));
-        Assert.Equal("No lock is held.", await ReadAsync(quorum));
+        Assert.Equal("No locks are held.", await ReadAsync(quorum));
         await using LockHandle held = await first.Locks.AcquireAsync("report", Wait.Limit);
         await using LockHandle order = await second.Locks.AcquireAsync(("order", 42), Wait.Limit);
         Task<LockHandle> waiting = second.Locks.AcquireAsync("report", Wait.Limit);
@@ -78,7 +78,7 @@ public sealed class InspectCommandTests
 
         output = await ReadAsync(quorum, "report");
         string[] lines = output.Split('\n');
-        Assert.Contains("holds", lines[1], StringComparison.Ordinal);
+        Assert.Contains("owner", lines[1], StringComparison.Ordinal);
         Assert.Contains("first@127.0.0.1", lines[1], StringComparison.Ordinal);
         Assert.Contains("second@127.0.0.1", lines[2], StringComparison.Ordinal);
         output = await ReadAsync(quorum, "--value", "(\"order\", 42)");
@@ -134,7 +134,7 @@ public sealed class InspectCommandTests
         IReadOnlyList<LockQueueEntry> queue = await Queues.UntilAwaitedAsync(first.Locks, "report");
         (int code, string output, string errors) = await ReleaseAsync("report", "--token", $"{queue[1].Token}");
         Assert.Equal(
-            (0, "", $"Removed: {queue[1].Pid} does not wait for \"report\" any more."),
+            (0, "", $"Removed: {queue[1].Pid} is no longer waiting for \"report\"."),
             (code, errors, output)
         );
         await Assert.ThrowsAsync<LockLostException>(() => waits.WaitAsync(Wait.Limit));
@@ -147,7 +147,7 @@ public sealed class InspectCommandTests
 
         (code, _, errors) = await ReleaseAsync("free");
         Assert.Equal(66, code);
-        Assert.Contains("no process holds \"free\"", errors, StringComparison.Ordinal);
+        Assert.Contains("\"free\" is not held", errors, StringComparison.Ordinal);
 
         async Task<(int Code, string Output, string Errors)> ReleaseAsync(params string[] arguments)
         {

@@ -121,9 +121,9 @@ public sealed class KeySearchTests : IAsyncLifetime
     {
         await SaveAsync("(\"cart\", 7)");
         await cluster.ExpectAsync(0, "paxtor state set cart 42 '[1]'", "using (\"cart\", 42)");
-        await cluster.ExpectAsync(66, "paxtor state delete cart 42", "Write --value '(\"cart\", 42)'");
+        await cluster.ExpectAsync(66, "paxtor state delete cart 42", "Use --value '(\"cart\", 42)'");
         await cluster.ExpectAsync(0, "paxtor state set --value '(\"cart\", \"7\")' '[2]'", "is a new key");
-        await cluster.ExpectAsync(64, "paxtor state set cart 43 '[3]'", "nothing is stored");
+        await cluster.ExpectAsync(64, "paxtor state set cart 43 '[3]'", "nothing was stored");
         Assert.Equal(
             ["(\"cart\", 7)", "(\"cart\", 42)", "(\"cart\", \"7\")"],
             (await cluster.Node.Admin.States.ListAsync().ToListAsync()).Select(static s => s.Address.Key.ToString())
@@ -135,7 +135,7 @@ public sealed class KeySearchTests : IAsyncLifetime
     public async Task Locks_OfAText_NameTheHeldNumber_AndLeaveItAlone()
     {
         await using LockHandle held = await cluster.Node.Locks.AcquireAsync(42);
-        await cluster.ExpectAsync(66, "paxtor locks release 42", "Write --value '42'");
+        await cluster.ExpectAsync(66, "paxtor locks release 42", "Use --value '42'");
         using TempFolder folder = new();
         string awaitsWarning = $"until grep -q \"owner of 42\" {folder["errors"]}; do sleep 0.1; done";
         await cluster.ExpectAsync(

@@ -13,8 +13,8 @@ public sealed class LocksViewTests
         LockQueueEntry held = Entry(1, isHolder: true);
         Assert.Equal(
             [
-                ["KEY", "PLACE", "PID", "TOKEN", "SINCE"],
-                ["\"a\"", "holds", "<n@h#1.1>", "1", "1.0s"],
+                ["KEY", "STATUS", "PID", "TOKEN", "SINCE"],
+                ["\"a\"", "owner", "<n@h#1.1>", "1", "1.0s"],
             ],
             new LocksView([new LockQueue("a", [held])], Now).Table()
         );
@@ -42,11 +42,11 @@ public sealed class LocksViewTests
         );
         Assert.Equal(
             [
-                "PLACE MODE",
-                "holds, 1 of 2 semaphore of 2",
-                "holds, 2 of 2 semaphore of 2",
-                "waits, 1. semaphore of 2",
-                "waits, 2. shared",
+                "STATUS MODE",
+                "owner, 1 of 2 semaphore of 2",
+                "owner, 2 of 2 semaphore of 2",
+                "waiter 1 semaphore of 2",
+                "waiter 2 shared",
             ],
             new LocksView([queue], Now).Table().Select(static row => $"{row[1]} {row[2]}")
         );
@@ -74,7 +74,7 @@ public sealed class LocksViewTests
             """,
             new LocksView(locks, Now).Graph()
         );
-        Assert.Equal("No request waits for a lock.\n", new LocksView(locks[..1], Now).Graph());
+        Assert.Equal("No requests are waiting for a lock.\n", new LocksView(locks[..1], Now).Graph());
     }
 
     [Fact]
@@ -97,13 +97,13 @@ public sealed class LocksViewTests
               <n@h#1.1> holds "stock" (1.0s)
                 and waits for "orders" (1.0s) in Shop.Billing.Send
               Acquire these locks in the same order everywhere, or together with AcquireAllAsync.
-              It ends when one of the requests is cancelled or has a timeout, or with: paxtor locks release
+              It lasts until a request is cancelled or times out. To break it: paxtor locks release
 
             DEADLOCK: a caller waits for itself.
               <n@h#1.6> holds "own" (1.0s)
                 and waits for "own" (1.0s)
               Each call of ILocks is a new owner. For nested use, ask one LockOwner (CreateOwner) for all.
-              It ends when one of the requests is cancelled or has a timeout, or with: paxtor locks release
+              It lasts until a request is cancelled or times out. To break it: paxtor locks release
 
             "orders" held by <n@h#1.3> (1.0s)
               <n@h#1.2> waits (1.0s) in Shop.Billing.Send, in or behind a deadlock

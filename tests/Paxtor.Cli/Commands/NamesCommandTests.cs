@@ -16,7 +16,7 @@ public sealed class NamesCommandTests
         options.Processes.Add<Idler>().Add<Beater>().AddClient<INamed>("idler");
         await using PaxtorNode host = await PaxtorNode.StartAsync(options);
         await (await host.Locks.AcquireAsync("formed", Wait.Limit)).DisposeAsync();
-        Assert.Equal("There is no name.", await OutputAsync("names", quorum));
+        Assert.Equal("No actors found.", await OutputAsync("names", quorum));
         Assert.Equal("[]", await OutputAsync("names", quorum, "--json"));
         Pid cart = await host
             .Names.Temporary.WhereIsAsync(("cart", 7), ProcessSpec.For<Idler>())
@@ -76,12 +76,12 @@ public sealed class NamesCommandTests
         )!.Value;
         Assert.Equal(ada.ToString(), await OutputAsync("whereis", quorum, "idler", "ada"));
         await Task.WhenAll(
-            RefusedAsync(66, "no process has the name \"nobody\"", "whereis", quorum, "nobody"),
+            RefusedAsync(66, "the actor \"nobody\" is not running", "whereis", quorum, "nobody"),
             RefusedAsync(64, "--value", "whereis", quorum, "--value", "(1,"),
-            RefusedAsync(64, "Give a key", "whereis", quorum),
-            RefusedAsync(66, "no permanent name \"nobody\"", ["names", "remove"], quorum, "nobody"),
+            RefusedAsync(64, "Specify a key", "whereis", quorum),
+            RefusedAsync(66, "no permanent actor \"nobody\"", ["names", "remove"], quorum, "nobody"),
             RefusedAsync(66, "temporary", ["names", "remove"], quorum, "--value", "(\"cart\", 7)"),
-            RefusedAsync(64, "Give a key", ["names", "remove"], quorum)
+            RefusedAsync(64, "Specify a key", ["names", "remove"], quorum)
         );
         Assert.Equal("", await OutputAsync(["names", "remove"], quorum, "report"));
         Assert.False(await host.Processes.IsAliveAsync(report));
@@ -136,12 +136,12 @@ public sealed class NamesCommandTests
         }
 
         Assert.StartsWith(
-            $"{onFirst} names have moved. host0 takes no new ones",
+            $"Actors moved: {onFirst}. host0 accepts no new actors",
             await OutputAsync(["names", "move"], quorum, "host0")
         );
         List<NameInfo> names = await second.Names.ListAsync().ToListAsync();
         Assert.DoesNotContain(names, n => n.Pid?.Node == first.Name);
-        Assert.Equal("host0 takes names again.", await OutputAsync(["names", "take"], quorum, "host0"));
+        Assert.Equal("host0 accepts actors again.", await OutputAsync(["names", "take"], quorum, "host0"));
         int key = 100;
         await Wait.ForAsync(
             async () => await first.Names.Temporary.WhereIsAsync(key++, ProcessSpec.For<Idler>()),

@@ -17,7 +17,7 @@ public sealed class QuorumCommandTests
         await cluster.UntilHealthyAsync();
         (int code, string output, string errors) = await RunAsync("quorum", "--quorum", cluster.Quorum);
         Assert.Equal((0, string.Empty), (code, errors));
-        Assert.StartsWith("3 voters: 1 more may fail", output, StringComparison.Ordinal);
+        Assert.StartsWith("3 voters: 1 more can fail", output, StringComparison.Ordinal);
 
         (code, _, errors) = await RunAsync("quorum", "replace", "n2", "--quorum", cluster.Quorum);
         Assert.Equal(78, code);
@@ -40,17 +40,21 @@ public sealed class QuorumCommandTests
 
         (code, output, errors) = await RunAsync(["quorum", "replace", "n2", .. here]);
         Assert.True(code == 0, errors);
-        Assert.Contains("n2@127.0.0.1 votes.", errors, StringComparison.Ordinal);
-        Assert.Contains("n2@127.0.0.1, with its old data directory, votes no more.", errors, StringComparison.Ordinal);
-        Assert.StartsWith("3 voters: 1 more may fail", output, StringComparison.Ordinal);
+        Assert.Contains("n2@127.0.0.1 is now a voter.", errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "n2@127.0.0.1, with its old data directory, is no longer a voter.",
+            errors,
+            StringComparison.Ordinal
+        );
+        Assert.StartsWith("3 voters: 1 more can fail", output, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Describe_WarnsOfWhatWeakensTheQuorum()
     {
-        Assert.DoesNotContain("stops the cluster", QuorumCommand.Describe(Three), StringComparison.Ordinal);
+        Assert.DoesNotContain("cluster unavailable", QuorumCommand.Describe(Three), StringComparison.Ordinal);
         Assert.Contains(
-            "The next failure stops the cluster. Start n4@h and n5@h",
+            "One more failure will make the cluster unavailable. Start n4@h and n5@h",
             QuorumCommand.Describe(
                 Status(
                     [Voter(1, leads: true), Voter(2), Voter(3), Voter(4, silent: 90), Voter(5, silent: 90)],
@@ -60,7 +64,7 @@ public sealed class QuorumCommandTests
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "n3@h is back with an empty data directory. Let it vote again: paxtor quorum replace n3@h",
+            "n3@h is back with an empty data directory. To readmit it: paxtor quorum replace n3@h",
             QuorumCommand.Describe(
                 Status([Voter(1, leads: true), Voter(2), Voter(3, silent: 90)], spare: 0) with
                 {
@@ -70,7 +74,7 @@ public sealed class QuorumCommandTests
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "2 voters bear no more failures than 1",
+            "2 voters tolerate no more failures than 1",
             QuorumCommand.Describe(Status([Voter(1, leads: true), Voter(2)], spare: 0)),
             StringComparison.Ordinal
         );
@@ -96,12 +100,12 @@ public sealed class QuorumCommandTests
         steps.Report(Status([Voter(2, leads: true), Voter(3), Voter(4)], spare: 1));
         Assert.Equal(
             """
-            n4@h gets a copy of the data.
-            Waits for n4@h, which gets a copy of the data.
-            No quorum now; the change goes on when there is one.
-            n4@h votes.
-            n2@h leads.
-            n1@h votes no more.
+            n4@h is receiving a copy of the data.
+            Waiting for n4@h, which gets a copy of the data.
+            No quorum; the change will resume when there is one.
+            n4@h is now a voter.
+            n2@h is now the leader.
+            n1@h is no longer a voter.
 
             """,
             output.ToString()
@@ -116,7 +120,7 @@ public sealed class QuorumCommandTests
         Assert.Null(steps.AdviseRemoved());
         steps.Report(Status([Voter(3, leads: true), Voter(4) with { Endpoint = "10.1.0.4:4" }], spare: 0));
         string? advice = steps.AdviseRemoved();
-        Assert.StartsWith("Before n1@h, n2@h may start again", advice, StringComparison.Ordinal);
+        Assert.StartsWith("Before restarting n1@h, n2@h, apply", advice, StringComparison.Ordinal);
         Assert.Contains("Paxtor:Found=false", advice, StringComparison.Ordinal);
         Assert.Contains("Paxtor:Quorum=n3@h:3,n4@h=10.1.0.4:4 ", advice, StringComparison.Ordinal);
     }

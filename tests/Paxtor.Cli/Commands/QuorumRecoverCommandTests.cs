@@ -17,7 +17,7 @@ public sealed class QuorumRecoverCommandTests
             await cluster.KillAsync(i);
 
         Assert.Contains(
-            "Its log ends with term ",
+            "Last log entry: term ",
             await GoesWellAsync("--data", data, "--show"),
             StringComparison.Ordinal
         );

@@ -96,8 +96,8 @@ public sealed class SecretCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData(64, "belong together", "--role", "viewer")]
-    [InlineData(64, "belong together", "--from", "paxtor.secret")]
+    [InlineData(64, "must be used together", "--role", "viewer")]
+    [InlineData(64, "must be used together", "--from", "paxtor.secret")]
     [InlineData(64, "'operator'", "--role", "king", "--from", "paxtor.secret")]
     [InlineData(64, "is empty", "--role", "member", "--from", "paxtor.secret", "--key-prefix", "")]
     [InlineData(64, "--role member", "--role", "viewer", "--from", "paxtor.secret", "--key-prefix", "a")]

@@ -19,7 +19,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     [Fact]
     public async Task State_IsShownAndChanged_WhileNoProcessHasIt()
     {
-        Assert.Equal("There is no state.", await OutputAsync([]));
+        Assert.Equal("No states found.", await OutputAsync([]));
         Assert.Equal("[]", await OutputAsync(["--json"]));
         IJar jar = node.Names.Get<IJar>("ada");
         Assert.Equal(5, await jar.AddAsync(5));
@@ -43,8 +43,8 @@ public sealed class StateCommandTests : IAsyncLifetime
         Assert.StartsWith($"{Ada}  jar.v1  0        28     2 ", table[1], StringComparison.Ordinal);
         Assert.Equal("{\n  \"Coins\": 7,\n  \"Owner\": \"nobody\"\n}", await OutputAsync(["show", "jar.v1", "ada"]));
 
-        await RefusedAsync(75, $"has a process on {node.Name}", "set", "jar.v1", "ada", "{}");
-        await RefusedAsync(75, $"has a process on {node.Name}", "delete", "--value", Ada);
+        await RefusedAsync(75, $"is running on {node.Name}", "set", "jar.v1", "ada", "{}");
+        await RefusedAsync(75, $"is running on {node.Name}", "delete", "--value", Ada);
         await EndAsync(node, "ada");
         Assert.Equal("", await OutputAsync(["set", "jar.v1", "ada", "{ \"Coins\": 70, \"Owner\": \"Ada\" }"]));
         Assert.Equal(71, await jar.AddAsync(1));
@@ -65,20 +65,20 @@ public sealed class StateCommandTests : IAsyncLifetime
     public async Task WrongUse_GetsAnErrorThatHelps()
     {
         await Task.WhenAll(
-            RefusedAsync(66, "(\"jar.v1\", \"eve\") has no state. See which there are", "show", "jar.v1", "eve"),
+            RefusedAsync(66, "(\"jar.v1\", \"eve\") has no state. To list the states", "show", "jar.v1", "eve"),
             RefusedAsync(66, "has no state", "delete", "jar.v1", "eve"),
             RefusedAsync(66, "\"jar.v1\" has no state", "show", "--singleton", "jar.v1"),
-            RefusedAsync(64, "Give a key", "show"),
-            RefusedAsync(64, "Give the key, and then JSON", "set"),
-            RefusedAsync(64, "Then give JSON", "set", "jar.v1"),
-            RefusedAsync(64, "'eve', is not the JSON of a state", "set", "jar.v1", "eve"),
+            RefusedAsync(64, "Specify a key", "show"),
+            RefusedAsync(64, "Specify the key, followed by JSON", "set"),
+            RefusedAsync(64, "Then specify JSON", "set", "jar.v1"),
+            RefusedAsync(64, "'eve', is not a valid JSON state", "set", "jar.v1", "eve"),
             RefusedAsync(64, "To delete it: paxtor state delete", "set", "jar.v1", "eve", "null")
         );
         string tooLarge = $"\"{new string('x', 1 << 20)}\"";
         (int code, _, string errors) = await RunAsync(["set", "jar.v1", "eve", "-"], tooLarge, port);
         Assert.Equal(65, code);
         Assert.Contains("The state of (\"jar.v1\", \"eve\") is unchanged: ", errors, StringComparison.Ordinal);
-        Assert.Equal("There is no state.", await OutputAsync([]));
+        Assert.Equal("No states found.", await OutputAsync([]));
     }
 
     [Fact]
@@ -124,8 +124,8 @@ public sealed class StateCommandTests : IAsyncLifetime
 
         (int code, string output, string errors) = await RunAsync(["import"], $"{lines}\n{{\"kay\":1}}\n", otherPort);
         Assert.Equal((65, "Imported: 1. Not imported: 2, see the messages."), (code, output.Trim()));
-        Assert.Contains("(\"jar.v1\", 42) has a process on", errors, StringComparison.Ordinal);
-        Assert.Contains("line 3 is not imported: ", errors, StringComparison.Ordinal);
+        Assert.Contains("(\"jar.v1\", 42) is running on", errors, StringComparison.Ordinal);
+        Assert.Contains("line 3 was not imported: ", errors, StringComparison.Ordinal);
         await EndAsync(other, 42);
         const string NoName = """{"key":"1","reminders":[{"due":"2026-12-24T07:00:00Z","schedule":"GOgH"}]}""";
         (code, _, errors) = await RunAsync(
@@ -139,7 +139,7 @@ public sealed class StateCommandTests : IAsyncLifetime
 
         (code, _, errors) = await RunAsync(["import"], lines, otherPort);
         Assert.Equal(65, code);
-        Assert.Contains("has another state. Give --replace", errors, StringComparison.Ordinal);
+        Assert.Contains("has a different state. Pass --replace", errors, StringComparison.Ordinal);
         Assert.Equal("Imported: 2.", await OutputAsync(["import", "--replace"], lines, otherPort));
         Assert.Equal(7, await jar.AddAsync(1));
     }
@@ -152,7 +152,7 @@ public sealed class StateCommandTests : IAsyncLifetime
         IJar jar = other.Names.Get<IJar>("ada");
         await jar.AddAsync(5);
         await jar.PlanAsync();
-        Assert.Contains("  elsewhere  ", await OutputAsync([], of: otherPort), StringComparison.Ordinal);
+        Assert.Contains("  external  ", await OutputAsync([], of: otherPort), StringComparison.Ordinal);
         await EndAsync(other, "ada");
         foreach (string command in (string[])["show", "delete"])
         {

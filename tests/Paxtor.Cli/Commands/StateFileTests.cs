@@ -94,8 +94,8 @@ public sealed class StateFileTests
     [Theory]
     [InlineData($"{Second}\r\n\r\n{{\"key\":\"3\",\"state\":\"Zoë\"}}", "line 3 is not valid UTF-8", "Windows-1252")]
     [InlineData("\u00ff\u00fe{\0\n\0\0\u00d8}\0", "line 2 is not valid UTF-16", "Save it as UTF-8")]
-    [InlineData("\u001f\u008b\b\0\0", "line 1 has binary data", "Unpack")]
-    [InlineData($"[{Second},\n", "line 2", "cut off")]
+    [InlineData("\u001f\u008b\b\0\0", "line 1 has binary data", "Decompress")]
+    [InlineData($"[{Second},\n", "line 2", "truncated")]
     [InlineData($"{Second}\n{{\"key\":\"3\",\n\"state\":{{'a':1}}}}", "line 3 is not valid JSON", "begins on line 2")]
     [InlineData($"{Second}\n{{\"key\":", "line 2 is not valid JSON", "near '{\"key\":'")]
     public void WrongFile_IsRefused_WithLineAndRemedy(string bytes, string problem, string remedy)

@@ -12,15 +12,14 @@ internal sealed class KeyArgument(string? last = null)
 {
     private readonly Argument<string[]> texts = new("key")
     {
-        Description =
-            "The key. For a process that is called by class and key, give both: cart.v1 ada."
+        Description = "The key. For an actor that is addressed by class and key, give both: cart.v1 ada."
             + (last is null ? "" : $" Then {last}."),
         HelpName = last is null ? "KEY" : $"KEY {last}",
         Arity = ArgumentArity.ZeroOrMore,
     };
     private readonly Option<string?> value = new("--value")
     {
-        Description = "Exactly this key, as it is shown: 42, \"42\", (\"order\", 42), guid(…).",
+        Description = "The exact key, written as Paxtor displays it: 42, \"42\", (\"order\", 42), guid(…).",
         HelpName = "key",
     };
 
@@ -32,10 +31,11 @@ internal sealed class KeyArgument(string? last = null)
         {
             int words = parsed.GetValue(texts)?.Length ?? 0;
             if (last is not null && words == 0)
-                parsed.AddError($"Give the key, and then {last}.");
+                parsed.AddError($"Specify the key, followed by {last}.");
             else if (words > (last is null ? 0 : 1) == parsed.GetValue(value) is not null)
                 parsed.AddError(
-                    $"Give a key: KEY, or --value with the key as it is shown.{(last is null ? "" : $" Then give {last}.")}"
+                    "Specify a key: KEY, or --value with the key as displayed."
+                        + (last is null ? "" : $" Then specify {last}.")
                 );
         });
     }
@@ -67,7 +67,7 @@ internal sealed class KeyArgument(string? last = null)
         }
         catch (FormatException e)
         {
-            Output.Warn($"--value: {e.Message} A text is in quotation marks: --value '\"orders\"'.");
+            Output.Warn($"--value: {e.Message} A string needs quotation marks: --value '\"orders\"'.");
         }
         catch (ArgumentException e)
         {

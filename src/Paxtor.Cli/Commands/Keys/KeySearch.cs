@@ -54,7 +54,7 @@ internal sealed class KeySearch
         else if (!given.IsExact && await TwinAsync(keys, scope, given.Key).ConfigureAwait(false) is { } twin)
             (search.HasSimilar, search.keyHint) = (
                 true,
-                $" There is also {twin}. For that key, write {KeyArgument.Exactly(twin)}"
+                $" {twin} also exists. For that key, use {KeyArgument.Exactly(twin)}"
             );
         return search;
     }
@@ -74,8 +74,8 @@ internal sealed class KeySearch
     {
         if (Converted is { } other)
             Output.Warn(
-                $"using {other}, because the other keys have that type. For the text, "
-                    + $"write {KeyArgument.Exactly(Given)}"
+                $"using {other}, because the other keys have that type. "
+                    + $"For the string key, use {KeyArgument.Exactly(Given)}"
             );
         else if (Exists && Hint.Length > 0)
             Output.Warn($"using {Given}.{Hint}");
@@ -94,7 +94,7 @@ internal sealed class KeySearch
     private static string Ask(IEnumerable<LockKey> keys)
     {
         LockKey[] named = [.. keys.Distinct().Take(MaxNamed)];
-        return $" Did you mean {string.Join(" or ", named)}? Write "
+        return $" Did you mean {string.Join(" or ", named)}? Use "
             + $"{string.Join(" or ", named.Select(KeyArgument.Exactly))}";
     }
 
@@ -141,10 +141,10 @@ internal sealed class KeySearch
         if (Hint.Length == 0 && types.Length > 0 && !isUsualType && className is not null)
             (IsDoubtful, classHint) = (
                 true,
-                $" The keys of {className} look like {types[0]}. Give such a key with --value."
+                $" The keys of {className} look like {types[0]}. Specify such a key with --value."
             );
         else if (Hint.Length == 0 && types.Length == 0 && !isExact && typed != Given)
-            keyHint = $" Its words are texts. If you mean {typed}, write {KeyArgument.Exactly(typed)}";
+            keyHint = $" Arguments are read as strings. If you mean {typed}, use {KeyArgument.Exactly(typed)}";
 
         Task<List<LockKey>> SampleAsync(byte[] start) => keys.SampleAsync(scope, start, cancellationToken);
     }

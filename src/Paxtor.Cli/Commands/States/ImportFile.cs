@@ -42,8 +42,8 @@ internal sealed class ImportFile : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new InputException(
-                $"the input cannot be read, or kept in {Path.GetTempPath()}: {e.Message.TrimEnd('.')}. "
-                    + "TMPDIR names the directory for a large input."
+                $"the input cannot be read, or buffered in {Path.GetTempPath()}: {e.Message.TrimEnd('.')}. Set "
+                    + "TMPDIR to choose the directory that buffers large inputs."
             );
         }
     }
@@ -87,7 +87,7 @@ internal sealed class ImportFile : IDisposable
     {
         if (records.Position + record.Length > MaxBytes)
             throw new InputException(
-                $"the records up to line {line} take more than {MaxBytes >> 30} GiB. Split the file."
+                $"the records up to line {line} exceed {MaxBytes >> 30} GiB. Split the file."
             );
         if (records is MemoryStream memory && memory.Length + record.Length > MemoryBytes)
         {

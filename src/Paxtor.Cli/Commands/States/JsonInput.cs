@@ -46,7 +46,7 @@ internal sealed class JsonInput(Stream stream, bool isList)
         Line = nextLine;
         if (Rest.IsEmpty)
             return isInArray
-                ? throw Malformed(Line, "the array has no closing ']', so the file may be cut off")
+                ? throw Malformed(Line, "the array has no closing ']', so the file may be truncated")
                 : default;
         int length;
         while ((length = Measure()) == 0)
@@ -102,7 +102,7 @@ internal sealed class JsonInput(Stream stream, bool isList)
         try
         {
             return reader.Read() && reader.TrySkip() ? (int)reader.BytesConsumed
-                : isOver ? throw Malformed(Line, "the value has no end")
+                : isOver ? throw Malformed(Line, "the value is incomplete")
                 : 0;
         }
         catch (JsonException e)

@@ -12,10 +12,10 @@ namespace Paxtor.Cli.Commands;
 internal static class SingleStateCommands
 {
     private const string ShowDescription = """
-        Prints the state of a name as JSON, or with --raw, its bytes as they are stored.
+        Prints an actor's state as JSON, or its stored bytes with --raw.
 
-        Exit codes: 0 shown; 64 wrong usage; 65 the state is not JSON, or its record cannot be read; 66 there is no such
-        state; 69 no quorum; 78 wrong configuration.
+        Exit codes: 0 shown; 64 usage error; 65 the state is not JSON, or its record is unreadable; 66 no such state;
+        69 no quorum; 78 invalid configuration.
 
         Examples:
           paxtor state show cart.v1 ada
@@ -24,19 +24,18 @@ internal static class SingleStateCommands
         """;
 
     private const string SetDescription = """
-        Replaces the state of a name that has no process.
+        Replaces the state of an actor that is not running.
 
-        The last word is the new state as JSON, or - for the standard input. It is not checked against the
-        class: a property that the class does not have makes the next start fail, and one that is missing gets its
-        default value. Reminders stay. A process that runs would not see the change, so the command refuses it, unless
-        you give --stop.
+        The last argument is the new state as JSON, or - for standard input. It is not validated against the class: an
+        unknown property makes the next activation fail, and a missing one gets its default value. Reminders are kept. A
+        running actor would not see the change, so the command fails unless you pass --stop.
 
-        A new key gets the type of the other keys of its class, so 42 is a number where they are numbers. If the type is
-        ambiguous, or a similar key exists, give the key with --value.
+        A new key takes the type of the other keys of its class, so 42 is a number if they are numbers. If the type is
+        ambiguous, or a similar key exists, specify the key with --value.
 
-        Exit codes: 0 replaced; 64 wrong usage, or an ambiguous key; 65 the state is refused, for example because it is
-        too large or not Unicode; 69 no quorum; 75 a process has the name; 77 not allowed for this credential; 78 wrong
-        configuration.
+        Exit codes: 0 replaced; 64 usage error, or an ambiguous key; 65 the state was rejected, for example because it
+        is too large or not valid Unicode; 69 no quorum; 75 the actor is running; 77 access denied for this credential;
+        78 invalid configuration.
 
         Examples:
           paxtor state set cart.v1 ada '{"Items":{"apple":3}}'
@@ -44,12 +43,12 @@ internal static class SingleStateCommands
         """;
 
     private const string DeleteDescription = """
-        Deletes the state and the reminders of a name that has no process, or with --stop, whose process it ends first.
+        Deletes the state and reminders of an actor that is not running.
 
-        It also deletes a record that cannot be read.
+        With --stop, a running actor is terminated first. Unreadable records can also be deleted.
 
-        Exit codes: 0 deleted; 64 wrong usage; 66 there is no such state; 69 no quorum; 75 a process has the name; 77
-        not allowed for this credential; 78 wrong configuration.
+        Exit codes: 0 deleted; 64 usage error; 66 no such state; 69 no quorum; 75 the actor is running; 77 access denied
+        for this credential; 78 invalid configuration.
         """;
 
     /// <summary>The most processes of a name that <c>--stop</c> ends in a row.</summary>
@@ -58,7 +57,7 @@ internal static class SingleStateCommands
     public static Command CreateShow()
     {
         StateArgument argument = new();
-        Option<bool> raw = new("--raw") { Description = "Write the stored bytes, whatever they are." };
+        Option<bool> raw = new("--raw") { Description = "Write the stored bytes unchanged." };
         Command command = new("show", ShowDescription) { raw };
         argument.AddTo(command);
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
@@ -88,8 +87,7 @@ internal static class SingleStateCommands
         StateArgument argument = new("JSON");
         Option<int?> version = new("--state-version")
         {
-            Description =
-                "The StateVersion of the class that the JSON is for. Default: that of the present state, or 0.",
+            Description = "The StateVersion that the JSON conforms to. Default: that of the current state, or 0.",
             HelpName = "number",
         };
         Option<bool> stop = StopOption();
@@ -113,12 +111,12 @@ internal static class SingleStateCommands
             }
             catch (InputException e) when (e.IsSyntax)
             {
-                string source = word == "-" ? "the standard input" : $"the last word, '{Output.Shorten(word)}',";
-                return Output.Fail(ExitCodes.Usage, $"{source} is not the JSON of a state: {e.Message}");
+                string source = word == "-" ? "standard input" : $"the last argument, '{Output.Shorten(word)}',";
+                return Output.Fail(ExitCodes.Usage, $"{source} is not a valid JSON state: {e.Message}");
             }
             catch (Exception e) when (e is InputException or IOException or UnauthorizedAccessException)
             {
-                return Output.Fail(ExitCodes.Refused, $"nothing is stored: {e.Message}");
+                return Output.Fail(ExitCodes.Refused, $"nothing was stored: {e.Message}");
             }
 
             if (await argument.FindAsync(node, parsed, cancellationToken).ConfigureAwait(false) is not { } target)
@@ -128,9 +126,9 @@ internal static class SingleStateCommands
             if (isNew && search.IsDoubtful && !target.IsExact)
                 return Output.Fail(
                     ExitCodes.Usage,
-                    $"nothing is stored, because {search.Given} would be a new "
+                    $"nothing was stored, because {search.Given} would be a new "
                         + $"key.{search.Hint}{Environment.NewLine}To create the new key, "
-                        + $"write {KeyArgument.Exactly(search.Given)}"
+                        + $"use {KeyArgument.Exactly(search.Given)}"
                 );
             if (isNew && (target.IsExact ? search.HasSimilar : search.Hint.Length > 0))
                 Output.Warn($"{search.Given} is a new key.{search.Hint}");
@@ -201,12 +199,12 @@ internal static class SingleStateCommands
 
     public static string InUse(StateAddress address, Pid pid) =>
         address.IsSingleton
-            ? $"the singleton {address.Key} runs on {pid.Node}. Stop it on all nodes first."
-            : $"{address.Key} has a process on {pid.Node}, which would not see the change. "
-                + "Call the process instead, or give --stop to end it first.";
+            ? $"the singleton {address.Key} is running on {pid.Node}. Stop it on all nodes first."
+            : $"the actor {address.Key} is running on {pid.Node} and would not see the change. Call the actor "
+                + "instead, or pass --stop to terminate it first.";
 
     private static Option<bool> StopOption() =>
-        new("--stop") { Description = "End the process of the name first. Its next use starts it with the change." };
+        new("--stop") { Description = "Terminate the actor first. Its next activation sees the change." };
 
     /// <exception cref="InputException">It is not one state.</exception>
     private static StateJson ReadState(string word)
@@ -219,7 +217,7 @@ internal static class SingleStateCommands
         StateJson? state = text.IsEmpty ? null : StateJson.Parse(text, StateJson.Lenient);
         string? problem =
             state is null ? "it is empty."
-            : state.IsNull ? "A state is not null. To delete it: paxtor state delete."
+            : state.IsNull ? "A state cannot be null. To delete it: paxtor state delete."
             : !input.Read().IsEmpty
                 ? $"line {input.Line} has a second value. For the lines of an export, use 'paxtor state import'."
             : null;
@@ -290,7 +288,7 @@ internal static class SingleStateCommands
         KeySearch search
     )
     {
-        const string Listed = "See which there are: paxtor state";
+        const string Listed = "To list the states: paxtor state";
         string problem = $"{address.Key} has no state{(record is null ? "" : ", only reminders")}.";
         return Output.Fail(
             ExitCodes.Absent,
@@ -309,5 +307,5 @@ internal static class SingleStateCommands
 
     private static string Elsewhere(StateAddress address) =>
         $"the state of {address.Key} is not in the cluster, but in the state store of its class, "
-        + "such as PostgreSQL. Look there, or call the process.";
+        + "such as PostgreSQL. Look there, or call the actor.";
 }

@@ -10,7 +10,7 @@ internal sealed class StateArgument(string? last = null)
     private readonly KeyArgument key = new(last);
     private readonly Option<bool> singleton = new("--singleton")
     {
-        Description = "The key is that of a cluster singleton, not a name.",
+        Description = "The key identifies a cluster singleton, not an actor.",
     };
 
     public void AddTo(Command command)
@@ -36,8 +36,8 @@ internal sealed class StateArgument(string? last = null)
         if (!search.Exists && await keys.ExistsAsync(other, given.Key).ConfigureAwait(false))
             search.Suggest(
                 isSingleton
-                    ? "A name has this key. For that, leave out --singleton."
-                    : "A cluster singleton has this key. For that, give --singleton."
+                    ? "An actor has this key. To select it, omit --singleton."
+                    : "A cluster singleton has this key. To select it, pass --singleton."
             );
         return new StateTarget(search, given.IsExact, isSingleton);
     }

@@ -8,14 +8,14 @@ namespace Paxtor.Cli.Commands;
 internal static class StateCommand
 {
     private const string Description = """
-        Shows the states and reminders that outlive their processes.
+        Lists the durable state and reminders of actors and singletons.
 
-        Each line has the key, the class, the version of the state, its size in bytes, the number of saves, the fencing
-        token of the last one, the node of the process if one runs, and the reminders with the time until they are due.
-        A cluster singleton with a schedule has the time until its next run there.
+        Each line shows the key, class, state version, size in bytes, number of saves, fencing token of the last save,
+        the actor's node if it is running, and the reminders with the time until each is due. For a scheduled cluster
+        singleton, the last column shows the time until its next run.
 
-        Exit codes: 0 listed, also if there is none; 64 wrong usage; 65 records cannot be read, and are left out; 69 no
-        quorum; 78 wrong configuration.
+        Exit codes: 0 listed, even if there are none; 64 usage error; 65 unreadable records were skipped; 69 no quorum;
+        78 invalid configuration.
 
         Examples:
           paxtor state --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
@@ -45,7 +45,7 @@ internal static class StateCommand
             else if (states.Count > 0)
                 Output.Table([Heading, .. states.Select(static s => (string[])s.View)]);
             else if (skipped.All.Count == 0)
-                Output.Line("There is no state.");
+                Output.Line("No states found.");
             return Unreadable.Report(skipped);
         });
         command.Add(SingleStateCommands.CreateShow());
@@ -104,7 +104,7 @@ internal static class StateCommand
             state.Address.IsSingleton ? "singleton" : state.Record.Class,
             state.Record.Version.ToString(CultureInfo.InvariantCulture),
             state.Record.Value is { } value ? value.Length.ToString(CultureInfo.InvariantCulture)
-            : stores.ContainsKey(state.Record.Class) ? "elsewhere"
+            : stores.ContainsKey(state.Record.Class) ? "external"
             : "",
             state.Record.Number.ToString(CultureInfo.InvariantCulture),
             state.Record.Token.ToString(CultureInfo.InvariantCulture),

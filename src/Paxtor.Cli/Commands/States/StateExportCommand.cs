@@ -7,13 +7,14 @@ namespace Paxtor.Cli.Commands;
 internal static class StateExportCommand
 {
     private const string Description = """
-        Writes all states and reminders to the standard output, a line of JSON for each name.
+        Writes all states and reminders to standard output, one line of JSON per actor.
 
-        Each line is from one moment, but not all from the same: stop the application first if that matters. A backup
-        ('paxtor backup') has the states too. Use an export to move some of them, or to another engine.
+        Each line is consistent, but the export is not a point-in-time snapshot: stop the application first if you need
+        one. A backup ('paxtor backup') also contains the states. Use an export to move selected states, or to migrate
+        to another engine.
 
-        Exit codes: 0 all are written; 64 wrong usage; 65 records cannot be read, and are left out; 69 no quorum; 74 the
-        output cannot be written; 78 wrong configuration; 141 the pipe was closed.
+        Exit codes: 0 all exported; 64 usage error; 65 unreadable records were skipped; 69 no quorum; 74 the output
+        cannot be written; 78 invalid configuration; 141 the pipe was closed.
 
         Examples:
           paxtor state export > states.jsonl
@@ -40,7 +41,7 @@ internal static class StateExportCommand
             }
 
             foreach ((string className, string store) in await node.Admin.States.GetStoresAsync().ConfigureAwait(false))
-                Output.Warn($"the states of {className} are not in the cluster, but in {store}. Copy them there.");
+                Output.Warn($"the states of {className} are not in the cluster, but in {store}. Copy them from there.");
             return Unreadable.Report(skipped);
         });
         return command;

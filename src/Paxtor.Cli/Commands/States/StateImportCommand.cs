@@ -8,16 +8,16 @@ namespace Paxtor.Cli.Commands;
 internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Dictionary<string, string> stores)
 {
     private const string Description = """
-        Reads the lines of 'paxtor state export' from the standard input, and saves the states and reminders.
+        Imports states and reminders from the output of 'paxtor state export' on standard input.
 
-        A name that has another state already keeps it, unless you give --replace. Reminders that are due run at once.
-        You can repeat the command.
+        An actor that already has a different state keeps it, unless you pass --replace. Reminders that are due run
+        immediately. You can repeat the command.
 
-        The input may be UTF-8, UTF-16 or UTF-32, pretty-printed, or one JSON array. It is read to its end first: if it
-        has another encoding, is not JSON or has a record of more than 8 MiB, nothing is saved.
+        The input may be UTF-8, UTF-16 or UTF-32, pretty-printed, or a single JSON array. It is read completely first:
+        if it has another encoding, is not JSON or contains a record larger than 8 MiB, nothing is imported.
 
-        Exit codes: 0 all are saved; 64 wrong usage; 65 some or all are not, as the messages say; 69 no quorum; 77 not
-        allowed for this credential; 78 wrong configuration.
+        Exit codes: 0 all imported; 64 usage error; 65 some or all records were not imported (see the messages); 69 no
+        quorum; 77 access denied for this credential; 78 invalid configuration.
 
         Example:
           paxtor state import < states.jsonl
@@ -35,7 +35,7 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
 
     public static Command Create()
     {
-        Option<bool> replace = new("--replace") { Description = "Replace the states and reminders that names have." };
+        Option<bool> replace = new("--replace") { Description = "Overwrite existing states and reminders." };
         Command command = new("import", Description) { replace };
         ClientAction.Set(command, async (node, parsed, cancellationToken) =>
         {
@@ -48,7 +48,7 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
             }
             catch (InputException e)
             {
-                return Output.Fail(ExitCodes.Refused, $"nothing is imported: {e.Message}");
+                return Output.Fail(ExitCodes.Refused, $"nothing was imported: {e.Message}");
             }
 
             Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
@@ -86,9 +86,8 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
         {
             if (running.TryPeek(out var first))
                 Output.Warn(
-                    $"the import stopped after {saved} of {file.Count} records. "
-                        + $"Those from line {first.Line} to line {lastLine} may be saved too, "
-                        + "and the later ones are not. You can repeat the command."
+                    $"the import stopped after {saved} of {file.Count} records. Those from line {first.Line} to line "
+                        + $"{lastLine} may also have been saved; later ones were not. You can repeat the command."
                 );
         }
 
@@ -112,7 +111,7 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
         }
 
         refused++;
-        Output.Warn($"line {line} is not imported: {problem}");
+        Output.Warn($"line {line} was not imported: {problem}");
     }
 
     /// <summary>Saves a record. Returns the reason if that is not possible.</summary>
@@ -120,8 +119,8 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
     {
         // The next start moves the state there, and replaces the one that it finds.
         if (next.Value is not null && !replaces && stores.ContainsKey(next.Class))
-            return $"{next.Class} has its states in a state store. "
-                + $"Give --replace to replace the one that {address.Key} may have there.";
+            return $"{next.Class} keeps its states in a state store. "
+                + $"Pass --replace to overwrite any state that {address.Key} may have there.";
         bool hasOther = false;
         try
         {
@@ -142,7 +141,7 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
                 })
                 .ConfigureAwait(false);
             return owner is { } pid ? SingleStateCommands.InUse(address, pid)
-                : hasOther && !replaces ? $"{address.Key} has another state. Give --replace to replace it."
+                : hasOther && !replaces ? $"{address.Key} has a different state. Pass --replace to overwrite it."
                 : null;
         }
         catch (Exception e) when (e is LimitReachedException or ForeignValueException)

@@ -77,10 +77,10 @@ internal sealed class TextInput(Stream stream)
 
     private string Describe(ReadOnlySpan<byte> bytes) =>
         encoding is not UTF8Encoding
-            ? $"line {line} is not valid {encoding!.WebName.ToUpperInvariant()}: the file is cut off, "
-                + "or has parts in different encodings. Save it as UTF-8."
+            ? $"line {line} is not valid {encoding!.WebName.ToUpperInvariant()}: the file is truncated, "
+                + "or mixes encodings. Save it as UTF-8."
         : bytes.ContainsAny((byte)0, (byte)1)
-            ? $"line {line} has binary data or UTF-16, not UTF-8 text. Unpack a compressed file, "
+            ? $"line {line} has binary data or UTF-16, not UTF-8 text. Decompress the file if necessary, "
                 + "and save all parts as UTF-8. For a backup, use 'paxtor restore'."
         : $"line {line} is not valid UTF-8. The file is probably in Windows-1252 (ANSI) or another legacy "
             + "encoding. Save it as UTF-8, or convert it: iconv -f WINDOWS-1252 -t UTF-8";

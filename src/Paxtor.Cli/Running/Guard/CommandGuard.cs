@@ -83,7 +83,8 @@ internal sealed class CommandGuard : IDisposable
             return NoGuard(command[0], failure.Message);
         if (!PosixSignals.AdoptOrphans() || !ProcessTree.IsVisible)
             Say(
-                "this system has no subreapers or no /proc of its own: processes that the command starts may outlive the lock"
+                "this system lacks subreaper support or its own /proc: "
+                    + "processes that the command starts may outlive the lock"
             );
         tree.ExcludePresent(except: guard);
         using SignalRelay relay = new(Relay, stop);
@@ -106,7 +107,7 @@ internal sealed class CommandGuard : IDisposable
             await Task.WhenAny(gone, Task.Delay(Patience, Time, CancellationToken.None)).ConfigureAwait(false);
         if (gone.IsCompleted)
             return await gone.ConfigureAwait(false);
-        Say("the lock is lost, and something that the command has started still runs: it cannot be killed");
+        Say("the lock was lost, but a process that the command started is still running and cannot be killed");
         return ExitCodes.LockLost;
     }
 
@@ -207,7 +208,8 @@ internal sealed class CommandGuard : IDisposable
                         break;
                     case GuardMessageKind.Unkillable:
                         Say(
-                            $"a process that '{program}' has started cannot be killed, perhaps it is another user's; waiting for it"
+                            $"a process that '{program}' started cannot be killed, possibly because it belongs to "
+                                + "another user; waiting for it to exit"
                         );
                         break;
                     case GuardMessageKind.CannotRun:
