@@ -8,7 +8,8 @@ public sealed class ForeignValueException : PaxtorException
 {
     internal ForeignValueException(string key, Exception reason)
         : base(
-            $"The key {key} of the store is in the range of Paxtor, but its value cannot be read: {reason.Message}. If another program wrote it, remove the key, and give that program another prefix.",
+            $"The store key {key} is in the key range of Paxtor, but its value cannot be read: {reason.Message}. If "
+                + "another program wrote it, remove the key and give that program a different prefix.",
             reason
         ) { }
 

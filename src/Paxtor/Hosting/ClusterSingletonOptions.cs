@@ -50,11 +50,11 @@ public sealed class ClusterSingletonOptions
     {
         if (OnLost is < OnLost.Fence or > OnLost.FailFast)
             throw new ArgumentException(
-                $"{nameof(ClusterSingletonOptions)}.{nameof(OnLost)} has no value {(int)OnLost}."
+                $"{nameof(ClusterSingletonOptions)}.{nameof(OnLost)} has the invalid value {(int)OnLost}."
             );
         if (WhenCompleted is < SingletonCompletion.Rest or > SingletonCompletion.HandOver)
             throw new ArgumentException(
-                $"{nameof(ClusterSingletonOptions)}.{nameof(WhenCompleted)} has no value {(int)WhenCompleted}."
+                $"{nameof(ClusterSingletonOptions)}.{nameof(WhenCompleted)} has the invalid value {(int)WhenCompleted}."
             );
         foreach (
             (string name, LateRun value) in ((string, LateRun)[])
@@ -62,18 +62,21 @@ public sealed class ClusterSingletonOptions
         )
         {
             if (value is < LateRun.Run or > LateRun.Skip)
-                throw new ArgumentException($"{nameof(ClusterSingletonOptions)}.{name} has no value {(int)value}.");
+                throw new ArgumentException(
+                    $"{nameof(ClusterSingletonOptions)}.{name} has the invalid value {(int)value}."
+                );
         }
 
         if (BackOff <= TimeSpan.Zero)
             throw new ArgumentOutOfRangeException(
                 null,
-                $"{nameof(ClusterSingletonOptions)}.{nameof(BackOff)} is {BackOff}; it must be more than zero."
+                $"{nameof(ClusterSingletonOptions)}.{nameof(BackOff)} is {BackOff}; it must be greater than zero."
             );
         if (MaxBackOff < BackOff || MaxBackOff > TimeSpan.FromDays(1))
             throw new ArgumentOutOfRangeException(
                 null,
-                $"{nameof(ClusterSingletonOptions)}.{nameof(MaxBackOff)} is {MaxBackOff}; it must be from {nameof(BackOff)} ({BackOff}) to a day."
+                $"{nameof(ClusterSingletonOptions)}.{nameof(MaxBackOff)} is {MaxBackOff}; it must be between "
+                    + $"{nameof(BackOff)} ({BackOff}) and one day."
             );
     }
 }

@@ -92,7 +92,8 @@ public static class ClusterSingletonServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(schedule);
         if (schedule.From(default) != schedule)
             throw new ArgumentException(
-                $"The singleton {key} has the schedule '{schedule}', which would begin again with each start. Use Schedule.At or Schedule.Every.",
+                $"The singleton {key} has the schedule '{schedule}', which would be reset on every start. Use "
+                    + "Schedule.At or Schedule.Every.",
                 nameof(schedule)
             );
         return Add(services, cluster ?? Options.Options.DefaultName, key, typeof(TService), configure, schedule);

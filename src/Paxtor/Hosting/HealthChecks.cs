@@ -17,7 +17,8 @@ internal sealed class LiveCheck(PaxtorNode node) : IHealthCheck
             return Task.FromResult(
                 new HealthCheckResult(
                     context.Registration.FailureStatus,
-                    $"The voters belong to another cluster than the one that {node.Name} has used. Start the program again.",
+                    $"The voters belong to a different cluster than the one that {node.Name} was using. Restart the "
+                        + "application.",
                     exception: null,
                     data
                 )
@@ -26,11 +27,11 @@ internal sealed class LiveCheck(PaxtorNode node) : IHealthCheck
             node.Failure?.Error is { } error
                 ? new HealthCheckResult(
                     context.Registration.FailureStatus,
-                    $"The Paxtor node {node.Name} cannot go on: {error.Message}",
+                    $"The Paxtor node {node.Name} cannot continue: {error.Message}",
                     error,
                     data
                 )
-                : HealthCheckResult.Healthy($"The Paxtor node {node.Name} runs.", data)
+                : HealthCheckResult.Healthy($"The Paxtor node {node.Name} is running.", data)
         );
     }
 }
@@ -64,7 +65,7 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
         if (node.FailingNames is { Count: > 0 } failing)
         {
             string first =
-                $"{failing.Count} permanent names of the cluster fail again and again. The first is {failing[0]}.";
+                $"{failing.Count} permanent actors in the cluster are failing repeatedly. The first is {failing[0]}.";
             return HealthCheckResult.Degraded(
                 first,
                 exception: null,
@@ -111,8 +112,8 @@ internal static class NodeHealth
             { HasQuorum: false } =>
                 $"The Paxtor node {status.Name} has no quorum: it must reach a majority of the voters.",
             { SessionValid: false } =>
-                $"The Paxtor node {status.Name} has no session. Without one it owns no locks or names.",
-            _ => $"The voter {status.Name} does not hear the leader, or has not caught up with it.",
+                $"The Paxtor node {status.Name} has no session, so it cannot hold locks or run virtual actors.",
+            _ => $"The voter {status.Name} has no contact with the leader, or has not caught up with it.",
         };
     }
 }

@@ -62,14 +62,15 @@ internal sealed partial class HostedSupervisor(
     [LoggerMessage(
         EventId = 320,
         Level = LogLevel.Critical,
-        Message = "The supervisor '{Name}' has ended ({Reason}): the host stops."
+        Message = "The supervisor '{Name}' exited ({Reason}), so the host is shutting down."
     )]
     private static partial void LogGaveUp(ILogger log, string name, ExitReason reason);
 
     [LoggerMessage(
         EventId = 321,
         Level = LogLevel.Warning,
-        Message = "The supervisor '{Name}' did not end within the host's time for its stop. Its processes end with the node."
+        Message = "The supervisor '{Name}' did not exit within the host's shutdown timeout. Its actors are terminated "
+            + "with the node."
     )]
     private static partial void LogSlow(ILogger log, string name);
 }

@@ -60,16 +60,16 @@ internal sealed class LayeredList(string setting)
         ApplyText(value, layer.Source);
         if (list.Length == 0 || list == Join([value]))
             return;
-        string both = $"{setting} is both the text '{Join([value])}' and the list '{list}' in {layer.Source}";
+        string both = $"{setting} is both the string '{Join([value])}' and the list '{list}' in {layer.Source}";
         if (layer.Source != SettingOrigin.Code)
         {
-            error = $"{both}, and it is not known which was set later. Remove one of them.";
+            error = $"{both}, and it is unknown which was set last. Remove one of them.";
             return;
         }
 
         if (layer.Values[^1].Key != ConfigurationLayer.TextKey)
             ApplyItems(layer);
-        result = result! with { Warning = $"{both}. The one that was set last counts." };
+        result = result! with { Warning = $"{both}. The one that was set last takes precedence." };
     }
 
     private void ApplyText(string value, string source)
@@ -97,7 +97,8 @@ internal sealed class LayeredList(string setting)
             // A variable for index 0 alone may be meant to override one item.
             if (!layer.IsDocument && text is null && kept.Length > 0)
                 warning =
-                    $"{setting} from {source} replaces the whole list from {itemsSource}, so its further items are not used: {Join(kept)}.";
+                    $"{setting} from {source} replaces the whole list from {itemsSource}, so the remaining items of "
+                        + $"that list are ignored: {Join(kept)}.";
             items.Clear();
             itemsSource = source;
             error = isWhole ? null : error;
@@ -105,7 +106,9 @@ internal sealed class LayeredList(string setting)
         else if (text is not null)
         {
             error =
-                $"{source} sets single items of {setting} ({string.Join(", ", list.Select(static i => i.Key))}), but {text.Source} sets it as a text, which has no items. Set the whole list, beginning with {setting}:0.";
+                $"{source} sets individual items of {setting} ({string.Join(", ", list.Select(static i => i.Key))}), "
+                    + $"but {text.Source} sets it as a string, which has no items. Set the whole list, starting with "
+                    + $"{setting}:0.";
         }
         else
         {
@@ -135,7 +138,7 @@ internal sealed class LayeredList(string setting)
             ? new SettingOrigin(
                 entries,
                 itemsSource,
-                $"{setting} is empty in {source}, which does not remove the list from {itemsSource}."
+                $"{setting} is empty in {source}, which does not clear the list from {itemsSource}."
             )
             : new SettingOrigin([], source);
     }

@@ -93,14 +93,15 @@ internal sealed class PaxtorOptionsValidator(
             if (engineSection is not null && IsWithin(engineSection, child.Path))
                 continue;
             string remedy = SettingNames.Nearest(child.Key, settings) is { } meant
-                ? $"Is {meant} meant?"
-                : $"There are: {string.Join(", ", settings)}."
+                ? $"Did you mean '{meant}'?"
+                : $"Valid settings: {string.Join(", ", settings)}."
                     + (
                         child.Value is null
-                            ? " If it is the section of an engine such as etcd, choose that engine in code, by the method of its package."
+                            ? " If this section configures an engine such as etcd, select that engine in code, with "
+                                + "the method that its package provides."
                             : ""
                     );
-            problems.Add($"{path}:{child.Key} is no setting of Paxtor. {remedy}");
+            problems.Add($"Unknown setting '{path}:{child.Key}'. {remedy}");
         }
     }
 
@@ -128,7 +129,7 @@ internal static class SettingNames
         section
             .GetChildren()
             .Where(child => IsText(options, child.Key) && child.GetChildren().Any())
-            .Select(static child => $"{child.Path} is set as a list, but takes a single text.");
+            .Select(static child => $"{child.Path} is set as a list, but takes a single string.");
 
     /// <summary>Returns the most similar setting, or null.</summary>
     public static string? Nearest(string name, IReadOnlyList<string> settings)

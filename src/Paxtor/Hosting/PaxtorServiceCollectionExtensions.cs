@@ -64,12 +64,14 @@ public static class PaxtorServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(configuration);
         if (!NodeName.IsValidCluster(name))
             throw new ArgumentException(
-                $"'{name}' cannot be the name of a cluster: use at most {NodeName.MaxNameChars} ASCII letters, digits, '-', '_' and '.'.",
+                $"'{name}' is not a valid cluster name: use at most {NodeName.MaxNameChars} ASCII letters, digits, "
+                    + "'-', '_' and '.'.",
                 nameof(name)
             );
         if (SettingNames.IsSetting(name))
             throw new ArgumentException(
-                $"A cluster cannot have the name '{name}', because a setting of Paxtor has this name: choose another.",
+                $"A cluster cannot be named '{name}', because that is the name of a Paxtor setting. Choose a different "
+                    + "name.",
                 nameof(name)
             );
         return Add(services, name, configuration, configure);

@@ -120,7 +120,11 @@ internal sealed class ServiceTenure(
 #pragma warning restore CA1031
         {
             throw new ContractException(
-                $"The stored state of the singleton {tenure.Key} (version {owner.Version}) cannot be read by {registration.Service.Name}: {e.Message} It is unchanged. Make the type fit again. If it changed on purpose, raise {nameof(ClusterSingletonOptions)}.{nameof(ClusterSingletonOptions.StateVersion)}, which also allows to drop properties, or remove the state: paxtor state delete --singleton.",
+                $"The stored state of the singleton {tenure.Key} (version {owner.Version}) cannot be read by "
+                    + $"{registration.Service.Name}: {e.Message} The state is unchanged. Make the type compatible "
+                    + "again. If the change is intentional, increase "
+                    + $"{nameof(ClusterSingletonOptions)}.{nameof(ClusterSingletonOptions.StateVersion)}, which also "
+                    + "allows dropping properties, or delete the state: paxtor state delete --singleton.",
                 e
             );
         }

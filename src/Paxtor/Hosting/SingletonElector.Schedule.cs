@@ -138,7 +138,9 @@ internal sealed partial class SingletonElector
         StateWriter writer = new(locks.Store, key, hold.Fence, hold.Token, read.Results[0].First);
         if (registration.State is not null && writer.Record.Version > registration.Options.StateVersion)
             throw new ContractException(
-                $"The state of the singleton {registration.Key} has version {writer.Record.Version}, but {registration.Service.Name} on this node has {nameof(ClusterSingletonOptions.StateVersion)} {registration.Options.StateVersion}: only nodes with the newer program can run it."
+                $"The state of the singleton {registration.Key} has version {writer.Record.Version}, but "
+                    + $"{registration.Service.Name} on this node has {nameof(ClusterSingletonOptions.StateVersion)} "
+                    + $"{registration.Options.StateVersion}: only nodes with the newer application version can run it."
             );
         return writer;
     }

@@ -12,19 +12,19 @@ internal static class SingletonMetrics
     private static readonly UpDownCounter<int> Running = Meter.CreateUpDownCounter<int>(
         "paxtor.singleton.running",
         "{singleton}",
-        "Cluster singletons that this node runs."
+        "Cluster singletons running on this node."
     );
 
     private static readonly Counter<long> Starts = Meter.CreateCounter<long>(
         "paxtor.singleton.starts",
         "{start}",
-        "Tenures of cluster singletons that began on this node."
+        "Times that a cluster singleton started on this node."
     );
 
     private static readonly Counter<long> Faults = Meter.CreateCounter<long>(
         "paxtor.singleton.faults",
         "{fault}",
-        "Cluster singletons that threw on this node."
+        "Cluster singletons that threw an exception on this node."
     );
 
     /// <summary>Boundaries from a second to a day.</summary>
@@ -36,14 +36,14 @@ internal static class SingletonMetrics
     private static readonly Histogram<double> Delay = Meter.CreateHistogram(
         "paxtor.singleton.run.delay",
         "s",
-        "Time from the due time of a scheduled run to its begin.",
+        "Delay between the due time of a scheduled run and its start.",
         advice: Runs
     );
 
     private static readonly Histogram<double> Duration = Meter.CreateHistogram(
         "paxtor.singleton.run.duration",
         "s",
-        "Time that a scheduled run took.",
+        "Duration of a scheduled run.",
         advice: Runs
     );
 
@@ -54,7 +54,8 @@ internal static class SingletonMetrics
             "paxtor.singleton.due",
             static () => NextDue.Select(static d => new Measurement<long>(d.Value.ToUnixTimeSeconds(), Tag(d.Key))),
             "s",
-            "The earliest due time without a complete run, in seconds since 1970. Only from the node that owns the singleton."
+            "The earliest due time without a completed run, as Unix time in seconds. Reported only by the node that "
+                + "owns the singleton."
         );
 
     /// <summary>Sets the due time of the present or next run; null when this node does not own the singleton.</summary>

@@ -56,7 +56,8 @@ internal static class SingletonRules
             )
             {
                 throw new InvalidOperationException(
-                    $"The singletons {other.Service.FullName} and {registration.Service.FullName} have the same key, {registration.Key}: give each its own."
+                    $"The singletons {other.Service.FullName} and {registration.Service.FullName} have the same key, "
+                        + $"{registration.Key}: give each a unique key."
                 );
             }
         }

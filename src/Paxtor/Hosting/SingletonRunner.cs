@@ -130,8 +130,9 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         {
             Node.Failure?.Report(
                 new InvalidOperationException(
-                    $"The singleton {registration} did not end within the host's HostOptions.ShutdownTimeout, so its node ends (OnLost = FailFast): "
-                        + "its code must stop when its stopping token is cancelled. With OnLost = Fence, the node would only release the ownership."
+                    $"The singleton {registration} did not stop within the host's HostOptions.ShutdownTimeout, so its "
+                        + "node is terminated (OnLost = FailFast). Its code must stop when its stopping token is "
+                        + "cancelled. With OnLost = Fence, the node would only release ownership."
                 )
             );
             return;

@@ -39,8 +39,8 @@ internal sealed class SingletonState(
     /// <inheritdoc/>
     public LimitReachedException TooLarge(string size) =>
         new(
-            $"The state of the singleton {hold.Key} has {size} bytes, but may have {MaxBytes:N0}. "
-                + "The old state stands. Keep less in it, and the rest in a database."
+            $"The state of the singleton {hold.Key} is {size} bytes, but the limit is {MaxBytes:N0}. The previous "
+                + "state is unchanged. Store less in it, and keep the rest in a database."
         );
 
     /// <inheritdoc/>
@@ -85,8 +85,8 @@ internal sealed class SingletonState(
             hold.Pid,
             ExitReason.Custom(
                 result.Outcome == SaveOutcome.Lost
-                    ? "this node does not own the singleton any more"
-                    : $"it could not learn whether its state was saved: {result.Problem}"
+                    ? "this node no longer owns the singleton"
+                    : $"it could not determine whether its state was saved: {result.Problem}"
             )
         );
     }
@@ -98,5 +98,5 @@ internal sealed class SingletonState(
     public ValueTask ForgetAsync(string name) => throw NoReminders();
 
     private NotSupportedException NoReminders() =>
-        new($"The singleton {hold.Key} has no reminders. Give it a schedule: AddClusterSingleton.");
+        new($"The singleton {hold.Key} does not support reminders. Pass a schedule to AddClusterSingleton instead.");
 }

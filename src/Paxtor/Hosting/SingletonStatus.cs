@@ -83,7 +83,7 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
 
         return Task.FromResult(
             failing.Count == 0
-                ? HealthCheckResult.Healthy("No singleton fails on this node.", data)
+                ? HealthCheckResult.Healthy("No singleton is failing on this node.", data)
                 : new HealthCheckResult(HealthStatus.Degraded, string.Join(" ", failing), error, data)
         );
     }

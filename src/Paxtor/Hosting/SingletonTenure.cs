@@ -55,7 +55,8 @@ internal sealed class SingletonTenureAccessor
         get =>
             tenure
             ?? throw new InvalidOperationException(
-                $"{nameof(SingletonTenure)} can be injected only into a service that AddClusterSingleton has added, and into the services of its scope. This scope is another one."
+                $"{nameof(SingletonTenure)} can be injected only into a service registered with AddClusterSingleton, "
+                    + "and into the services in its scope. It was requested from a different scope."
             );
         set => tenure = value;
     }

@@ -22,10 +22,12 @@ internal static class KeyAccess
             )
         )
             return null;
-        return $"'{node}' has the credential of a {access}, and {key} is none of these keys. Use one whose prefixes cover it, or that of a member without prefixes.";
+        return $"'{node}' has the credential of a {access}, which does not cover {key}. Use a credential whose "
+            + "prefixes cover the key, or a member credential without prefixes.";
     }
 
     /// <summary>The error of a viewer that tries to change something.</summary>
     public static string ViewerOnlyReads(string node) =>
-        $"'{node}' has the credential of a viewer, which only reads. Use that of a member, or of an operator where members may not do it either.";
+        $"'{node}' has the credential of a viewer, which is read-only. Use a member credential, or an operator "
+            + "credential for operations that members may not perform.";
 }

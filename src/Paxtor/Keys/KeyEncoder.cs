@@ -55,7 +55,7 @@ internal static class KeyEncoder
             case null:
                 throw new ArgumentNullException(
                     nameof(value),
-                    "Null cannot be a key or a part of one. Use another value, for example an empty string."
+                    "A key or a part of a key cannot be null. Use another value, for example an empty string."
                 );
             case LockKey key:
                 key.ThrowIfDefault();

@@ -29,7 +29,8 @@ internal sealed class KeyRecordType
             && type.GetFields(BindingFlags.NonPublic | BindingFlags.Instance).Length > 0
         )
             throw new ArgumentException(
-                $"The type {type} with [PaxtorKey(\"{name}\")] has no public property, so all its values would be the same key. Make the properties public that differ (in F#, the record itself)."
+                $"The type {type} with [PaxtorKey(\"{name}\")] has no public property, so all its values would be the "
+                    + "same key. Make the distinguishing properties public (in F#, the record itself)."
             );
         if (!isEnum && type.GetFields(BindingFlags.Public | BindingFlags.Instance) is [var field, ..])
             throw new ArgumentException(
@@ -66,7 +67,7 @@ internal sealed class KeyRecordType
             object? part = property.GetValue(value);
             if (part is null)
                 throw new ArgumentException(
-                    $"The property {property.Name} of the key {name} is null. Null cannot be a key or a part of one."
+                    $"The property {property.Name} of the key {name} is null. A key or a part of a key cannot be null."
                 );
             KeyEncoder.Write(ref writer, part, depth + 1);
         }

@@ -95,7 +95,7 @@ internal static class KeyText
         int count = Count(data, ref at);
         return at - start == Foundation.Wire.ProtoWriter.VarintSize((uint)count)
             ? count
-            : throw new FormatException("A count in a key takes more bytes than it needs.");
+            : throw new FormatException("A count in a key is encoded with more bytes than necessary.");
     }
 
     /// <summary>

@@ -21,19 +21,19 @@ internal struct KeyTextParser(string text)
     public LockKey ParseAll()
     {
         if (text.Length > MaxChars)
-            throw new FormatException($"'{Shown}' is not the text of a key: it has more than {MaxChars} characters.");
+            throw new FormatException($"'{Shown}' is not a valid key: it is longer than {MaxChars} characters.");
         try
         {
             Value(0);
         }
         catch (Exception e) when (e is ArgumentException or OverflowException)
         {
-            throw new FormatException($"'{Shown}' is not the text of a key: {e.Message}", e);
+            throw new FormatException($"'{Shown}' is not a valid key: {e.Message}", e);
         }
 
         Spaces();
         if (at != text.Length)
-            throw Wrong("nothing more");
+            throw Wrong("the end of the key");
         return new LockKey(writer.ToArray());
     }
 
@@ -246,5 +246,5 @@ internal struct KeyTextParser(string text)
     }
 
     private readonly FormatException Wrong(string expected) =>
-        new($"'{Shown}' is not the text of a key: expected {expected} at position {at}.");
+        new($"'{Shown}' is not a valid key: expected {expected} at position {at}.");
 }

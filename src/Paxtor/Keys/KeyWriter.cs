@@ -47,7 +47,10 @@ internal struct KeyWriter()
         }
         catch (EncoderFallbackException e)
         {
-            throw new ArgumentException("A string in a key is not valid Unicode: it has half of a surrogate pair.", e);
+            throw new ArgumentException(
+                "A string in a key is not valid Unicode: it contains an unpaired surrogate.",
+                e
+            );
         }
 
         Count(bytes);
@@ -91,7 +94,7 @@ internal struct KeyWriter()
     public Span<byte> Reserve(int count)
     {
         if (count > HardLimitBytes - length)
-            throw new ArgumentException($"A key takes more than {HardLimitBytes} bytes. Use a hash or an id instead.");
+            throw new ArgumentException($"A key is larger than {HardLimitBytes} bytes. Use a hash or an id instead.");
         int wanted = length + count;
         if (wanted > buffer.Length)
             Array.Resize(ref buffer, Math.Max(wanted, buffer.Length * 2));

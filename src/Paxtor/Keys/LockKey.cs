@@ -107,7 +107,7 @@ public readonly struct LockKey : IEquatable<LockKey>
     {
         if (encoded is null)
             throw new ArgumentException(
-                "The key is the default value of LockKey. Make a key from a value, for example a string."
+                "The key is the default value of LockKey. Create a key from a value, for example a string."
             );
     }
 

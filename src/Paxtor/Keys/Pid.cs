@@ -25,7 +25,8 @@ public readonly record struct Pid : IParsable<Pid>
         ArgumentNullException.ThrowIfNull(node);
         if (!IsNodeName(node))
             throw new ArgumentException(
-                $"'{node}' is not a node name: it must not be empty nor contain white space, control characters, '<', '>' or '#'.",
+                $"'{node}' is not a valid node name: it must not be empty or contain white space, control characters, "
+                    + "'<', '>' or '#'.",
                 nameof(node)
             );
         ArgumentOutOfRangeException.ThrowIfNegative(incarnation);

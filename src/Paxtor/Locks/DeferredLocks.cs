@@ -97,7 +97,8 @@ internal sealed partial class DeferredLocks(ILogger log) : ILocks, IFenceChecker
         started is { } locks
             ? locks.CreateOwner()
             : throw new InvalidOperationException(
-                "The Paxtor node has not started, so it cannot create an owner yet. The host starts it before the application's own hosted services. Create the owner in one of those, or later.",
+                "The Paxtor node has not started, so it cannot create an owner yet. The host starts it before the "
+                    + "application's own hosted services. Create the owner in one of those services, or later.",
                 Failure
             );
 
@@ -132,7 +133,8 @@ internal sealed partial class DeferredLocks(ILogger log) : ILocks, IFenceChecker
         catch (TimeoutException e)
         {
             QuorumUnavailableException noQuorum = new(
-                $"The node has not started, so there is no quorum to ask for the lock {key}. It was not acquired, and this request will not acquire it later.",
+                $"The node has not started, so there is no quorum to acquire the lock {key}. It was not acquired, and "
+                    + "this request will not acquire it later.",
                 e
             );
             if (startTimeout == options.Timeout)
@@ -236,7 +238,8 @@ internal sealed partial class DeferredLocks(ILogger log) : ILocks, IFenceChecker
     [LoggerMessage(
         EventId = 206,
         Level = LogLevel.Information,
-        Message = "A lock was requested before the node has started. The request waits for the start. The host starts the node, so check that the host is run."
+        Message = "A lock was requested before the node started. The request waits until it starts. The host starts "
+            + "the node, so check that the application runs the host."
     )]
     private static partial void LogWaits(ILogger log);
 }

@@ -628,7 +628,7 @@ internal abstract class LockAcquisition : SessionResource
         Abandon(_ =>
             error is PermissionDeniedException
                 ? new AccessDeniedException(error.Message)
-                : new ArgumentException($"The store refuses the key {Key}: {error.Message}", error)
+                : new ArgumentException($"The store rejected the key {Key}: {error.Message}", error)
         );
 
     /// <summary>Called when entries stand before this one.</summary>

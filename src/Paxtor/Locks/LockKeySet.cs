@@ -19,7 +19,7 @@ internal static class LockKeySet
         Array.Sort(all, static (a, b) => a.Encoded.SequenceCompareTo(b.Encoded));
         return all.Length switch
         {
-            0 => throw new ArgumentException("There is no key. Give one for each lock.", nameof(keys)),
+            0 => throw new ArgumentException("At least one key is required. Pass one per lock.", nameof(keys)),
             > MaxKeys => throw new ArgumentException(
                 $"There are {all.Length} keys; at most {MaxKeys} locks can be acquired at once. Use one lock for a group of them.",
                 nameof(keys)

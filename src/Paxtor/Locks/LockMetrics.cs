@@ -35,33 +35,33 @@ internal static class LockMetrics
     private static readonly Histogram<double> WaitDuration = Meter.CreateHistogram(
         "paxtor.lock.wait.duration",
         "s",
-        "From asking for a lock to owning it.",
+        "Time from requesting a lock to acquiring it.",
         advice: PaxtorTelemetry.Seconds
     );
 
     private static readonly Histogram<double> HoldDuration = Meter.CreateHistogram(
         "paxtor.lock.hold.duration",
         "s",
-        "From owning a lock to giving it up or losing it.",
+        "Time from acquiring a lock to releasing or losing it.",
         advice: LongSeconds
     );
 
     private static readonly Counter<long> Requests = Meter.CreateCounter<long>(
         "paxtor.lock.requests",
         "{request}",
-        "Requests for locks that were answered, by outcome."
+        "Completed lock requests, by outcome."
     );
 
     private static readonly UpDownCounter<int> HeldLocks = Meter.CreateUpDownCounter<int>(
         "paxtor.lock.held",
         "{lock}",
-        "Locks that this node's owners hold."
+        "Locks held by owners on this node."
     );
 
     private static readonly UpDownCounter<int> Waiters = Meter.CreateUpDownCounter<int>(
         "paxtor.lock.waiters",
         "{request}",
-        "Requests for locks that are not answered yet."
+        "Pending lock requests."
     );
 
     private static readonly Counter<long> LocksLost = Meter.CreateCounter<long>(

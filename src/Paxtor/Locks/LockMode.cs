@@ -66,7 +66,7 @@ public readonly record struct LockMode
             (1, 0) => Shared,
             (1, > 0 and <= int.MaxValue) => Semaphore((int)limit),
             (2, 0) => Upgradeable,
-            _ => throw new WireFormatException($"{kind} with the limit {limit} is no mode of a lock"),
+            _ => throw new WireFormatException($"{kind} with the limit {limit} is not a valid lock mode"),
         };
 
     /// <summary>Returns the mode as text, such as "shared" or "semaphore of 5".</summary>

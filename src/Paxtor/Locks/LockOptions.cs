@@ -58,9 +58,11 @@ public sealed record LockOptions
     internal void Validate()
     {
         if (NoQuorum is < NoQuorum.Retry or > NoQuorum.Return)
-            throw new ArgumentException($"{nameof(LockOptions)}.{nameof(NoQuorum)} has no value {(int)NoQuorum}.");
+            throw new ArgumentException(
+                $"{nameof(LockOptions)}.{nameof(NoQuorum)} has the invalid value {(int)NoQuorum}."
+            );
         if (OnLost is < OnLost.Fence or > OnLost.FailFast)
-            throw new ArgumentException($"{nameof(LockOptions)}.{nameof(OnLost)} has no value {(int)OnLost}.");
+            throw new ArgumentException($"{nameof(LockOptions)}.{nameof(OnLost)} has the invalid value {(int)OnLost}.");
         CheckTimeout(Timeout);
     }
 

@@ -291,7 +291,8 @@ internal abstract class LockRequest : LoopItem
 
     private QuorumUnavailableException WithoutQuorum() =>
         new(
-            $"There is no quorum to ask for the lock {Key}. It was not acquired, and this request will not acquire it later."
+            $"There is no quorum to acquire the lock {Key}. It was not acquired, and this request will not acquire it "
+                + "later."
         );
 
     private void OnQuorumTimeout()

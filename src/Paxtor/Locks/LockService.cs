@@ -151,8 +151,9 @@ internal sealed class LockService
         if (key.Encoded.Length > options.MaxKeyBytes)
         {
             throw new ArgumentException(
-                $"The key takes {key.Encoded.Length} bytes; at most {options.MaxKeyBytes} are allowed ({nameof(LockServiceOptions)}.{nameof(LockServiceOptions.MaxKeyBytes)}). "
-                    + "Use a hash or an id instead.",
+                $"The key is {key.Encoded.Length} bytes long; at most {options.MaxKeyBytes} are allowed "
+                    + $"({nameof(LockServiceOptions)}.{nameof(LockServiceOptions.MaxKeyBytes)}). Use a hash or an id "
+                    + "instead.",
                 nameof(key)
             );
         }
@@ -189,8 +190,9 @@ internal sealed class LockService
         {
             request.Fail(
                 new LimitReachedException(
-                    $"This node has {waiting} waiting requests for locks and {acquisitions.Count} entries in queues. "
-                        + $"{nameof(LockServiceOptions)}.{nameof(LockServiceOptions.MaxRequests)} is {options.MaxRequests}."
+                    $"This node has {waiting} pending lock requests and {acquisitions.Count} entries in lock queues. "
+                        + $"{nameof(LockServiceOptions)}.{nameof(LockServiceOptions.MaxRequests)} is "
+                        + $"{options.MaxRequests}."
                 )
             );
             return;
@@ -239,13 +241,15 @@ internal sealed class LockService
             if (request.Keys.Length > 1 && request.Key != acquisition.Key)
                 request.Fail(
                     new InvalidOperationException(
-                        $"{request.Pid} has the lock {key} already, or waits for it. It would wait for itself. Ask for all locks at once, or release that one first."
+                        $"{request.Pid} already holds or is waiting for the lock {key}. It would wait for itself. "
+                            + "Acquire all locks at once, or release that one first."
                     )
                 );
             else if (!acquisition.Mode.Includes(request.Options.Mode))
                 request.Fail(
                     new InvalidOperationException(
-                        $"{request.Pid} has the lock {key} already, or waits for it: {acquisition.Mode}, not {request.Options.Mode}. It would wait for itself. {Remedy(acquisition.Mode)}"
+                        $"{request.Pid} already holds or is waiting for the lock {key}: {acquisition.Mode}, not "
+                            + $"{request.Options.Mode}. It would wait for itself. {Remedy(acquisition.Mode)}"
                     )
                 );
             else
@@ -259,7 +263,7 @@ internal sealed class LockService
     private static string Remedy(LockMode mode) =>
         mode == LockMode.Upgradeable
             ? $"Call {nameof(LockHandle.UpgradeAsync)}() on the handle of the lock."
-            : $"Ask for the stronger mode first, or for {LockMode.Upgradeable}.";
+            : $"Acquire the stronger mode first, or use {LockMode.Upgradeable}.";
 
     /// <summary>Ends the count of a request that was answered.</summary>
     public void Answered(LockRequest request)
@@ -401,7 +405,7 @@ internal sealed class LockService
     }
 
     private static ObjectDisposedException NodeStopped(Pid _) =>
-        new("Paxtor node", "The node has stopped, and its locks with it.");
+        new("Paxtor node", "The node has stopped, and no longer holds any locks.");
 
     private static ObjectDisposedException OwnerDisposed(Pid pid) =>
         new(nameof(LockOwner), $"The owner {pid} was disposed.");
@@ -524,7 +528,7 @@ internal sealed class LockService
     {
         try
         {
-            return await WhereIsAsync(key).ConfigureAwait(false) is { } owner ? owner.ToString() : "none any more";
+            return await WhereIsAsync(key).ConfigureAwait(false) is { } owner ? owner.ToString() : "none now";
         }
 #pragma warning disable CA1031 // The line is written all the same, and says why it names no owner.
         catch (Exception e)
@@ -547,7 +551,8 @@ internal static partial class LockLogMessages
     [LoggerMessage(
         122,
         LogLevel.Warning,
-        "The handle of the lock {Key} (token {Token}, owner {Pid}) was never disposed, and no code refers to it any more. The lock is released now. Dispose every handle, for example by 'await using'."
+        "The handle of the lock {Key} (token {Token}, owner {Pid}) was never disposed and is no longer referenced, so "
+            + "the lock is being released. Dispose every handle, for example with 'await using'."
     )]
     public static partial void HandleCollected(ILogger log, LockKey key, long token, Pid pid);
 
@@ -561,13 +566,13 @@ internal static partial class LockLogMessages
     [LoggerMessage(
         123,
         LogLevel.Warning,
-        "Deadlock: these requests for locks wait for each other. {Deadlock} {Remedy}"
+        "Deadlock: these lock requests are waiting for each other. {Deadlock} {Remedy}"
     )]
     public static partial void Deadlock(ILogger log, LockDeadlock deadlock, string remedy);
 
-    [LoggerMessage(124, LogLevel.Debug, "The queues of locks could not be read to look for a deadlock.")]
+    [LoggerMessage(124, LogLevel.Debug, "The lock queues could not be read for deadlock detection.")]
     public static partial void NoSearch(ILogger log, Exception error);
 
-    [LoggerMessage(121, LogLevel.Debug, "{Pid} owns the lock {Key} with token {Token}.")]
+    [LoggerMessage(121, LogLevel.Debug, "{Pid} acquired the lock {Key} with token {Token}.")]
     public static partial void Owned(ILogger log, Pid pid, LockKey key, long token);
 }

@@ -22,7 +22,7 @@ public sealed record LockServiceOptions
     {
         if (MaxKeyBytes is < 16 or > 3072)
             throw new ArgumentException(
-                $"{nameof(LockServiceOptions)}.{nameof(MaxKeyBytes)} is {MaxKeyBytes}; it must be from 16 to 3,072."
+                $"{nameof(LockServiceOptions)}.{nameof(MaxKeyBytes)} is {MaxKeyBytes}; it must be between 16 and 3,072."
             );
         if (MaxRequests < 1)
             throw new ArgumentException(
@@ -31,7 +31,8 @@ public sealed record LockServiceOptions
         if (SlowWait <= TimeSpan.Zero || SlowWait > TimeSpan.FromDays(1))
             throw new ArgumentOutOfRangeException(
                 null,
-                $"{nameof(LockServiceOptions)}.{nameof(SlowWait)} is {SlowWait}; it must be more than zero and at most a day."
+                $"{nameof(LockServiceOptions)}.{nameof(SlowWait)} is {SlowWait}; it must be greater than zero and at "
+                    + "most one day."
             );
     }
 }

@@ -56,7 +56,7 @@ internal sealed partial class LockSetAcquisition
 
         if (asked is { IsAnswered: false })
         {
-            request.Fail(new InvalidOperationException($"Another upgrade of the lock {Key} is under way. Await it."));
+            request.Fail(new InvalidOperationException($"Another upgrade of the lock {Key} is in progress. Await it."));
             return;
         }
 

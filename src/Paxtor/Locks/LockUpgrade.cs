@@ -90,7 +90,7 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
 
     private TimeoutException TimedOut(bool hasQuorum) =>
         new(
-            $"The lock {acquisition.Key} was not upgraded within {timeout}. It is held as before.",
+            $"The lock {acquisition.Key} was not upgraded within {timeout}. It is still held in its previous mode.",
             hasQuorum
                 ? null
                 : new QuorumUnavailableException($"There is no quorum to upgrade the lock {acquisition.Key}.")

@@ -82,7 +82,8 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
             return LockAsync(owner, all[0], options, cancellationToken);
         if (asked.Mode == LockMode.Upgradeable)
             throw new ArgumentException(
-                "Several locks cannot be upgradeable: two owners that upgrade could wait for each other. Acquire them exclusively.",
+                "A set of locks cannot be upgradeable: two owners that upgrade could deadlock. Acquire them "
+                    + "exclusively.",
                 nameof(options)
             );
         foreach (LockKey key in all)
@@ -173,14 +174,14 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
             throw StoreErrors.ToPublic(
                 e,
                 key == default
-                    ? "There is no quorum to ask about locks."
-                    : $"There is no quorum to ask about the lock {key}."
+                    ? "There is no quorum to query locks."
+                    : $"There is no quorum to query the lock {key}."
             );
         }
         catch (InvalidStoreRequestException e)
         {
             throw new LimitReachedException(
-                $"The queue of the lock {key} is too long for one response of the store: {e.Message}"
+                $"The queue of the lock {key} is too long for a single store response: {e.Message}"
             );
         }
     }

@@ -248,5 +248,5 @@ internal class HostedName : SessionResource, IProcessTenure
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"The name {Key} (token {Token}, process {Pid})";
+    public override string ToString() => $"The actor {Key} (token {Token}, pid {Pid})";
 }

@@ -107,12 +107,13 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
         if (left.Count > 0)
             queue = new Queue<ProcessMessage>(left.Concat(queue));
         if (ReferenceEquals(cell.ExitReason, NameHost.RemovedReason))
-            Abandon("its name was removed");
+            Abandon("the actor was removed");
         else if (cell.HasFailedStart && !name.MovesAtEnd)
-            Abandon($"the process did not start ({cell.ExitReason})");
+            Abandon($"the actor did not start ({cell.ExitReason})");
         else if (left is [var first, ..] && first.CountMiss() > MaxMisses)
             Abandon(
-                $"{MaxMisses} processes in a row have ended without handling any, the last one by {cell.ExitReason}"
+                $"{MaxMisses} activations in a row exited without handling any of them, the last one with "
+                    + $"{cell.ExitReason}"
             );
     }
 
@@ -316,7 +317,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
             .ConfigureAwait(false);
         next = found;
         if (++searches > MaxSearches)
-            Abandon($"{MaxSearches} processes in a row have ended before they got any");
+            Abandon($"{MaxSearches} activations in a row exited before receiving any of them");
         else if (found is null)
             Drop(problem);
     }

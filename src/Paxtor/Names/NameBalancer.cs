@@ -162,7 +162,7 @@ internal sealed class NameBalancer
             return await service
                 .Remoting.RequestOnLoopAsync(
                     member.Name,
-                    $"The question how many names {member.Name} has",
+                    $"The request for the actor count of {member.Name}",
                     NameCountCodec.WriteRequest,
                     static (in ReplyFrame reply, NodeLink link) =>
                         new NameTaker(link.Name, link.Access, NameCountCodec.Read(reply.Payload)),

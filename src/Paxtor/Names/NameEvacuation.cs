@@ -25,7 +25,9 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
 
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(50);
 
-    private static readonly ExitReason LateReason = ExitReason.ShutdownWith("its handler took too long to move it");
+    private static readonly ExitReason LateReason = ExitReason.ShutdownWith(
+        "its handler took too long for the actor to be moved"
+    );
 
     /// <summary>The number of names that move at the same time.</summary>
     private const int MaxMoving = 256;
@@ -101,7 +103,8 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         ];
         return !IsOn || classes.Length == 0
             ? ""
-            : $"{service.Host.Count} names stay on {service.Node}, because no other node takes them: {string.Join(", ", classes)}.";
+            : $"{service.Host.Count} actors remain on {service.Node}, because no other node accepts them: "
+                + $"{string.Join(", ", classes)}.";
     }
 
     private async ValueTask MoveAsync()

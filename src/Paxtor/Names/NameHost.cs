@@ -25,7 +25,7 @@ internal sealed class NameHost
     /// </summary>
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(1750);
 
-    public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("its name was removed");
+    public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("the actor was removed");
 
     private readonly Dictionary<LockKey, HostedName> hosted = [];
     private readonly NameClaims claims;
@@ -390,11 +390,11 @@ internal sealed class NameHost
             PermissionDeniedException => new AccessDeniedException(error.Message),
             TimeoutException => new ProcessStartException(
                 error.Message,
-                ExitReason.ShutdownWith("the start was given up"),
+                ExitReason.ShutdownWith("the start was abandoned"),
                 error
             ),
             _ => new ContractException(
-                $"{name.Request.Class} cannot be started with the arguments of the name {name.Key}: {error.Message}",
+                $"{name.Request.Class} cannot be started with the arguments of the actor {name.Key}: {error.Message}",
                 error
             ),
         };

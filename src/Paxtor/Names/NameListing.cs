@@ -39,7 +39,7 @@ internal static class NameListing
                 else if (kind == NameKeyKind.TemporaryClaim)
                     names.Add(Info(key, ClaimRecord.Decode(item), NameRestart.Temporary, tokenBase + item.ModRevision));
                 else if (kind == NameKeyKind.Malformed)
-                    foreign.PassedOver(item.Key, "it is not the key of a name");
+                    foreign.PassedOver(item.Key, "it is not the key of a virtual actor");
             }
             catch (ForeignValueException e)
             {

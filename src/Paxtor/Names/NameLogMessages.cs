@@ -8,67 +8,72 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 340,
         Level = LogLevel.Debug,
-        Message = "The name {Key} is claimed for {Pid} (token {Token})."
+        Message = "The actor {Key} is claimed for {Pid} (token {Token})."
     )]
     public static partial void Claimed(ILogger log, LockKey key, Pid pid, long token);
 
     [LoggerMessage(
         EventId = 341,
         Level = LogLevel.Warning,
-        Message = "The permanent name {Key} has no process. Its start failed {Failures} times, and is repeated in {Pause}. {Reason}"
+        Message = "The permanent actor {Key} is not running. It failed to start {Failures} times, and is retried in "
+            + "{Pause}. {Reason}"
     )]
     public static partial void NotRestarted(ILogger log, LockKey key, int failures, TimeSpan pause, string reason);
 
     [LoggerMessage(
         EventId = 343,
         Level = LogLevel.Warning,
-        Message = "The process of the permanent name {Key} has ended {Times} times in a row soon after its start. It is restarted in {Pause}."
+        Message = "The permanent actor {Key} has exited shortly after starting {Times} times in a row. It is restarted "
+            + "in {Pause}."
     )]
     public static partial void EndsSoon(ILogger log, LockKey key, int times, TimeSpan pause);
 
-    [LoggerMessage(EventId = 344, Level = LogLevel.Debug, Message = "The name {Key} has moved to {Pid}.")]
+    [LoggerMessage(EventId = 344, Level = LogLevel.Debug, Message = "The actor {Key} has moved to {Pid}.")]
     public static partial void Moved(ILogger log, LockKey key, Pid pid);
 
     [LoggerMessage(
         EventId = 345,
         Level = LogLevel.Debug,
-        Message = "The name {Key} was not taken over by {Node}: {Reason}"
+        Message = "The actor {Key} was not taken over by {Node}: {Reason}"
     )]
     public static partial void NotMoved(ILogger log, LockKey key, string node, string reason);
 
     [LoggerMessage(
         EventId = 346,
         Level = LogLevel.Warning,
-        Message = "The name {Key} was lost with the session, and there was no time to stop and dispose its process. The process has ended without that. Only the first such name of a session is logged."
+        Message = "The actor {Key} was lost with the session, and was terminated because there was no time to stop and "
+            + "dispose it. Only the first such actor of a session is logged."
     )]
     public static partial void EndedWithoutCode(ILogger log, LockKey key);
 
     [LoggerMessage(
         EventId = 347,
         Level = LogLevel.Warning,
-        Message = "The process {Pid} of the name {Key} ends, because a save of its state did not succeed: {Reason}. Its next start reads what was saved."
+        Message = "The activation {Pid} of the actor {Key} is exiting, because saving its state did not succeed: "
+            + "{Reason}. The next activation reads the saved state."
     )]
     public static partial void SaveEnds(ILogger log, LockKey key, Pid pid, ExitReason reason);
 
     [LoggerMessage(
         EventId = 348,
         Level = LogLevel.Warning,
-        Message = "The name {Key} has a reminder, but its process did not start. The next attempt is in {Pause}: {Reason}"
+        Message = "The actor {Key} has a reminder, but did not start. The next attempt is in {Pause}: {Reason}"
     )]
     public static partial void NotWoken(ILogger log, LockKey key, TimeSpan pause, string reason);
 
     [LoggerMessage(
         EventId = 349,
         Level = LogLevel.Warning,
-        Message = "The reminder '{Reminder}' of {Key} was handled, but this is not recorded yet. It is tried again: {Reason}"
+        Message = "The reminder '{Reminder}' of {Key} was handled, but this is not recorded yet. Recording is retried: "
+            + "{Reason}"
     )]
     public static partial void NotMarked(ILogger log, LockKey key, string reminder, string? reason);
 
     [LoggerMessage(
         EventId = 640,
         Level = LogLevel.Error,
-        Message = "The reminder '{Reminder}' of {Key} failed, so its process exits. "
-            + "Unless a save has marked it as handled, it is retried in {Pause}."
+        Message = "The reminder '{Reminder}' of {Key} failed, so its actor exits. Unless a save has marked it as "
+            + "handled, it is retried in {Pause}."
     )]
     public static partial void ReminderFailed(
         ILogger log,
@@ -96,7 +101,7 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 642,
         Level = LogLevel.Error,
-        Message = "The reminder '{Reminder}' of {Key} is due, but the start of its process failed and will be "
+        Message = "The reminder '{Reminder}' of {Key} is due, but its actor failed to start. The start will be "
             + "retried: {Reason}"
     )]
     public static partial void ReminderNotStarted(ILogger log, LockKey key, string reminder, ExitReason reason);
@@ -104,32 +109,34 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 643,
         Level = LogLevel.Debug,
-        Message = "The name {Key} was not restarted for its next reminder, and is left to the search for due "
-            + "reminders: {Reason}"
+        Message = "The actor {Key} was not restarted for its next reminder, and is left to the scan for due reminders: "
+            + "{Reason}"
     )]
     public static partial void LeftToWaker(ILogger log, LockKey key, string reason);
 
     [LoggerMessage(
         EventId = 360,
         Level = LogLevel.Information,
-        Message = "This node has {Names} names, and {Nodes} nodes have {Mean:F0} on average. Idle names move to nodes with fewer."
+        Message = "This node has {Names} virtual actors, and the average of {Nodes} nodes is {Mean:F0}. Idle actors "
+            + "are moving to nodes with fewer."
     )]
     public static partial void Balances(ILogger log, int names, int nodes, double mean);
 
     [LoggerMessage(
         EventId = 361,
         Level = LogLevel.Information,
-        Message = "{Moved} names have moved to other nodes. This node has {Names}."
+        Message = "{Moved} virtual actors have moved to other nodes. This node has {Names}."
     )]
     public static partial void Balanced(ILogger log, int moved, int names);
 
     [LoggerMessage(
         EventId = 364,
         Level = LogLevel.Information,
-        Message = "An operator moves the {Names} names of this node to other nodes. It takes no new ones until it restarts or the operator says so."
+        Message = "An operator is moving the {Names} virtual actors of this node to other nodes. It accepts no new "
+            + "ones until it restarts or an operator allows it."
     )]
     public static partial void KeepsOut(ILogger log, int names);
 
-    [LoggerMessage(EventId = 365, Level = LogLevel.Information, Message = "This node takes names again.")]
+    [LoggerMessage(EventId = 365, Level = LogLevel.Information, Message = "This node accepts virtual actors again.")]
     public static partial void TakesAgain(ILogger log);
 }

@@ -72,9 +72,10 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
         {
             QuorumUnavailableException e => new QuorumUnavailableException(e.Message, e),
             NodeUnreachableException or ContractException => ((PaxtorException)Problem).Copy(),
-            { } e => new ProcessNotFoundException($"The name {spec} had no process for {Waited}: {e.Message}"),
+            { } e => new ProcessNotFoundException($"The actor {spec} had no activation for {Waited}: {e.Message}"),
             _ => new ProcessNotFoundException(
-                $"The name {spec} had no process for {Waited}. The last one may be ending, or the next one starting. The call or message was not handled."
+                $"The actor {spec} had no activation for {Waited}. The previous one may be exiting, or the next one "
+                    + "starting. The call or message was not handled."
             ),
         };
 }

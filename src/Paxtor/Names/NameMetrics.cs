@@ -12,7 +12,7 @@ internal sealed class NameMetrics
     private static readonly Histogram<double> FindDuration = Meter.CreateHistogram(
         "paxtor.name.find.duration",
         "s",
-        "From a use of a name that is not known on this node to its process's pid, a start included.",
+        "Time to resolve the pid of a virtual actor that this node does not know yet, including any activation.",
         advice: PaxtorTelemetry.Seconds
     );
 
@@ -31,37 +31,37 @@ internal sealed class NameMetrics
             "paxtor.name.running",
             static () => Measure(static n => n.Metrics.Running),
             "{name}",
-            "Names whose process is on this node."
+            "Virtual actors running on this node."
         );
         Meter.CreateObservableGauge(
             "paxtor.name.failing",
             static () => Measure(static n => n.Permanents.Failing.Count),
             "{name}",
-            "Permanent names whose starts fail again and again, as this node sees them."
+            "Permanent actors that repeatedly fail to start, as seen from this node."
         );
         Counter(
             "paxtor.name.starts",
             "{start}",
-            "Names whose process was started on this node, restarts and moves included.",
+            "Activations of virtual actors on this node, including restarts and moves.",
             static m => m.starts
         );
         Counter(
             "paxtor.name.start.failures",
             "{start}",
-            "Starts of names on this node that failed after the name was claimed.",
+            "Activations on this node that failed after the actor's key was claimed.",
             static m => m.startFailures
         );
-        Counter("paxtor.name.moved", "{name}", "Names that other nodes took over from this one.", static m => m.moved);
+        Counter("paxtor.name.moved", "{name}", "Actors that other nodes took over from this one.", static m => m.moved);
         Counter(
             "paxtor.name.conflicts",
             "{request}",
-            "Uses of a key as another kind or class of name than it is, as this node found.",
+            "Uses of an actor's key with a conflicting class or restart policy, as detected by this node.",
             static m => m.conflicts
         );
         Counter(
             "paxtor.name.reminder.failures",
             "{reminder}",
-            "Reminders whose handler threw on this node, retries included.",
+            "Reminders whose handler threw an exception on this node, including retries.",
             static m => m.reminderFailures
         );
     }

@@ -66,19 +66,20 @@ public sealed record NameOptions
             throw new ArgumentOutOfRangeException(
                 null,
                 MaxStateBytes,
-                $"{nameof(NameOptions)}.{nameof(MaxStateBytes)} must be from 1 to 1,000,000. Larger states need a {nameof(StateStore)}, such as Paxtor.PostgreSql."
+                $"{nameof(NameOptions)}.{nameof(MaxStateBytes)} must be between 1 and 1,000,000. Larger states require "
+                    + $"a {nameof(StateStore)}, such as Paxtor.PostgreSql."
             );
         if (StartTimeout <= TimeSpan.Zero && StartTimeout != Timeout.InfiniteTimeSpan)
             throw new ArgumentOutOfRangeException(
                 null,
                 StartTimeout,
-                $"{nameof(NameOptions)}.{nameof(StartTimeout)} must be more than zero, or infinite."
+                $"{nameof(NameOptions)}.{nameof(StartTimeout)} must be greater than zero, or infinite."
             );
         if (Restart is not (NameRestart.Temporary or NameRestart.Permanent))
             throw new ArgumentOutOfRangeException(
                 null,
                 Restart,
-                $"{nameof(NameOptions)}.{nameof(Restart)} is temporary or permanent."
+                $"{nameof(NameOptions)}.{nameof(Restart)} must be Temporary or Permanent."
             );
     }
 }

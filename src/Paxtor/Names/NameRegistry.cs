@@ -96,7 +96,7 @@ public abstract class NameRegistry : IProcessRegistry
     )
     {
         Pid pid = await LookupAsync(LockKey.From(key), cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
-            ?? throw new ProcessNotFoundException($"No process has the name {key}.");
+            ?? throw new ProcessNotFoundException($"No actor is registered with the key {key}.");
         return await deliver(pid, state).ConfigureAwait(OwnContext.IsCurrent);
     }
 }

@@ -71,7 +71,7 @@ internal sealed class NameResolver(NameService service)
                 resolution.Fail(
                     e as PaxtorException
                         ?? new ContractException(
-                            $"The process of the name {key.Key} could not be found: {e.Message}",
+                            $"The actor {key.Key} could not be found: {e.Message}",
                             e
                         )
                 );
@@ -190,7 +190,7 @@ internal sealed class NameResolver(NameService service)
 
     private static QuorumUnavailableException NoQuorum(NamedProcessSpec spec) =>
         new(
-            $"There is no quorum to start the process of the name {spec}, or to find it. It was not started, and nothing was sent to it."
+            $"There is no quorum to start or find the actor {spec}. It was not started, and nothing was sent to it."
         );
 
     /// <summary>
@@ -231,13 +231,13 @@ internal sealed class NameResolver(NameService service)
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            throw new ContractException($"The placement rule of the name {spec} threw: {e.Message}", e);
+            throw new ContractException($"The placement rule of the actor {spec} threw an exception: {e.Message}", e);
         }
 
         return candidates.Contains(chosen)
             ? chosen.Member.Name
             : throw new ContractException(
-                $"The placement rule of the name {spec} chose a node that is not one of the candidates."
+                $"The placement rule of the actor {spec} chose a node that is not one of the candidates."
             );
     }
 
@@ -251,10 +251,12 @@ internal sealed class NameResolver(NameService service)
         ProcessDeclarations own = service.Runtime.Declarations;
         return own.HostsNames && own.Find(spec.Class) is not null
             ? new QuorumUnavailableException(
-                $"This node has no session yet, and no other member of the cluster declares the process class '{spec.Class}'. Nothing was started or sent for the name {spec}."
+                "This node has no session yet, and no other node in the cluster declares the actor class "
+                    + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}."
             )
             : new ContractException(
-                $"No member of the cluster declares the process class '{spec.Class}' (services.AddProcess<…>() or PaxtorOptions.Processes)."
+                $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "
+                    + "PaxtorOptions.Processes)."
             );
     }
 

@@ -44,8 +44,8 @@ internal sealed class NameSendQueues(ProcessRuntime runtime)
             queue ??= new SendQueue(this, key);
             if (queue.Waiting >= MaxWaiting)
                 throw new LimitReachedException(
-                    $"{MaxWaiting} messages of this node already wait for the process of the name {spec}. "
-                        + "This one was not sent."
+                    $"{MaxWaiting} messages from this node are already waiting for the actor {spec}. This one was not "
+                        + "sent."
                 );
             if (!Budget.TryAdd(queue, send, queue.Waiting, isSent: false))
                 throw Budget.Full(queue, LostMessages.Describe(spec.Class, spec.Key));
@@ -78,7 +78,7 @@ internal sealed class NameSendQueues(ProcessRuntime runtime)
         }
 
         foreach (QueuedSend send in left)
-            send.Fail(new NodeUnreachableException("This node stops."));
+            send.Fail(new NodeUnreachableException("This node is shutting down."));
     }
 
     private sealed class SendQueue(NameSendQueues owner, (LockKey Key, string Class, NameRestart? Restart) key)
@@ -143,7 +143,7 @@ internal abstract class QueuedSend(NamedProcessSpec spec) : PendingResult<bool>
 
     /// <summary>It was certainly not delivered. So this is not a TimeoutException, which leaves that open.</summary>
     protected override Exception TimedOut() =>
-        new ProcessNotFoundException($"The name {spec} had no process for {Timeout}. The message was not handled.");
+        new ProcessNotFoundException($"The actor {spec} had no activation for {Timeout}. The message was not handled.");
 }
 
 /// <summary>Delays a call until the messages sent before it to the same name are delivered.</summary>

@@ -385,7 +385,7 @@ internal sealed class NamedEndpoint(
         }
 
         throw new ProcessNotFoundException(
-            $"{MaxEnded:N0} processes of the name {spec} in a row have ended before they got the message."
+            $"{MaxEnded:N0} activations of the actor {spec} in a row exited before receiving the message."
         );
     }
 

@@ -34,7 +34,7 @@ internal static class NextProcessSearch
         );
         long begun = time.GetTimestamp();
         List<string> refused = [];
-        string problem = "no other node takes its name";
+        string problem = "no other node accepts the actor";
         while (time.GetElapsedTime(begun) < limit && Choose(service, started, refused) is { } node)
         {
             StartNameRequest request = started with
@@ -55,11 +55,11 @@ internal static class NextProcessSearch
                         when reply.Pid != last && (reply.Pid != failed || time.GetElapsedTime(begun) >= RetryFailed):
                         return (reply.Pid, "");
                     case StartNameOutcome.Running or StartNameOutcome.NoQuorum:
-                        problem = $"its name had no process for {limit.TotalSeconds:0.#} s";
+                        problem = $"the actor had no activation for {limit.TotalSeconds:0.#} s";
                         await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
                         continue;
                     case StartNameOutcome.Removed:
-                        return (null, "its name was removed");
+                        return (null, "the actor was removed");
                     default:
                         problem = reply.Text.Length > 0 ? reply.Text.TrimEnd('.') : problem;
                         break;

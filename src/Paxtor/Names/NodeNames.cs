@@ -258,7 +258,7 @@ internal sealed class NodeNames : INames
         }
         catch (StoreException e) when (StoreErrors.HasPublic(e))
         {
-            throw StoreErrors.ToPublic(e, "There is no quorum to ask about names.");
+            throw StoreErrors.ToPublic(e, "There is no quorum to query virtual actors.");
         }
     }
 }

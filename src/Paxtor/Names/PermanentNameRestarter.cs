@@ -231,7 +231,8 @@ internal sealed class PermanentNameRestarter
         {
             if (name.Claim is null || !name.HasLived(Loop.Time))
                 found.Add(
-                    $"{name.Key}: {name.Failures} starts in a row failed or did not live for long{(name.Problem is { } problem ? $" ({problem})" : "")}"
+                    $"{name.Key}: {name.Failures} activations in a row failed or exited shortly after "
+                        + $"starting{(name.Problem is { } problem ? $" ({problem})" : "")}"
                 );
             else
                 name.RecordLife();
@@ -275,7 +276,7 @@ internal sealed class PermanentNameRestarter
     {
         (NameKeyKind kind, LockKey key) = NameKeys.Read(storeKey);
         if (kind == NameKeyKind.Malformed && item is not null)
-            service.ForeignRecords.PassedOver(storeKey, "it is not the key of a name");
+            service.ForeignRecords.PassedOver(storeKey, "it is not the key of a virtual actor");
         if (kind is not (NameKeyKind.Spec or NameKeyKind.PermanentClaim))
             return;
         if (!names.TryGetValue(key, out PermanentName? name))

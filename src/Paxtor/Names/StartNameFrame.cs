@@ -134,7 +134,7 @@ internal readonly ref struct StartNameFrame
         }
 
         if (key.Length is 0 or > NamedProcessSpec.MaxKeyBytes || type.Length == 0 || !KeyText.IsKey(key))
-            throw new WireFormatException("the start of a name has no key or no class");
+            throw new WireFormatException("a request to start a virtual actor has no key or no class");
         if (from > long.MaxValue)
             throw new WireFormatException("the revision of the claim to move is out of range");
         return new StartNameFrame
@@ -244,7 +244,7 @@ internal static class StartNameReplyCodec
         StartNameOutcome known =
             outcome <= (ulong)StartNameOutcome.UnusableState ? (StartNameOutcome)outcome : StartNameOutcome.Unknown;
         if (known == StartNameOutcome.Running && pid.Node.Length == 0)
-            throw new WireFormatException("the process of a name has no pid");
+            throw new WireFormatException("the activation of a virtual actor has no pid");
         return new StartNameReply(known, pid, text, (int)Math.Min(names, int.MaxValue));
     }
 }

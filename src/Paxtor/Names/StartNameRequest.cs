@@ -65,7 +65,7 @@ internal sealed record StartNameRequest
     public void Write(ProtoWriter writer, RequestId id) => StartNameFrame.Of(id, this).Write(writer);
 
     /// <summary>Returns what is requested, for error messages.</summary>
-    public override string ToString() => $"The start of the name {Key}";
+    public override string ToString() => $"The start of the actor {Key}";
 
     /// <summary>Returns the process that a permanent name starts.</summary>
     public SpecRecord ToSpec() =>
@@ -94,7 +94,8 @@ internal sealed record StartNameRequest
     public string? Conflict(string className, NameRestart restart) =>
         className == Class && restart == Restart
             ? null
-            : $"The key {Key} is the {Word(restart)} name of a process {className}, but it was used as the {Word(Restart)} name of a process {Class}. A key has one class and one kind of restart.";
+            : $"The key {Key} belongs to a {Word(restart)} actor of class {className}, but it was used for a "
+                + $"{Word(Restart)} actor of class {Class}. A key has one class and one restart policy.";
 
     private static string Word(NameRestart restart) => restart == NameRestart.Permanent ? "permanent" : "temporary";
 }

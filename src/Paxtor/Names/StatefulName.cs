@@ -78,7 +78,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <summary>Ends the process if it is idle and not tied to this node. Then the name moves to another one.</summary>
     public bool TryMoveTo(string node)
     {
-        if (IsBusy || !TryExitIdle(ExitReason.ShutdownWith($"its name moves to {node}")))
+        if (IsBusy || !TryExitIdle(ExitReason.ShutdownWith($"the actor is moving to {node}")))
             return false;
         movesTo = node;
         MovesAtEnd = true;
@@ -103,8 +103,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <inheritdoc/>
     public LimitReachedException TooLarge(string size) =>
         new(
-            $"The state of {Key} has {size} bytes, but {declaration.Name} may have {MaxBytes:N0}. "
-                + "The old state stands. Keep less in it, or raise NameOptions.MaxStateBytes."
+            $"The state of {Key} is {size} bytes, but the limit for {declaration.Name} is {MaxBytes:N0}. The previous "
+                + "state is unchanged. Store less in it, or raise NameOptions.MaxStateBytes."
         );
 
     /// <summary>Takes what was read in the transaction that has claimed the name.</summary>
@@ -180,7 +180,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
     {
         if (SynchronizationContext.Current is TurnContext)
             throw new InvalidOperationException(
-                "A method that streams cannot save: other messages run while it waits, and it would undo their saves. Call a method of the process that saves."
+                "A streaming method cannot save: other messages are handled while it waits, and it would overwrite "
+                    + "their saves. Call another method of the actor to save."
             );
         if (value is { Length: var size } && size > MaxBytes)
             throw TooLarge($"{size:N0}");
@@ -238,7 +239,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
                     : Replace(record, old, old with { Schedule = fixedInTime });
             if (old is null && record.Reminders.Length >= StateRecord.MaxReminders)
                 throw new LimitReachedException(
-                    $"{Key} has {StateRecord.MaxReminders} reminders, which is the limit. Remove one by ForgetAsync, or set one reminder for the earliest of several times."
+                    $"{Key} has {StateRecord.MaxReminders} reminders, which is the limit. Remove one with ForgetAsync, "
+                        + "or set one reminder for the earliest of several times."
                 );
             // The keys that wake names have no times before 1970.
             return (fixedInTime.Once ?? fixedInTime.Next(now)) is { } due
@@ -492,7 +494,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
         ExitReason reason =
             result.Outcome == SaveOutcome.Lost
                 ? IProcessTenure.LostReason
-                : ExitReason.Custom($"it could not learn whether its state was saved: {result.Problem}");
+                : ExitReason.Custom($"it could not determine whether its state was saved: {result.Problem}");
         NameLogMessages.SaveEnds(Host.Log, Key, Pid, reason);
         AskToExit(reason);
         return reason;
@@ -523,5 +525,6 @@ internal sealed class StatefulName : HostedName, IStateOwner
         $"The states of {declaration.Name} are in the state store '{recordedStore}', but {Host.Runtime.Node} looks for them in '{store}': set the same NameOptions.StateStore on every node.";
 
     private string TooOld(int version) =>
-        $"The state of {Key} has version {version}, but {declaration.Name} on {Host.Runtime.Node} has StateVersion {declaration.Info.StateVersion}: only nodes with the newer program can start it.";
+        $"The state of {Key} has version {version}, but {declaration.Name} on {Host.Runtime.Node} has StateVersion "
+            + $"{declaration.Info.StateVersion}: only nodes with the newer application version can start it.";
 }

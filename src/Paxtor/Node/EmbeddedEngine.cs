@@ -108,7 +108,8 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
             string remedy = e switch
             {
                 StorageInUseException when settings.Voters.Count == 1 =>
-                    " But nodes with the quorum 'single' share no locks: to share them, name three voters in Paxtor:Quorum. A test needs no directory: set Paxtor:Durability to Memory.",
+                    " Note that nodes with the quorum 'single' do not share locks: to share them, list three voters in "
+                        + "Paxtor:Quorum. A test needs no directory: set Paxtor:Durability to Memory.",
                 StorageInUseException =>
                     " A test needs no directory: set Paxtor:Durability to Memory. Such a node keeps no data, and does not share locks with this one.",
                 _ => "",
@@ -128,10 +129,12 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
         if ((settings.MayFound && !identity.OnlyJoins) || settings.Voters[0].Name != settings.Name)
             return;
         throw new PaxtorConfigurationException(
-            $"Paxtor:Quorum is '{PaxtorOptions.SingleQuorum}' and Paxtor:DataDirectory '{settings.DataDirectory}' is empty, but this node may not found a cluster: "
+            $"Paxtor:Quorum is '{PaxtorOptions.SingleQuorum}' and Paxtor:DataDirectory '{settings.DataDirectory}' is "
+                + "empty, but this node is not allowed to bootstrap a cluster: "
                 + (
                     identity.OnlyJoins
-                        ? "the directory knows a cluster that goes on without it. Name the present voters in Paxtor:Quorum. For a new cluster, use another directory."
+                        ? "the directory belongs to a cluster that continues without this node. List the current "
+                            + "voters in Paxtor:Quorum. For a new cluster, use a different directory."
                         : "Paxtor:Found is false. If the data is lost, restore a backup ('paxtor restore'). If this is a new cluster, set Paxtor:Found to true."
                 )
         );
@@ -331,7 +334,7 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
         bool isRefused = store!.Refuses(voter);
         string? problem =
             status.IsSplit ? status.Problem
-            : voter.IsForeign ? "It belongs to another cluster than the voters that this node has used so far."
+            : voter.IsForeign ? "It belongs to a different cluster than the voters that this node has used so far."
             : Filled(status.Problem) ?? (isRefused && status.HasQuorum ? Filled(store.Problem) : null);
         return new PaxtorVoterStatus
         {
@@ -382,7 +385,8 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
     [LoggerMessage(
         EventId = 208,
         Level = LogLevel.Error,
-        Message = "The disk of {Directory} has not answered for {Timeout}. The node stops without waiting for it. The directory stays in use until the disk answers or the program ends."
+        Message = "The disk of {Directory} has not responded for {Timeout}. The node is shutting down without waiting "
+            + "for it. The directory remains in use until the disk responds or the process exits."
     )]
     private static partial void LogDiskHangs(ILogger logger, string directory, TimeSpan timeout);
 }

@@ -26,7 +26,7 @@ internal sealed class MemoryDisk : IDisk
     public IDiskFile Create(string name)
     {
         MemoryFile file = new();
-        return files.TryAdd(name, file) ? file : throw new IOException($"The file '{name}' exists already.");
+        return files.TryAdd(name, file) ? file : throw new IOException($"The file '{name}' already exists.");
     }
 
     public IDiskFile Open(string name) =>

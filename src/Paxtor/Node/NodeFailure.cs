@@ -51,7 +51,7 @@ internal sealed partial class NodeFailure
         StopAll?.Invoke();
         Log(cause);
         if (onFatal is null)
-            Environment.FailFast($"The Paxtor node {node} cannot go on: {cause.Message}", cause);
+            Environment.FailFast($"The Paxtor node {node} cannot continue: {cause.Message}", cause);
         else
             onFatal(cause);
     }
@@ -66,7 +66,11 @@ internal sealed partial class NodeFailure
         thread.Join(patience);
     }
 
-    [LoggerMessage(EventId = 205, Level = LogLevel.Critical, Message = "The node {Node} cannot go on and ends.")]
+    [LoggerMessage(
+        EventId = 205,
+        Level = LogLevel.Critical,
+        Message = "The node {Node} cannot continue and is terminating."
+    )]
     private static partial void LogFatal(ILogger logger, Exception cause, string node);
 }
 

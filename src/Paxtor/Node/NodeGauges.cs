@@ -14,60 +14,61 @@ internal static class NodeGauges
 
     static NodeGauges()
     {
-        Gauge("paxtor.quorum.available", "{node}", "1 while this node reaches a quorum, else 0.", static (s, _) =>
+        Gauge("paxtor.quorum.available", "{node}", "1 while this node reaches a quorum, otherwise 0.", static (s, _) =>
             s.HasQuorum ? 1 : 0
         );
         Gauge(
             "paxtor.session.valid",
             "{node}",
-            "1 while this node has a session, without which it owns nothing; else 0.",
+            "1 while this node has a valid session, which it needs to own anything, otherwise 0.",
             static (s, _) => s.SessionValid ? 1 : 0
         );
-        Gauge("paxtor.quorum.leader", "{node}", "1 on the voter that leads, else 0.", static (s, _) =>
+        Gauge("paxtor.quorum.leader", "{node}", "1 on the leader, otherwise 0.", static (s, _) =>
             s.Role == "leader" ? 1 : 0
         );
         Gauge(
             "paxtor.store.revision",
             "{revision}",
-            "The revision of the store that this node knows of.",
+            "The latest store revision known to this node.",
             static (s, _) => s.Revision
         );
         Gauge("paxtor.quorum.term", "{term}", "The voter's Raft term.", static (_, v) => v?.Term);
         Gauge(
             "paxtor.quorum.log.entries",
             "{entry}",
-            "Entries in the voter's log that no snapshot has taken the place of.",
+            "Entries in the voter's log that have not been compacted into a snapshot.",
             static (_, v) => v is null ? null : v.LastIndex - v.FirstIndex + 1
         );
         Gauge(
             "paxtor.quorum.log.uncommitted",
             "{entry}",
-            "Entries in the voter's log that it does not know to be committed.",
+            "Entries in the voter's log that are not known to be committed.",
             static (_, v) => v is null ? null : v.LastIndex - v.CommitIndex
         );
         Meter.CreateObservableGauge(
             "paxtor.session.witnessed",
             static () => Nodes.Select(static n => new Measurement<int>(n.Key.IsWitnessed ? 1 : 0, n.Value)),
             "{node}",
-            "1 while other nodes will learn at once if this process ends without notice, else 0."
+            "1 while a crash witness would notify other nodes immediately if this process crashed, otherwise 0."
         );
         Meter.CreateObservableGauge(
             "paxtor.quorum.spare",
             MeasureSpare,
             "{node}",
-            "Voters that may still fail without a loss of the quorum. Only from the leader of several voters."
+            "Voters that can still fail without losing the quorum. Reported only by the leader of a cluster with "
+                + "several voters."
         );
         Meter.CreateObservableGauge(
             "paxtor.certificate.remaining",
             MeasureCertificates,
             "d",
-            "Days until the node's certificate ends. Not there for nodes with a secret."
+            "Days until the node's certificate expires. Not reported by nodes that use a secret."
         );
         Meter.CreateObservableGauge(
             "paxtor.quorum.disk.free",
             MeasureDisks,
             "By",
-            "Bytes that the disk of the voter's data directory has left for it."
+            "Disk space available to the voter's data directory."
         );
     }
 

@@ -170,7 +170,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     {
         if (settings.Engine is { } engine)
             throw new InvalidOperationException(
-                $"This node uses the engine {engine.Name}. Make the backup with the tools of {engine.Name}."
+                $"This node uses the engine {engine.Name}. Create the backup with the tools of {engine.Name}."
             );
         DateTimeOffset takenAt = loop.Time.GetUtcNow();
         StoreSnapshot? state = null;
@@ -212,9 +212,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         {
             // The processes may need their locks, and the quorum, until the end. Each releases its name, so that the
             // name starts elsewhere at once.
-            await WithinAsync(loop.RunOnLoopAsync(() => Names.Leave()), begun, "ending the names")
+            await WithinAsync(loop.RunOnLoopAsync(() => Names.Leave()), begun, "stopping virtual actors")
                 .ConfigureAwait(false);
-            await WithinAsync(Processes.StopAsync(settings.StopTimeout).AsTask(), begun, "ending the processes")
+            await WithinAsync(Processes.StopAsync(settings.StopTimeout).AsTask(), begun, "stopping actors")
                 .ConfigureAwait(false);
             await WithinAsync(loop.RunOnLoopAsync(() => LockService.CloseAsync()), begun, "releasing its locks")
                 .ConfigureAwait(false);
@@ -225,7 +225,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             await WithinAsync(
                     loop.RunOnLoopAsync(() => services!.Remoting!.Close(inOrder: true)),
                     begun,
-                    "telling the other nodes"
+                    "notifying the other nodes"
                 )
                 .ConfigureAwait(false);
         }
@@ -543,27 +543,30 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     [LoggerMessage(
         EventId = 212,
         Level = LogLevel.Warning,
-        Message = "{Node} has found no quorum within {Seconds} s. Voters without a connection: {Voters}. Start them, or correct their endpoints in Paxtor:Quorum."
+        Message = "{Node} found no quorum within {Seconds} s. Unreachable voters: {Voters}. Start them, or correct "
+            + "their endpoints in Paxtor:Quorum."
     )]
     private static partial void LogNoQuorum(ILogger logger, string node, double seconds, string voters);
 
     [LoggerMessage(
         EventId = 215,
         Level = LogLevel.Warning,
-        Message = "Paxtor:Quorum names nodes that do not vote: {Others}. The voters are {Voters}. Let those nodes vote with 'paxtor quorum replace' or 'set', or name the voters in Paxtor:Quorum at the next deployment of this node."
+        Message = "Paxtor:Quorum lists nodes that are not voters: {Others}. The voters are {Voters}. Make those nodes "
+            + "voters with 'paxtor quorum replace' or 'set', or list the current voters in Paxtor:Quorum at the next "
+            + "deployment of this node."
     )]
     private static partial void LogOldSeeds(ILogger logger, string others, string voters);
 
     [LoggerMessage(EventId = 211, Level = LogLevel.Warning, Message = "{Problem}")]
     private static partial void LogSecurityProblem(ILogger logger, string problem);
 
-    [LoggerMessage(EventId = 203, Level = LogLevel.Error, Message = "The node did not stop cleanly.")]
+    [LoggerMessage(EventId = 203, Level = LogLevel.Error, Message = "The node did not shut down cleanly.")]
     private static partial void LogStopFailed(ILogger logger, Exception error);
 
     [LoggerMessage(
         EventId = 204,
         Level = LogLevel.Warning,
-        Message = "The stop was cut short while {What}: Paxtor:StopTimeout is {Timeout}."
+        Message = "Shutdown timed out while {What}: Paxtor:StopTimeout is {Timeout}."
     )]
     private static partial void LogCutShort(ILogger logger, string what, TimeSpan timeout);
 

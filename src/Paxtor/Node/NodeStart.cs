@@ -124,14 +124,14 @@ internal static partial class NodeStart
     [LoggerMessage(
         EventId = 230,
         Level = LogLevel.Information,
-        Message = "The node {Node} starts with the voters {Voters}, from {Source}."
+        Message = "The node {Node} is starting with the voters {Voters}, from {Source}."
     )]
     private static partial void LogVoters(ILogger logger, string node, string voters, string source);
 
     [LoggerMessage(
         EventId = 231,
         Level = LogLevel.Information,
-        Message = "The node {Node} starts with the engine {Engine}, from {Source}."
+        Message = "The node {Node} is starting with the engine {Engine}, from {Source}."
     )]
     private static partial void LogEngine(ILogger logger, string node, string engine, string source);
 
@@ -141,7 +141,7 @@ internal static partial class NodeStart
     [LoggerMessage(
         EventId = 201,
         Level = LogLevel.Information,
-        Message = "The node {Node} runs as a {Kind} in the cluster {Cluster}."
+        Message = "The node {Node} is running as a {Kind} in the cluster {Cluster}."
     )]
     private static partial void LogStarted(ILogger logger, string node, string kind, string cluster);
 }

@@ -42,7 +42,7 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
             case StoreRequestKind.GrantLease:
                 // Sessions are never longer. Without this limit, locks could outlive their owner for any time.
                 return SecondsOf(request) > TimingSetting.LargestTimeToLive.TotalSeconds
-                    ? OperatorOnly(peer, $"make a lease of more than {TimingSetting.LargestTimeToLive.TotalHours} h")
+                    ? OperatorOnly(peer, $"create a lease of more than {TimingSetting.LargestTimeToLive.TotalHours} h")
                     : null;
             case StoreRequestKind.RevokeLease or StoreRequestKind.KeepAlive:
                 return RefuseLease(peer, StoreCodec.ReadLease(request).Value, state);
@@ -56,7 +56,7 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
 
                 return null;
             default:
-                return OperatorOnly(peer, "end leases");
+                return OperatorOnly(peer, "revoke leases");
         }
     }
 
@@ -101,9 +101,9 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
         operation.Kind switch
         {
             OperationKind.Put when operation.Range.Start.SequenceEqual(WellKnownKeys.TokenBase.Span) =>
-                "raised the token base, which ended all sessions",
+                "raised the token base, which revoked all sessions",
             OperationKind.Delete when operation.Range.Start.StartsWith(SpecPrefix) =>
-                $"removed the permanent name {NameKeys.Read(StoreKey.Copy(operation.Range.Start)).Name}",
+                $"removed the permanent actor {NameKeys.Read(StoreKey.Copy(operation.Range.Start)).Name}",
             OperationKind.Delete when LogNote.TryRead(operation.Range.Start) is { Lease: 0 } note =>
                 $"reports: {note.Text.TrimEnd('.')}",
             _ => null,
@@ -144,7 +144,7 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
         if (kind is not (NameKeyKind.TemporaryClaim or NameKeyKind.PermanentClaim or NameKeyKind.Spec))
             return OperatorOnly(peer, $"change the key {StoreKey.Copy(key)}");
         if (operation is { Kind: OperationKind.Put, Lease: 0 } && kind != NameKeyKind.Spec)
-            return OperatorOnly(peer, "claim a name for no session");
+            return OperatorOnly(peer, "claim a virtual actor without a session");
         return KeyAccess.Refuse(access, peer, named);
     }
 
@@ -168,7 +168,7 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
         )
             return OperatorOnly(peer, "write an unknown entry among the locks");
         if (operation.Kind == OperationKind.Put && (lease == 0 || operation.Lease != lease))
-            return OperatorOnly(peer, "write an entry in the queue of a lock that belongs to no session");
+            return OperatorOnly(peer, "write a lock queue entry that belongs to no session");
         return RefuseLease(peer, lease, state)
             ?? (access.KeyPrefixes is null ? null : KeyAccess.Refuse(access, peer, LockKey.Read(locked)!.Value));
     }

@@ -166,8 +166,8 @@ internal sealed class SessionFactory(
         )
             return tokenBase;
         throw new ForeignValueException(
-            $"The store's token base, the key {key.Key}, has a value that Paxtor did not write. With it, fencing tokens would not be safe, "
-                + "so no node gets a session. Restore the cluster from a backup."
+            $"The store's token base, the key {key.Key}, has a value that Paxtor did not write. Fencing tokens would "
+                + "not be safe with it, so no node can establish a session. Restore the cluster from a backup."
         );
     }
 }

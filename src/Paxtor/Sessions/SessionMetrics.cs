@@ -11,14 +11,14 @@ internal static class SessionMetrics
     private static readonly Histogram<double> RenewalDuration = Meter.CreateHistogram(
         "paxtor.session.renewal.duration",
         "s",
-        "From sending a renewal of the session to its answer.",
+        "Round-trip time of a session renewal.",
         advice: PaxtorTelemetry.Seconds
     );
 
     private static readonly Counter<long> SessionsLost = Meter.CreateCounter<long>(
         "paxtor.session.lost",
         "{session}",
-        "Sessions that ended against the node's will."
+        "Sessions that this node lost unexpectedly."
     );
 
     private static readonly Counter<long> SessionsRevoked = Meter.CreateCounter<long>(

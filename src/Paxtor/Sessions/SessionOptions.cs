@@ -55,19 +55,22 @@ public sealed record SessionOptions
         )
             throw new ArgumentOutOfRangeException(
                 null,
-                $"{nameof(SessionOptions)}.{nameof(TimeToLive)} is {TimeToLive}; it must be whole seconds, from 2 s to 1 h."
+                $"{nameof(SessionOptions)}.{nameof(TimeToLive)} is {TimeToLive}; it must be a whole number of seconds "
+                    + "between 2 s and 1 h."
             );
         if (Margin <= TimeSpan.Zero || Margin > TimeToLive / 2)
             throw new ArgumentOutOfRangeException(
                 null,
-                $"{nameof(SessionOptions)}.{nameof(Margin)} is {Margin}; it must be more than zero and at most half of {nameof(TimeToLive)} ({TimeToLive})."
+                $"{nameof(SessionOptions)}.{nameof(Margin)} is {Margin}; it must be greater than zero and at most half "
+                    + $"of {nameof(TimeToLive)} ({TimeToLive})."
             );
         if (RenewalInterval is { } interval && (interval <= TimeSpan.Zero || interval > (TimeToLive - Margin) / 2))
         {
             throw new ArgumentOutOfRangeException(
                 null,
-                $"{nameof(SessionOptions)}.{nameof(RenewalInterval)} is {interval}; it must be more than zero and at most half of {nameof(TimeToLive)} without {nameof(Margin)} "
-                    + $"({(TimeToLive - Margin) / 2}), so that one renewal may fail."
+                $"{nameof(SessionOptions)}.{nameof(RenewalInterval)} is {interval}; it must be greater than zero and "
+                    + $"at most half of {nameof(TimeToLive)} minus {nameof(Margin)} ({(TimeToLive - Margin) / 2}), so "
+                    + "that one renewal can fail."
             );
         }
     }

@@ -37,7 +37,8 @@ internal sealed record StopDeadline(long Due, SessionResource[] Owned, bool Only
     {
         if (Straggler is { } straggler)
             failFast(
-                $"{straggler} was lost and not released in time. Its owner requires the end of the node then (OnLost.FailFast)."
+                $"{straggler} was lost and not released in time, so the node is terminated, as its owner requires "
+                    + "(OnLost.FailFast)."
             );
     }
 }

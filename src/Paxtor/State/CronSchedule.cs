@@ -39,8 +39,8 @@ internal sealed class CronSchedule : IEquatable<CronSchedule>
     public static CronZone FindZone(string id) =>
         CronZone.Find(id)
         ?? throw new ArgumentException(
-            $"'{CronText.Show(id)}' is not a time zone that this machine or Paxtor knows. "
-                + "Give an IANA id such as Europe/Berlin, or a Windows id such as \"W. Europe Standard Time\"."
+            $"'{CronText.Show(id)}' is not a time zone known to this machine or to Paxtor. Use an IANA id such as "
+                + "Europe/Berlin, or a Windows id such as \"W. Europe Standard Time\"."
         );
 
     public bool Equals(CronSchedule? other) =>

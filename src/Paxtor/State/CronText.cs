@@ -9,7 +9,7 @@ internal static partial class CronText
 {
     private const int MaxLength = 200;
     private const string Remedy =
-        "Give minute, hour, day of month, month and day of week, as in \"0 7 * * MON\": Mondays at 7:00.";
+        "Specify minute, hour, day of month, month and day of week, as in \"0 7 * * MON\": Mondays at 7:00.";
 
     /// <summary>Takes a leading <c>CRON_TZ=</c> or <c>TZ=</c> off, and leaves one space between the fields.</summary>
     /// <returns>The expression, and the zone of the prefix; null without one.</returns>
@@ -31,7 +31,7 @@ internal static partial class CronText
             return null;
         if (rest is not [var span] || Duration().Match(span) is not { Success: true } parts)
             throw new ArgumentException(
-                $"'{Show(expression)}' has no time span. Write numbers with the units d, h, m, s or ms, as in "
+                $"'{Show(expression)}' has no valid interval. Write numbers with the units d, h, m, s or ms, as in "
                     + "\"@every 5m\" or \"@every 1h30m\", or use Schedule.Every."
             );
         double milliseconds = parts
@@ -51,7 +51,7 @@ internal static partial class CronText
         string wrong = $"'{Show(expression)}' is not a cron expression";
         if (fields is [var first, ..] && Is(first, "@reboot"))
             throw new ArgumentException(
-                $"{wrong} with due times. For work at each start, use AddClusterSingleton without a schedule, or "
+                $"{wrong} with due times. To run work at every start, use AddClusterSingleton without a schedule, or "
                     + "IProcessStart."
             );
         if (fields.Length != (expression.StartsWith('@') ? 1 : 5))
@@ -100,7 +100,7 @@ internal static partial class CronText
     private static void CheckLength(string text)
     {
         if (text.Length > MaxLength)
-            throw new ArgumentException($"A cron expression has {text.Length} characters; at most {MaxLength} can be.");
+            throw new ArgumentException($"The cron expression has {text.Length} characters; the limit is {MaxLength}.");
     }
 
     private static bool Is(string field, string macro) => field.Equals(macro, StringComparison.OrdinalIgnoreCase);

@@ -97,7 +97,8 @@ public sealed class DurableState<T>
     {
         if (Interlocked.Exchange(ref isSaving, 1) != 0)
             throw new InvalidOperationException(
-                "Another save of this state is not finished. This one does not know its result and would undo it. Await each save before the next."
+                "Another save of this state is still in progress. This save does not include its result and would "
+                    + "overwrite it. Await each save before starting the next."
             );
         try
         {

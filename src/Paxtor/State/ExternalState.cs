@@ -46,7 +46,9 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
         StoredState stored = await RepeatAsync(s => s.OpenAsync(name, ownerToken), cancellationToken)
             .ConfigureAwait(OwnContext.IsCurrent)
             ?? throw new ContractException(
-                $"The state store has seen a greater fencing token for {name} than {token}. If the coordination store is a new one, its tokens begin again at small numbers. Raise them above the greatest token of the state store: paxtor tokens raise --above N."
+                $"The state store has seen a fencing token greater than {token} for {name}. If the coordination store "
+                    + "is new, its tokens have restarted from low numbers. Raise them above the highest token in the "
+                    + "state store: paxtor tokens raise --above N."
             );
         number = stored.Number;
         try
@@ -55,7 +57,10 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
         }
         catch (WireFormatException e)
         {
-            throw new ContractException($"Paxtor has not written what the state store has for {name}: {e.Message}", e);
+            throw new ContractException(
+                $"The value that the state store holds for {name} was not written by Paxtor: {e.Message}",
+                e
+            );
         }
     }
 
@@ -93,7 +98,10 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
         catch (StateStoreException e)
         {
             isOver = false;
-            throw new StateStoreException($"The state of {name} is not saved, and the old one stands: {e.Message}", e);
+            throw new StateStoreException(
+                $"The state of {name} was not saved, and the previous state is unchanged: {e.Message}",
+                e
+            );
         }
         catch (TimeoutException e)
         {
@@ -127,7 +135,10 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
             {
                 isUnknown |= e is not StateStoreException;
                 if (time.GetElapsedTime(begin) + pause >= UnknownTimeout)
-                    throw new TimeoutException($"The state store gives no certain answer: {e.Message}", e);
+                    throw new TimeoutException(
+                        $"The outcome of the request to the state store is unknown: {e.Message}",
+                        e
+                    );
             }
             finally
             {

@@ -49,7 +49,7 @@ public sealed record Schedule
         if (prefix is not null && timeZone != "UTC" && !CronZone.AreSame(prefix, timeZone))
             throw new ArgumentException(
                 $"The cron expression has the time zone '{prefix}', but the argument is '{CronText.Show(timeZone)}'. "
-                    + "Give only one of them."
+                    + "Specify only one of them."
             );
         return CronText.ReadEvery(times) is { } span ? Every(span) : new() { cron = new CronSchedule(times, zone) };
     }
@@ -184,7 +184,7 @@ public sealed record Schedule
             ? Cut(span)
             : throw new ArgumentOutOfRangeException(
                 nameof(span),
-                $"The time span {span} of a schedule must be from a second to 100 years."
+                $"The time span {span} of a schedule must be between one second and 100 years."
             );
 
     private static TimeSpan Cut(TimeSpan span) => TimeSpan.FromMilliseconds(span.Ticks / TimeSpan.TicksPerMillisecond);

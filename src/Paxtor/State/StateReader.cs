@@ -29,7 +29,8 @@ internal abstract class StateReader
             );
         if (FindFrom(type, from.Type) is null)
             throw new ContractException(
-                $"{type.Name} has [StateFrom(typeof({from.Type.Name}))], so it needs the method public static {type.Name} From({from.Type.Name} old)."
+                $"{type.Name} has [StateFrom(typeof({from.Type.Name}))], so it requires the method public static "
+                    + $"{type.Name} From({from.Type.Name} old)."
             );
         Check(serializer, from.Type, from.LastVersion);
     }

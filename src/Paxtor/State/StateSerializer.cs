@@ -81,8 +81,8 @@ internal sealed partial class StateSerializer(
             Volatile.Write(ref left.Value, long.MaxValue);
             LogRefused(log, owner.Key, loss);
             throw new ContractException(
-                $"The state of {owner.Key} is not saved, because it would not come back as it is: {loss} "
-                    + "The old state is unchanged."
+                $"The state of {owner.Key} was not saved, because it would not survive a serialization round trip: "
+                    + $"{loss} The previous state is unchanged."
             );
         }
 
@@ -115,7 +115,8 @@ internal sealed partial class StateSerializer(
     [LoggerMessage(
         EventId = 371,
         Level = LogLevel.Error,
-        Message = "A save of the state of {Key} was refused, because it would not come back as it is: {Loss}"
+        Message = "A save of the state of {Key} was rejected, because it would not survive a serialization round trip: "
+            + "{Loss}"
     )]
     private static partial void LogRefused(ILogger log, LockKey key, string loss);
 }

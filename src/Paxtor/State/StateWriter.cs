@@ -224,7 +224,7 @@ internal readonly record struct SaveResult(SaveOutcome Outcome, string? Problem 
     /// <param name="owner">Whose state it is.</param>
     public PaxtorException? NotSaved(string owner)
     {
-        string message = $"The state of {owner} is not saved, and the old one stands: {Problem}";
+        string message = $"The state of {owner} was not saved, and the previous state is unchanged: {Problem}";
         return Outcome switch
         {
             SaveOutcome.NoQuorum => new QuorumUnavailableException(message),

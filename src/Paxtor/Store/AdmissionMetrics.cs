@@ -11,6 +11,6 @@ internal static class AdmissionMetrics
     public static readonly UpDownCounter<int> Queued = Meter.CreateUpDownCounter<int>(
         "paxtor.client.requests.queued",
         "{request}",
-        "Requests that queue in this node, because the store has as many as it can answer in time."
+        "Requests queued on this node because the store already has as many as it can answer in time."
     );
 }

@@ -158,7 +158,8 @@ internal sealed partial class AdmittingStore : ICoordinationStore
     [LoggerMessage(
         139,
         LogLevel.Information,
-        "{Queued} requests queue in this node, and the store took {Milliseconds} ms for one. The node sends at most {Window} at once until the store is faster."
+        "{Queued} requests are queued on this node, and the store took {Milliseconds} ms to answer one. The node "
+            + "limits concurrent requests to {Window} until the store responds faster."
     )]
     private static partial void LogSlowedDown(ILogger log, int queued, long milliseconds, int window);
 

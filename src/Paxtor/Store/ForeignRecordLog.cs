@@ -30,8 +30,9 @@ internal sealed partial class ForeignRecordLog(EventLoop loop, ILogger log) : IF
     [LoggerMessage(
         EventId = 104,
         Level = LogLevel.Error,
-        Message = "The store's key {Key} has a prefix of Paxtor's own records but cannot be read, so it is skipped: {Reason}. "
-            + "Remove the key, and change the prefix of the program that wrote it. {Count} such records since the last line."
+        Message = "The store key {Key} has a prefix reserved for Paxtor's records but cannot be read, so it is "
+            + "skipped: {Reason}. Remove the key, and change the prefix of the program that wrote it. {Count} such "
+            + "records since this was last logged."
     )]
     private static partial void LogPassedOver(ILogger log, string key, string reason, int count);
 }

@@ -85,7 +85,7 @@ internal sealed class LockedJob : IAsyncDisposable
         {
             string line = await Wrapper.LineAsync();
             isReady |= line == "ready";
-            witnessed &= !line.Contains("will revoke the session", StringComparison.Ordinal);
+            witnessed &= !line.Contains("will revoke session", StringComparison.Ordinal);
             if (line.Split(' ') is ["parent", var id])
                 Guard = int.Parse(id, CultureInfo.InvariantCulture);
         }

@@ -102,7 +102,7 @@ public sealed class LocksViewTests
             DEADLOCK: a caller waits for itself.
               <n@h#1.6> holds "own" (1.0s)
                 and waits for "own" (1.0s)
-              Each call of ILocks is a new owner. For nested use, ask one LockOwner (CreateOwner) for all.
+              Each call to ILocks is a new owner. For nested use, acquire all locks through one LockOwner (CreateOwner).
               It ends when one of the requests is cancelled or has a timeout, or with: paxtor locks release
 
             "orders" held by <n@h#1.3> (1.0s)
@@ -126,7 +126,7 @@ public sealed class LocksViewTests
         LockQueueEntry writer = Entry(3) with { CallerPids = [Pid(1)] };
         const string once = "Acquire the lock once, with LockMode.Upgradeable. To write, call UpgradeAsync()";
         AssertAdvice(
-            "Do not ask again for a lock that the caller holds: pass its handle on.",
+            "Do not acquire a lock that the caller already holds: pass its handle on instead.",
             reader,
             Entry(2),
             nested

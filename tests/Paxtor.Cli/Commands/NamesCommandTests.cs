@@ -147,7 +147,7 @@ public sealed class NamesCommandTests
             async () => await first.Names.Temporary.WhereIsAsync(key++, ProcessSpec.For<Idler>()),
             pid => pid.Node == first.Name
         );
-        await RefusedAsync(65, "No node nobody has a session", ["names", "move"], quorum, "nobody");
+        await RefusedAsync(65, "No node named nobody has a session", ["names", "move"], quorum, "nobody");
     }
 
     private static string? Text(JsonElement name, string property) => name.GetProperty(property).GetString();

@@ -76,7 +76,7 @@ public sealed class SecretCommandTests : IDisposable
             ["status", "--timeout", "60", .. cluster, viewer]
         );
         Assert.True(code == 0, errors);
-        Assert.Contains("all 3 voters healthy", output, StringComparison.Ordinal);
+        Assert.Contains("3 of 3 voters healthy", output, StringComparison.Ordinal);
         Assert.DoesNotContain("ACCEPTED BY", output, StringComparison.Ordinal);
 
         // The next secret, which no node has yet.
@@ -89,8 +89,8 @@ public sealed class SecretCommandTests : IDisposable
         await GivesAsync(0, "", ["names", .. cluster, viewer]);
         await GivesAsync(0, "", ["tokens", "show", .. cluster, viewer]);
         await GivesAsync(77, "only an operator", ["tokens", "raise", "--above", "7777777", .. cluster, member]);
-        await GivesAsync(77, "which only reads", ["tokens", "raise", "--above", "7777777", .. cluster, viewer]);
-        await GivesAsync(77, "which only reads", ["lock", "orders/1", .. cluster, viewer, "--", "true"]);
+        await GivesAsync(77, "which is read-only", ["tokens", "raise", "--above", "7777777", .. cluster, viewer]);
+        await GivesAsync(77, "which is read-only", ["lock", "orders/1", .. cluster, viewer, "--", "true"]);
         await GivesAsync(77, "orders/", ["lock", "carts/1", .. cluster, member, "--", "true"]);
         await GivesAsync(0, "", ["lock", "orders/1", .. cluster, member, "--", "true"]);
     }

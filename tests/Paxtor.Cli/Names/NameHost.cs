@@ -50,7 +50,7 @@ internal sealed class NameHost : IAsyncDisposable
         // A node that stalls when it loses its session ends processes without their code, and logs that.
         Timeline.Tenure? Ended() =>
             lines[key].Tenures.LastOrDefault(t => t.Player == Name) is { } tenure
-            && (tenure.Ended || Process.HasSaid("there was no time to stop and dispose its process"))
+            && (tenure.Ended || Process.HasSaid("there was no time to stop and dispose it"))
                 ? tenure
                 : null;
     }

@@ -50,9 +50,9 @@ public sealed class ConfigurationTests(OneMember etcd)
     [InlineData("Paxtor:Etcd:CertificateFile", "/no/such/file", "Use https:// endpoints")]
     [InlineData("Paxtor:Etcd:Prefix", "app/\r", @"is 'app/\r', with blanks")]
     [InlineData("Paxtor:Etcd:Prefix", "\"app/\"", "ExactPrefix=true")]
-    [InlineData("Paxtor:Etcd:UserName:0", "me", "takes a single text")]
-    [InlineData("Paxtor:Quorum", "single", "contradict each other")]
-    [InlineData("Paxtor:Etdc:Endpoints", "x", "choose that engine in code")]
+    [InlineData("Paxtor:Etcd:UserName:0", "me", "takes a single string")]
+    [InlineData("Paxtor:Quorum", "single", "conflict: with the engine")]
+    [InlineData("Paxtor:Etdc:Endpoints", "x", "select that engine in code")]
     public async Task WrongSetting_EndsTheStart_AndIsNamedWithTheRemedy(string setting, string value, string remedy)
     {
         HostApplicationBuilder builder = Builder(("Paxtor:Etcd:Endpoints:0", Nobody), (setting, value));
@@ -136,8 +136,8 @@ public sealed class ConfigurationTests(OneMember etcd)
         );
         builder.AddPaxtor();
         string message = await StartFailsAsync(builder);
-        Assert.Contains("Paxtor:Etcd is no setting", message, StringComparison.Ordinal);
-        Assert.Contains("choose that engine in code", message, StringComparison.Ordinal);
+        Assert.Contains("Unknown setting 'Paxtor:Etcd'", message, StringComparison.Ordinal);
+        Assert.Contains("select that engine in code", message, StringComparison.Ordinal);
     }
 
     private static HostApplicationBuilder Builder(params (string Key, string Value)[] settings)

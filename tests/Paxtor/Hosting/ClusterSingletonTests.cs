@@ -26,7 +26,7 @@ public sealed class ClusterSingletonTests
         Assert.Throws<LockLostException>(second.Tenure.ThrowIfLost);
         using IServiceScope other = host.Services.CreateScope();
         Assert.Contains(
-            "This scope is another one",
+            "requested from a different scope",
             Assert
                 .Throws<InvalidOperationException>(() => other.ServiceProvider.GetRequiredService<SingletonTenure>())
                 .Message,

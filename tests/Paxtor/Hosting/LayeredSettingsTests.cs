@@ -26,11 +26,11 @@ public sealed class LayeredSettingsTests : IDisposable
     [InlineData("['A','B','C']", "'single'", "single", null)]
     [InlineData("['A','B','C']", "=D,E,F", "D,E,F", null)]
     [InlineData("['A','B','C','D','E']", "['F','B','C']", "F,B,C", null)]
-    [InlineData("['A','B','C','D','E']", ":0=F :1=B :2=C", "F,B,C", "are not used: D, E")]
-    [InlineData("['A','B','C']", ":0=D,E,F", "D,E,F", "are not used: B, C")]
+    [InlineData("['A','B','C','D','E']", ":0=F :1=B :2=C", "F,B,C", "are ignored: D, E")]
+    [InlineData("['A','B','C']", ":0=D,E,F", "D,E,F", "are ignored: B, C")]
     [InlineData("['A','B','C']", ":1=D", "A,D,C", "A, C remain from 1.json")]
     [InlineData("['A','B','C','D','E']", ":3= :4=", "A,B,C", "mix of two lists")]
-    [InlineData("['A','B','C']", "=", "A,B,C", "does not remove the list")]
+    [InlineData("['A','B','C']", "=", "A,B,C", "does not clear the list")]
     [InlineData("'single'", "= :0=A :1=B :2=C", "A,B,C", null)]
     [InlineData("['A','B','C']", "=D,E,F :0=D :1=E :2=F", "D,E,F", null)]
     public void LaterLayer_Wins_AndWarnsOfASurprise(string earlier, string later, string voters, string? warning)
@@ -45,9 +45,9 @@ public sealed class LayeredSettingsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("'A,B,C'", "=single :0=A :1=B :2=C", "both the text 'single' and the list")]
-    [InlineData("'A,B,C'", ":1=D", "1.json sets it as a text")]
-    [InlineData("'single'", ":1=A :2=B :3=C", "beginning with Paxtor:Quorum:0")]
+    [InlineData("'A,B,C'", "=single :0=A :1=B :2=C", "both the string 'single' and the list")]
+    [InlineData("'A,B,C'", ":1=D", "1.json sets it as a string")]
+    [InlineData("'single'", ":1=A :2=B :3=C", "starting with Paxtor:Quorum:0")]
     [InlineData("['A','B','C']", "[]", "comes from 2.json")]
     [InlineData("['A','B','C']", "null", "is missing")]
     [InlineData("'single'", "=", "comes from the command line")]

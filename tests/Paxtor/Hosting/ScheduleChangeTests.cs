@@ -27,14 +27,14 @@ public sealed class ScheduleChangeTests
         Assert.Equal([time], RunAndStop(Schedule.At(time)));
         log.Clear();
         Assert.Empty(RunAndStop(Schedule.At(time)));
-        Assert.Equal(1, log.CountOf("does not run again"));
+        Assert.Equal(1, log.CountOf("will not run again"));
     }
 
     [Fact]
     public void TimeThatHasPassed_WithSkip_IsAWarning()
     {
         Assert.Empty(RunAndStop(Schedule.At(Now.AddHours(-1)), new() { WhenMissed = LateRun.Skip }));
-        Assert.True(log.Has("has missed"), log.ToString());
+        Assert.True(log.Has("missed the run due at"), log.ToString());
     }
 
     /// <summary>In a rolling upgrade, nodes with the old and the new program own the singleton in turn.</summary>
@@ -44,7 +44,7 @@ public sealed class ScheduleChangeTests
         (DateTimeOffset first, DateTimeOffset second) = (Now.AddHours(-2), Now.AddHours(-1));
         Assert.Equal([first, second], [.. RunAndStop(Schedule.At(first)), .. RunAndStop(Schedule.At(second))]);
         Assert.Empty(RunAndStop(Schedule.At(first)));
-        Assert.True(log.Has("Warning: The singleton \"k\" (BackgroundService) does not run for"), log.ToString());
+        Assert.True(log.Has("Warning: The singleton \"k\" (BackgroundService) will not run for"), log.ToString());
         Assert.Empty(RunAndStop(Schedule.At(second)));
     }
 
@@ -55,7 +55,7 @@ public sealed class ScheduleChangeTests
         Assert.Equal([time], RunAndStop(Schedule.At(time)));
         Assert.NotEmpty(RunAndStop(Schedule.Every(TimeSpan.FromSeconds(4))));
         Assert.Empty(RunAndStop(Schedule.At(time)));
-        Assert.True(log.Has("Warning: The singleton \"k\" (BackgroundService) does not run for"), log.ToString());
+        Assert.True(log.Has("Warning: The singleton \"k\" (BackgroundService) will not run for"), log.ToString());
     }
 
     /// <summary>The new schedule has a time between the last run and the change.</summary>

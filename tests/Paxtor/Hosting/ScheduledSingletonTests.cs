@@ -277,7 +277,7 @@ public sealed class ScheduledSingletonTests
         world.Run(1);
         WaitFor(refused);
         AccessDeniedException error = Assert.IsType<AccessDeniedException>(refused.Exception!.InnerException);
-        Assert.Contains("singleton \"k\" is not saved", error.Message, StringComparison.Ordinal);
+        Assert.Contains("singleton \"k\" was not saved", error.Message, StringComparison.Ordinal);
         world.A.Store.Faults = null;
         Task saved = state.SaveAsync(new byte[] { 2 }, null).AsTask();
         world.Run(1);

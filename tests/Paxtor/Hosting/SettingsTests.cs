@@ -83,10 +83,10 @@ public sealed class SettingsTests
     }
 
     [Theory]
-    [InlineData("Paxtor:Quroum", "Is Quorum meant?")]
-    [InlineData("Paxtor:SessionTtl", "There are:")]
-    [InlineData("Paxtor:Locks:MaxRequest", "Is MaxRequests meant?")]
-    [InlineData("Paxtor:OnFatal", "no setting")]
+    [InlineData("Paxtor:Quroum", "Did you mean 'Quorum'?")]
+    [InlineData("Paxtor:SessionTtl", "Valid settings:")]
+    [InlineData("Paxtor:Locks:MaxRequest", "Did you mean 'MaxRequests'?")]
+    [InlineData("Paxtor:OnFatal", "Unknown setting")]
     public async Task UnknownSetting_EndsTheStart(string setting, string remedy)
     {
         HostApplicationBuilder builder = TestHost.Builder([

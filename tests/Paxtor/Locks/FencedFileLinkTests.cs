@@ -89,7 +89,7 @@ public sealed class FencedFileLinkTests : IDisposable
                 8
             )
         );
-        Assert.Contains("Repeat the write", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Retry the write", error.Message, StringComparison.Ordinal);
         Assert.Equal("next", Read(name));
         Assert.Equal(["report.json", "report.json.fence"], Files("data"));
     }

@@ -141,7 +141,7 @@ public sealed class FencedFileTests : IDisposable
     {
         await File.WriteAllTextAsync(path + ".fence", content);
         InvalidDataException error = await Assert.ThrowsAsync<InvalidDataException>(() => WriteAsync("new", 9));
-        Assert.Contains("Delete it when", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Delete it once", error.Message, StringComparison.Ordinal);
         Assert.False(File.Exists(path));
     }
 

@@ -281,7 +281,7 @@ public class LockBasicsTests
     public void Lock_KeyTooLong_IsRefused()
     {
         ArgumentException error = Assert.Throws<ArgumentException>(() => world.A.Ask(new string('x', 1025)));
-        Assert.Contains("1028 bytes; at most 1024", error.Message, StringComparison.Ordinal);
+        Assert.Contains("1028 bytes long; at most 1024", error.Message, StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => world.A.Ask(default(LockKey)));
     }
 

@@ -202,7 +202,7 @@ internal sealed class RandomModeRun
             else
                 Assert.True(
                     upgrade.Exception!.InnerException is TimeoutException or LockLostException
-                        || upgrade.Exception.InnerException!.Message.Contains("under way", StringComparison.Ordinal),
+                        || upgrade.Exception.InnerException!.Message.Contains("in progress", StringComparison.Ordinal),
                     upgrade.Exception.ToString()
                 );
         }

@@ -140,7 +140,7 @@ public sealed class NameEvacuationTests
         Task<int> moved = Move(node, "v1");
         Assert.True(cluster.Simulation.RunUntil(() => moved.IsCompleted, Minute));
         Assert.Contains(
-            "20 names stay on v1@sim, because no other node takes them: drawer.v1.",
+            "20 actors remain on v1@sim, because no other node accepts them: drawer.v1.",
             Assert.IsType<ContractException>(moved.Exception!.InnerException).Message
         );
         Open(cluster, node, 30);
@@ -206,7 +206,7 @@ public sealed class NameEvacuationTests
         SimulatedCluster cluster = Start(5);
         Task<int> moved = Move(cluster["c1@sim"], "c9");
         Assert.True(cluster.Simulation.RunUntil(() => moved.IsCompleted, Minute));
-        Assert.Contains("No node c9 has a session", moved.Exception!.InnerException!.Message);
+        Assert.Contains("No node named c9 has a session", moved.Exception!.InnerException!.Message);
     }
 
     private static Task<int> Move(SimulatedNode by, string node) =>

@@ -263,10 +263,10 @@ public sealed class AccessTests
         await cluster.Nodes[0]!.Admin.RaiseTokensAsync(1L << 50);
         Assert.Single(cluster.Log.Lines, l =>
             l.Contains($"{member.Name} (member, from 127.0.0.1:")
-            && l.Contains(") removed the permanent name \"writer\".")
+            && l.Contains(") removed the permanent actor \"writer\".")
         );
         Assert.Single(cluster.Log.Lines, l =>
-            l.Contains(") removed the permanent name \"a\" and removed the permanent name \"b\".")
+            l.Contains(") removed the permanent actor \"a\" and removed the permanent actor \"b\".")
         );
         Assert.Single(cluster.Log.Lines, l => l.Contains("(operator, from ") && l.Contains(") raised the token base"));
 

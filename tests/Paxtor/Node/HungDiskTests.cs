@@ -45,7 +45,7 @@ public sealed class HungDiskTests
         await disk.Hung.WaitAsync(Wait.Limit);
 
         await engine.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
-        Assert.Contains(log.Lines, static line => line.Contains("has not answered", StringComparison.Ordinal));
+        Assert.Contains(log.Lines, static line => line.Contains("has not responded", StringComparison.Ordinal));
         Assert.False(disk.Closed.IsCompleted);
 
         disk.Answer();

@@ -42,7 +42,7 @@ public sealed class MemberHistoryTests
             "web@h joined.",
             "client@h joined.",
             "crasher@h joined.",
-            "crasher@h was lost. It has crashed, or has not reached the store in time.",
+            "crasher@h was lost. It crashed, or did not reach the store in time.",
         ];
         Assert.Equal(all.Order(), Texts().Order());
 
@@ -50,7 +50,7 @@ public sealed class MemberHistoryTests
         End(1, "before@h", isLeaving: false);
         world.Run(1);
         Assert.Equal(
-            ["web@h ended its session.", "before@h was lost. It has crashed, or has not reached the store in time."],
+            ["web@h ended its session.", "before@h was lost. It crashed, or did not reach the store in time."],
             Texts().Skip(all.Length)
         );
     }

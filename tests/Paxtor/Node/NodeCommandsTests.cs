@@ -64,7 +64,7 @@ public sealed class NodeCommandsTests
                 client.Admin.ReleaseLockAsync("k", held.Token)
             );
             Assert.Contains($"credential of a {role.ToString().ToLowerInvariant()}", error.Message);
-            Assert.Contains("that of an operator", error.Message);
+            Assert.Contains("an operator credential", error.Message);
             if (role == AccessRole.Viewer)
                 continue;
 
@@ -114,7 +114,7 @@ public sealed class NodeCommandsTests
         NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() =>
             operators.Admin.ReleaseLockAsync("k", held.Token)
         );
-        Assert.Contains("its session ends within 60 s, and the lock with it", error.Message);
+        Assert.Contains("its session expires within 60 s, which releases the lock", error.Message);
         await operators.OnStoreAsync(async store =>
         {
             await store.RevokeLeaseAsync(operators.Members.Single(m => m.Name == name).Lease);
@@ -175,7 +175,7 @@ public sealed class NodeCommandsTests
         NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() =>
             cluster.Nodes[0]!.Admin.MoveNamesAsync("web")
         );
-        Assert.Contains("web can be web@a or web@b", error.Message);
+        Assert.Contains("web is ambiguous: it matches web@a or web@b", error.Message);
         Assert.Equal(0, await cluster.Nodes[0]!.Admin.MoveNamesAsync("web@b"));
     }
 }

@@ -69,7 +69,7 @@ public sealed class NodeCredentialsTests : IDisposable
         Settle(credentials);
         Assert.Contains("Run: chmod", credentials.ProblemAt(DateTimeOffset.UtcNow), StringComparison.Ordinal);
         Assert.Equal(2, log.Entries.Count);
-        Assert.All(log.Lines, static l => Assert.Contains("what it had read before", l, StringComparison.Ordinal));
+        Assert.All(log.Lines, static l => Assert.Contains("its previous credentials", l, StringComparison.Ordinal));
         Assert.Empty(used);
         File.SetUnixFileMode(SecretFile, UnixFileMode.UserRead);
         Settle(credentials);

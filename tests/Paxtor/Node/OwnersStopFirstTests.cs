@@ -87,7 +87,7 @@ public sealed class OwnersStopFirstTests
         await owner.DisposeAsync();
         Assert.True(held.Lost.IsCancellationRequested);
         Assert.Equal(held.Pid, await cluster.Nodes[0]!.Locks.WhereIsAsync("k"));
-        Assert.Contains(cluster.Log.Lines, static l => l.Contains("\"k\"") && l.Contains("Dispose its handle"));
+        Assert.Contains(cluster.Log.Lines, static l => l.Contains("\"k\"") && l.Contains("Dispose the handle"));
         await held.DisposeAsync();
     }
 

@@ -99,7 +99,7 @@ public sealed class PaxtorNodeTests
         Assert.False(held.IsHeld);
         Assert.True(held.Lost.IsCancellationRequested);
         await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting);
-        Assert.Contains(cluster.Log.Lines, static l => l.Contains("cut short", StringComparison.Ordinal));
+        Assert.Contains(cluster.Log.Lines, static l => l.Contains("Shutdown timed out", StringComparison.Ordinal));
     }
 
     [Theory]

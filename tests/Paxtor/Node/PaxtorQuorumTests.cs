@@ -23,7 +23,7 @@ public sealed class PaxtorQuorumTests : IDisposable
         AccessDeniedException denied = await Assert.ThrowsAsync<AccessDeniedException>(() =>
             client.Quorum.SetVotersAsync(["n1", "n2"], limit.Token)
         );
-        Assert.Contains("Only a node that votes", denied.Message, StringComparison.Ordinal);
+        Assert.Contains("Only a voter can change", denied.Message, StringComparison.Ordinal);
     }
 
     [Fact]

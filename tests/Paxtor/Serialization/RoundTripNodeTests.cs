@@ -57,7 +57,7 @@ public sealed class RoundTripNodeTests
 
         await order.AddAsync("a");
         Exception save = await Assert.ThrowsAsync<CallFaultedException>(async () => await order.SpoilAsync());
-        Assert.Contains("(\"order.v1\", \"ada\") is not saved", save.Message, StringComparison.Ordinal);
+        Assert.Contains("(\"order.v1\", \"ada\") was not saved", save.Message, StringComparison.Ordinal);
         await order.ExitAsync();
         Assert.Equal(["a", "b"], (await order.AddAsync("b")).Lines);
 

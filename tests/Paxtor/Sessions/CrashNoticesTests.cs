@@ -46,7 +46,7 @@ public class CrashNoticesTests
         Receive(node, incarnation);
         world.Run(30);
         Assert.True(held.Handle.IsHeld);
-        Assert.Contains(log.Lines, static l => l.Contains("not its own", StringComparison.Ordinal));
+        Assert.Contains(log.Lines, static l => l.Contains("belongs to another node", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -51,12 +51,12 @@ public sealed class DurableStateTests
         CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
             await ledger.AddTwiceAsync("one")
         );
-        Assert.Contains("Another save of this state is not finished", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Another save of this state is still in progress", error.Message, StringComparison.Ordinal);
         error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
         {
             await foreach (int _ in ledger.StreamAsync("two")) { }
         });
-        Assert.Contains("A method that streams cannot save", error.Message, StringComparison.Ordinal);
+        Assert.Contains("A streaming method cannot save", error.Message, StringComparison.Ordinal);
         Assert.Equal(["one"], await ledger.ReadAsync());
     }
 
@@ -71,7 +71,7 @@ public sealed class DurableStateTests
         CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
             await ledger.AddAsync(new string('x', 100))
         );
-        Assert.Contains("The state of (\"ledger.v1\", \"ada\") has 1", error.Message, StringComparison.Ordinal);
+        Assert.Contains("The state of (\"ledger.v1\", \"ada\") is 1", error.Message, StringComparison.Ordinal);
         Assert.Equal(["small"], await ledger.ReadAsync());
     }
 

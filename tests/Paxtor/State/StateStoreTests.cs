@@ -80,7 +80,7 @@ public sealed class StateStoreTests
             await ledger.AddAsync("two")
         );
         Assert.Contains(
-            "is not saved, and the old one stands: the disk is full",
+            "was not saved, and the previous state is unchanged: the disk is full",
             error.Message,
             StringComparison.Ordinal
         );

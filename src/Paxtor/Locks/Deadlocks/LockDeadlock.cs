@@ -15,9 +15,10 @@ internal sealed record LockDeadlock(IReadOnlyList<LockDeadlock.Member> Members)
         Members is [var own]
             ? own.WantsMore
                 ? "Acquire the lock once, with LockMode.Upgradeable. To write, call UpgradeAsync() on its handle."
-                : "Each call of ILocks is a new owner. For nested use, ask one LockOwner (CreateOwner) for all."
+                : "Each call to ILocks is a new owner. For nested use, acquire all locks through one LockOwner "
+                    + "(CreateOwner)."
             : Members.All(static m => m.Has.Key == m.Waits.Key)
-                ? "Do not ask again for a lock that the caller holds: pass its handle on."
+                ? "Do not acquire a lock that the caller already holds: pass its handle on instead."
                 : "Acquire these locks in the same order everywhere, or together with AcquireAllAsync.";
 
     /// <summary>Returns a sentence for each member.</summary>
@@ -35,7 +36,7 @@ internal sealed record LockDeadlock(IReadOnlyList<LockDeadlock.Member> Members)
         /// <inheritdoc/>
         public override string ToString()
         {
-            string has = Has.Entry.IsHolder ? $"holds {Has.Key}" : $"stands in the queue of {Has.Key}";
+            string has = Has.Entry.IsHolder ? $"holds {Has.Key}" : $"is queued for {Has.Key}";
             string waits = Waits.Entry.IsUpgrading ? $"waits to upgrade {Waits.Key}" : $"waits for {Waits.Key}";
             string call = Waits.Entry.Call is { } name ? $" in {name}" : "";
             return Has == Waits ? $"{Waits.Entry.Pid} {waits}{call}."

@@ -27,12 +27,13 @@ internal static class FenceCheck
     {
         if (mode is null)
             throw new StaleTokenException(
-                $"The lock {key} is not held with the token {token} any more: it has another owner, or none.",
+                $"The lock {key} is no longer held with token {token}: it has another owner, or none.",
                 token
             );
         if (mode != LockMode.Exclusive)
             throw new ArgumentException(
-                $"The mode of the lock {key} is {mode}, so others may use the data too. Acquire it exclusively, or upgrade it."
+                $"The lock {key} is held in {mode} mode, so other owners may be using the data. Acquire it "
+                    + "exclusively, or upgrade it."
             );
     }
 

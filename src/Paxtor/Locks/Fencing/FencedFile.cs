@@ -92,7 +92,8 @@ public static partial class FencedFile
         ArgumentNullException.ThrowIfNull(held);
         if (held.Mode != LockMode.Exclusive)
             throw new ArgumentException(
-                $"The mode of the lock {held.Key} is {held.Mode}, so others may use the data too. Acquire it exclusively, or upgrade it.",
+                $"The lock {held.Key} is held in {held.Mode} mode, so other owners may be using the data. Acquire it "
+                    + "exclusively, or upgrade it.",
                 nameof(held)
             );
         held.ThrowIfLost();
@@ -140,7 +141,8 @@ public static partial class FencedFile
                 fences.Add(await LockAsync(fence, cancellationToken).ConfigureAwait(false));
             if (FencedPath.Resolve(path).File != target.File)
                 throw new IOException(
-                    $"A symbolic link has changed during the write, so {path} no longer leads to {target.File}. No file was replaced. Repeat the write."
+                    $"A symbolic link changed during the write, so {path} no longer resolves to {target.File}. No file "
+                        + "was replaced. Retry the write."
                 );
             RaiseFences(target.File, fences, token);
             await FileReplacement.MoveAsync(draft, target.File, cancellationToken).ConfigureAwait(false);
@@ -196,7 +198,8 @@ public static partial class FencedFile
 
         if (token < last)
             throw new StaleTokenException(
-                $"The file {path} was written with the token {last}, so a write with token {token} is refused: another owner has got the lock.",
+                $"The file {path} was written with token {last}, so a write with the stale token {token} is rejected: "
+                    + "another owner has acquired the lock.",
                 token
             );
     }
@@ -210,8 +213,8 @@ public static partial class FencedFile
         catch (IOException e)
         {
             throw new IOException(
-                $"{path} has the new content, but a crash of the machine may bring back the old one. "
-                    + $"Repeat the write. {e.Message}",
+                $"{path} has the new content, but a machine crash may restore the old content. Retry the write. "
+                    + $"{e.Message}",
                 e
             );
         }
@@ -231,7 +234,8 @@ public static partial class FencedFile
             {
                 if (TimeProvider.System.GetElapsedTime(begun) > LongestWait)
                     throw new TimeoutException(
-                        $"Another process has locked {path} for {LongestWait.TotalSeconds} s. It may be suspended: end it, or let it go on.",
+                        $"Another process has held a file lock on {path} for {LongestWait.TotalSeconds} s. It may be "
+                            + "suspended: terminate or resume it.",
                         e
                     );
             }
@@ -249,7 +253,8 @@ public static partial class FencedFile
         int code = Marshal.GetLastPInvokeError();
         file.Dispose();
         throw new IOException(
-            $"{path} cannot be locked: {Marshal.GetPInvokeErrorMessage(code)} (errno {code}). Use a storage that supports file locks.",
+            $"{path} cannot be locked: {Marshal.GetPInvokeErrorMessage(code)} (errno {code}). Use a file system that "
+                + "supports file locks.",
             code
         );
     }
@@ -267,7 +272,8 @@ public static partial class FencedFile
             && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long token)
             ? token
             : throw new InvalidDataException(
-                $"{fence.Name} does not contain the fencing token of the last write. Delete it when no earlier owner of the lock can be running."
+                $"{fence.Name} does not contain the fencing token of the last write. Delete it once no former owner of "
+                    + "the lock can still be running."
             );
     }
 

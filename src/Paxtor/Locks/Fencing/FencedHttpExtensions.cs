@@ -59,7 +59,9 @@ public static class FencedHttpExtensions
             return response;
         response.Dispose();
         throw new StaleTokenException(
-            $"{request.RequestUri} has refused the request with token {fence.Token} of the lock {fence.Key}, because another owner has got the lock. Ask for the lock again, and repeat the work from its beginning.",
+            $"{request.RequestUri} rejected the request with the stale token {fence.Token} of the lock {fence.Key}, "
+                + "because another owner has acquired the lock. Acquire the lock again, and redo the work from the "
+                + "beginning.",
             fence.Token
         );
     }

@@ -53,7 +53,7 @@ public readonly record struct LockFence(LockKey Key, long Token)
             || token == 0
         )
             throw new FormatException(
-                $"'{text}' is not the fence of a lock: expected a token and a key, such as 812 (\"invoice\", 42)."
+                $"'{text}' is not a valid lock fence: expected a token and a key, such as 812 (\"invoice\", 42)."
             );
         string key = text[(space + 1)..];
         return key.StartsWith(All, StringComparison.Ordinal)

@@ -67,7 +67,7 @@ internal static class LockListing
         {
             if (LockQueueKeys.LockOf(items[i].Key) is not { } key)
             {
-                foreign.PassedOver(items[i++].Key, "it is not the key of an entry in the queue of a lock");
+                foreign.PassedOver(items[i++].Key, "it is not the key of a lock queue entry");
                 continue;
             }
 

@@ -135,7 +135,7 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
                 Mode = LockMode.Read(kind, limit),
                 Upgrade = upgrade is >= 0 and <= (long)UpgradeStage.Exclusive
                     ? (UpgradeStage)upgrade
-                    : throw new WireFormatException($"{upgrade} is no stage of an upgrade"),
+                    : throw new WireFormatException($"{upgrade} is not a valid upgrade stage"),
                 CallerPids = callerPids?.ToArray(),
                 Call = call is not null && call.Any(char.IsControl) ? null : call,
             };

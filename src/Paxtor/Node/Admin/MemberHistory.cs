@@ -76,7 +76,7 @@ internal sealed class MemberHistory
 
         string text = member.IsLeaving
             ? $"{member.Name} ended its session."
-            : $"{member.Name} was lost. It has crashed, or has not reached the store in time.";
+            : $"{member.Name} was lost. It crashed, or did not reach the store in time.";
         events.Set(
             new HistoryEvent($"{member.Lease} ended", clock.GetUtcNow(), HistoryKind.SessionEnded, member.Name, text)
         );

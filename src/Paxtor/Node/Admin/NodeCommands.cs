@@ -71,7 +71,8 @@ internal sealed class NodeCommands : INodeCommands
             if (await Locks.FindEntryAsync(key, token).ConfigureAwait(false) is null)
                 return true;
             throw new NodeUnreachableException(
-                $"{owner}, the node of the lock's owner, was not asked to release {key}. {e.Message} If it has ended, its session ends within {timeToLive.TotalSeconds} s, and the lock with it."
+                $"{owner}, the node of the lock's owner, was not asked to release {key}. {e.Message} If the node is "
+                    + $"down, its session expires within {timeToLive.TotalSeconds} s, which releases the lock."
             );
         }
 
@@ -93,20 +94,21 @@ internal sealed class NodeCommands : INodeCommands
             {
                 // Another incarnation takes names again, and must not get the command.
                 if (member.HasLeft)
-                    throw new NodeUnreachableException("Its session has ended.");
+                    throw new NodeUnreachableException("Its session is no longer valid.");
                 result = await SendAsync(command, timeToLive).ConfigureAwait(false);
             }
             catch (Exception e) when (e is CallInterruptedException || (e is NodeUnreachableException && isBegun))
             {
                 throw new NodeUnreachableException(
-                    $"{member.Name} has ended or was cut off while its names moved. Those that were left start on other nodes when its session has ended. {e.Message}"
+                    $"{member.Name} exited or became unreachable while its actors were moving. The remaining actors "
+                        + $"start on other nodes once its session expires. {e.Message}"
                 );
             }
 
             if (result.Outcome != CommandOutcome.GoesOn)
                 return result.Text.Length == 0
                     ? result.Count
-                    : throw new ContractException($"{result.Count} names have moved. {result.Text}");
+                    : throw new ContractException($"{result.Count} actors have moved. {result.Text}");
             isBegun = true;
             command = command with { Kind = NodeCommandKind.WaitForNames };
         }
@@ -124,7 +126,9 @@ internal sealed class NodeCommands : INodeCommands
         }
         catch (CallInterruptedException e)
         {
-            throw new NodeUnreachableException($"{member.Name} may not have got the command. Repeat it. {e.Message}");
+            throw new NodeUnreachableException(
+                $"{member.Name} may not have received the command. Retry it. {e.Message}"
+            );
         }
     }
 
@@ -274,7 +278,7 @@ internal sealed class NodeCommands : INodeCommands
                 : await Remoting
                     .RequestOnLoopAsync(
                         to,
-                        "The question for its version",
+                        "The version request",
                         static (writer, id) =>
                             new LookupFrame { Id = id, Name = "" }.Write(writer, ProcessFrameKind.WhereIs),
                         static (in ReplyFrame _, NodeLink from) => from.Version,
@@ -345,10 +349,12 @@ internal sealed class NodeCommands : INodeCommands
         {
             [var one] => one,
             [] => throw new NodeUnreachableException(
-                $"No node {name} has a session. There are: {string.Join(", ", members.All.Select(static m => m.Name))}."
+                $"No node named {name} has a session. Nodes with a session: "
+                    + $"{string.Join(", ", members.All.Select(static m => m.Name))}."
             ),
             _ => throw new NodeUnreachableException(
-                $"{name} can be {string.Join(" or ", found.Select(static m => m.Name))}: use the whole name."
+                $"{name} is ambiguous: it matches {string.Join(" or ", found.Select(static m => m.Name))}. Use the "
+                    + "full name."
             ),
         };
     }
@@ -362,10 +368,11 @@ internal sealed class NodeCommands : INodeCommands
     private static string? Denial(PeerAccess access, string node) =>
         access.Role == AccessRole.Operator
             ? null
-            : $"'{node}' has the credential of a {access}, but only nodes with that of an operator may release the locks of others and move names.";
+            : $"'{node}' has the credential of a {access}, but only nodes with an operator credential may release the "
+                + "locks of other owners and move actors.";
 
     private static ContractException TooOld(string node) =>
-        new($"{node} runs an older version of Paxtor, which does not know this command. Update it first.");
+        new($"{node} runs an older version of Paxtor, which does not support this command. Upgrade it first.");
 
     private static void Reply(ReplyAddress address, CommandResult result)
     {
@@ -393,7 +400,7 @@ internal sealed class NodeCommands : INodeCommands
             Kind switch
             {
                 NodeCommandKind.ReleaseLock => $"The release of the lock {Key}",
-                NodeCommandKind.MoveNames => $"The command to move the names of {Node}",
+                NodeCommandKind.MoveNames => $"The command to move the actors of {Node}",
                 _ => $"The command to {Node}",
             };
     }

@@ -159,7 +159,7 @@ public sealed class PaxtorQuorum
         ArgumentNullException.ThrowIfNull(voters);
         string[] names = [.. voters];
         if (names.Length == 0)
-            throw new ArgumentException("Name at least one voter.", nameof(voters));
+            throw new ArgumentException("At least one voter is required.", nameof(voters));
         HashSet<string>? wanted = null;
         return await ChangeAsync(
                 view =>
@@ -197,7 +197,9 @@ public sealed class PaxtorQuorum
         {
             [] => name, // the leader says what is wrong with it
             [var one] => one,
-            _ => throw new QuorumChangeException($"{name} can be {string.Join(" or ", found)}: use the whole name."),
+            _ => throw new QuorumChangeException(
+                $"{name} is ambiguous: it matches {string.Join(" or ", found)}. Use the full name."
+            ),
         };
     }
 
@@ -241,7 +243,7 @@ public sealed class PaxtorQuorum
             OnProgress?.Invoke(QuorumStatus.Of(view));
             if (!isWanted(view))
                 throw new QuorumChangeException(
-                    $"Another command has replaced this change. The nodes that shall vote are {string.Join(", ", view.Goal)}."
+                    $"Another command has superseded this change. The target voters are {string.Join(", ", view.Goal)}."
                 );
             if (view.IsReached)
                 break;
@@ -268,7 +270,7 @@ public sealed class PaxtorQuorum
                     store is QuorumStore quorum
                         ? quorum.ExchangeMembersAsync(command is null ? null : Sign(command, node))
                         : throw new InvalidOperationException(
-                            "This node has no embedded quorum: its engine has its own members."
+                            "This node has no embedded quorum: its engine manages its own members."
                         )
                 )
                 .WaitAsync(cancellationToken)
@@ -288,6 +290,6 @@ public sealed class PaxtorQuorum
     private MembershipCommand Sign(MembershipCommand command, NodeRuntime node) =>
         (Signer ?? node.MemberSigner)?.Sign(command)
         ?? throw new AccessDeniedException(
-            "Only a node that votes can change the voters. Call this on a voter, or run 'paxtor quorum' there."
+            "Only a voter can change the voters. Call this on a voter, or run 'paxtor quorum' there."
         );
 }

@@ -62,7 +62,8 @@ internal static class StoreBackup
         }
 
         throw new LimitReachedException(
-            $"The keys of the cluster changed during each of {TriesMax} attempts to read them. Try again when the cluster is less busy, or back up a voter that is stopped."
+            $"The keys of the cluster changed during each of {TriesMax} attempts to read them. Retry when the cluster "
+                + "is less busy, or back up a stopped voter."
         );
     }
 

@@ -22,7 +22,8 @@ internal static class DataDirectorySetting
         {
             if (HoldsData(clean))
                 throw new PaxtorConfigurationException(
-                    $"{setting} is '{SettingText.Show(text)}', and both this directory and '{clean}' hold a voter's data. Move the one that is obsolete away: the node wrote last to the one with the newer files."
+                    $"{setting} is '{SettingText.Show(text)}', and both this directory and '{clean}' hold a voter's "
+                        + "data. Move the obsolete one away: the node last wrote to the one with the newer files."
                 );
             warnings?.Add(
                 $"{setting} is '{SettingText.Show(text)}', and the data is in a directory with exactly this name. Stop the node and rename the directory to '{clean}'."
@@ -33,7 +34,9 @@ internal static class DataDirectorySetting
         // It is not opened, because it may be an old copy. A voter that starts from one forgets its votes.
         if (!HoldsData(clean) && PaddedNames(clean).FirstOrDefault(HoldsData) is { } padded)
             throw new PaxtorConfigurationException(
-                $"{setting} '{clean}' holds no data, but '{SettingText.Show(padded)}' does, whose name differs only in blanks, quotes or invisible characters. If that is this node's current data, rename it to '{clean}'. Otherwise move it away."
+                $"{setting} '{clean}' holds no data, but '{SettingText.Show(padded)}' does, and its name differs only "
+                    + "in spaces, quotes or invisible characters. If that is this node's current data, rename it to "
+                    + $"'{clean}'. Otherwise move it away."
             );
         return clean;
     }

@@ -119,7 +119,8 @@ internal sealed partial class NodeCredentials : IAsyncDisposable
             TransportSecurity read = setting.Read();
             if (read.Access.ToString() != now.Access.ToString())
                 throw new PaxtorConfigurationException(
-                    $"The new credential is that of a {read.Access}, and the node runs as a {now.Access}: restart the node to change its role."
+                    $"The new credential is that of a {read.Access}, but the node is running as a {now.Access}: "
+                        + "restart the node to change its role."
                 );
             use(read);
             now = read;
@@ -129,7 +130,8 @@ internal sealed partial class NodeCredentials : IAsyncDisposable
         catch (Exception e) when (e is PaxtorConfigurationException or TransportException or CryptographicException)
         {
             string found =
-                $"{e.Message} The node goes on with what it had read before, and reads the files again every {interval.TotalSeconds} s.";
+                $"{e.Message} The node keeps using its previous credentials, and rereads the files every "
+                    + $"{interval.TotalSeconds} s.";
             if (problem != found)
                 LogUnusable(log, found);
             problem = found;
@@ -139,7 +141,7 @@ internal sealed partial class NodeCredentials : IAsyncDisposable
     [LoggerMessage(
         EventId = 213,
         Level = LogLevel.Information,
-        Message = "The node uses its changed credentials. It accepts: {Accepted}."
+        Message = "The node has reloaded its changed credentials. It accepts: {Accepted}."
     )]
     private static partial void LogChanged(ILogger logger, string accepted);
 

@@ -96,14 +96,15 @@ internal sealed class NodeSettings
         string cluster = SettingText.Clean(options.Cluster) ?? "";
         if (!NodeName.IsValidCluster(cluster))
             throw new PaxtorConfigurationException(
-                $"Paxtor:Cluster is '{SettingText.Show(cluster)}': 1 to {NodeName.MaxNameChars} ASCII letters, digits, '-', '_', '.' are expected, the same on every node."
+                $"Paxtor:Cluster is '{SettingText.Show(cluster)}': expected 1 to {NodeName.MaxNameChars} ASCII "
+                    + "letters, digits, '-', '_' or '.', the same on every node."
             );
         string? listen = SettingText.Clean(options.Listen);
         string? advertise = SettingText.Clean(options.Advertise);
         string? directory = SettingText.Clean(options.DataDirectory);
         if (options.Durability is not (DurabilityMode.Disk or DurabilityMode.Memory))
             throw new PaxtorConfigurationException(
-                $"Paxtor:Durability has no value {(int)options.Durability}: Disk or Memory is expected."
+                $"Paxtor:Durability has the invalid value {(int)options.Durability}: expected Disk or Memory."
             );
 
         CheckLocks(options.Locks);
@@ -123,15 +124,22 @@ internal sealed class NodeSettings
         bool votes = self is not null || used is not null || options.JoinsVoters;
         if (self is null && used is not null && listen is null)
             throw new PaxtorConfigurationException(
-                $"This node's name, {name}, is not in Paxtor:Quorum ({string.Join(", ", voters.Select(static v => v.Name))}), but Paxtor:DataDirectory is set. If this node is one of those voters, set Paxtor:Name to its name there. If it shall become a voter later, set Paxtor:Listen, such as '*:4700'. If it shall never vote, remove Paxtor:DataDirectory.{SourceOf(origin)}"
+                $"This node's name, {name}, is not in Paxtor:Quorum "
+                    + $"({string.Join(", ", voters.Select(static v => v.Name))}), but Paxtor:DataDirectory is set. If "
+                    + "this node is one of those voters, set Paxtor:Name to its name in that list. To make it eligible "
+                    + "to become a voter later, set Paxtor:Listen, such as '*:4700'. If it should never be a voter, "
+                    + $"remove Paxtor:DataDirectory.{SourceOf(origin)}"
             );
         if (named is [_] && self is not null)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Quorum names only this node. If this node is the only voter, set Paxtor:Quorum to '{PaxtorOptions.SingleQuorum}'. If not, name all voters: otherwise each node would grant every lock by itself.{SourceOf(origin)}"
+                "Paxtor:Quorum lists only this node. If this node is the only voter, set Paxtor:Quorum to "
+                    + $"'{PaxtorOptions.SingleQuorum}'. If not, list all voters: otherwise each node would grant every "
+                    + $"lock by itself.{SourceOf(origin)}"
             );
         if (named is { Count: > 1 } && named.Count % 2 == 0)
             warnings.Add(
-                $"Paxtor:Quorum names {named.Count} voters. They tolerate no more failures than {named.Count - 1} voters do. Use an odd number."
+                $"Paxtor:Quorum lists {named.Count} voters. They tolerate no more failures than {named.Count - 1} "
+                    + "voters do. Use an odd number."
             );
         CheckDirectory(options, votes, directory, warnings);
         string? listens = listen ?? (self is not null && named is not null ? DefaultListen(self) : null);
@@ -144,7 +152,9 @@ internal sealed class NodeSettings
         {
             credentials.Now.Dispose();
             throw new PaxtorConfigurationException(
-                $"This node is a voter ({(self is null ? "Paxtor:DataDirectory" : "Paxtor:Quorum")}), but has the credential of a {credentials.Now.Access}. Voters need the secret of the cluster, or a certificate without a role."
+                $"This node is a voter ({(self is null ? "Paxtor:DataDirectory" : "Paxtor:Quorum")}), but has the "
+                    + $"credential of a {credentials.Now.Access}. Voters require the cluster secret, or a certificate "
+                    + "without a role."
             );
         }
 
@@ -226,7 +236,7 @@ internal sealed class NodeSettings
         }
         catch (ContractException e)
         {
-            throw new PaxtorConfigurationException($"A declared process class cannot work: {e.Message}", e);
+            throw new PaxtorConfigurationException($"A declared actor class is invalid: {e.Message}", e);
         }
     }
 
@@ -250,10 +260,11 @@ internal sealed class NodeSettings
         {
             if (votes && !options.EndsWithItsVoter)
                 warnings.Add(
-                    "Paxtor:Durability is Memory: this voter keeps no data on disk. When voters restart, one lock may get two owners, and fencing tokens start again. For tests only."
+                    "Paxtor:Durability is Memory: this voter keeps no data on disk. When voters restart, a lock may "
+                        + "have two owners, and fencing tokens are reset. For tests only."
                 );
             if (directory is not null)
-                warnings.Add("Paxtor:DataDirectory is not used, because Paxtor:Durability is Memory.");
+                warnings.Add("Paxtor:DataDirectory is ignored, because Paxtor:Durability is Memory.");
         }
         else if (votes && directory is null)
         {
@@ -315,7 +326,7 @@ internal sealed class NodeSettings
         return NodeName.IsValid(name)
             ? name
             : throw new PaxtorConfigurationException(
-                $"Paxtor:Name is '{name}': 'name@host' is expected, of ASCII letters, digits, '-', '_' and '.'."
+                $"Paxtor:Name is '{name}': expected 'name@host', made of ASCII letters, digits, '-', '_' and '.'."
             );
     }
 
@@ -355,7 +366,8 @@ internal static class EngineSetting
             : null;
         if (other is not null)
             throw new PaxtorConfigurationException(
-                $"{other} and {engine.Setting} contradict each other: with the engine {engine.Name}, this node does not vote and keeps no data. Set only one of them."
+                $"{other} and {engine.Setting} conflict: with the engine {engine.Name}, this node is not a voter and "
+                    + "keeps no data. Set only one of them."
             );
         engine.Check(cluster);
     }

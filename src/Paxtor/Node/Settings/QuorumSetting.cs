@@ -19,7 +19,8 @@ internal static class QuorumSetting
         string[] entries = SettingText.Split(setting);
         if (entries.Length == 0)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Quorum is missing: name all voters, such as {Example}, the same on every node. If this node is the only voter, set it to '{PaxtorOptions.SingleQuorum}'."
+                $"Paxtor:Quorum is missing: list all voters, such as {Example}, the same on every node. If this node "
+                    + $"is the only voter, set it to '{PaxtorOptions.SingleQuorum}'."
             );
         if (Array.Exists(entries, static e => e.Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase)))
         {
@@ -33,13 +34,14 @@ internal static class QuorumSetting
         VoterAddress[] voters = [.. entries.Select(ReadVoter)];
         if (voters.Length > MaxVoters)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Quorum names {voters.Length} voters, but at most {MaxVoters} are possible. The other nodes join as clients: give them the same Paxtor:Quorum, which does not name them."
+                $"Paxtor:Quorum lists {voters.Length} voters, but at most {MaxVoters} are supported. The other nodes "
+                    + "join as clients: give them the same Paxtor:Quorum, without listing them in it."
             );
         if (
             voters.CountBy(static v => v.Name, StringComparer.Ordinal).FirstOrDefault(static g => g.Value > 1).Key is
             { } twice
         )
-            throw new PaxtorConfigurationException($"Paxtor:Quorum names the voter {twice} twice.");
+            throw new PaxtorConfigurationException($"Paxtor:Quorum lists the voter {twice} twice.");
         if (
             voters
                 .CountBy(static v => v.Endpoint, StringComparer.OrdinalIgnoreCase)
@@ -90,6 +92,8 @@ internal static class QuorumSetting
 
     private static PaxtorConfigurationException Malformed(string entry) =>
         new(
-            $"'{entry}' in Paxtor:Quorum is not a voter: 'name@host:port' is expected, such as 'n1@n1.example:4700' (an IPv6 address in brackets). A voter with another address than in its name is 'n1@n1.example=10.1.0.1:4700'."
+            $"'{entry}' in Paxtor:Quorum is not a valid voter: expected 'name@host:port', such as 'n1@n1.example:4700' "
+                + "(an IPv6 address goes in brackets). If a voter's address differs from the host in its name, write "
+                + "'n1@n1.example=10.1.0.1:4700'."
         );
 }

@@ -86,14 +86,15 @@ internal sealed class SecuritySetting
         bool certificate = certificateFile is not null;
         bool authority = authorityFile is not null;
         if (secret is not null && secretFile is not null)
-            throw new PaxtorConfigurationException("Paxtor:Secret and Paxtor:SecretFile are both set: leave one out.");
+            throw new PaxtorConfigurationException("Paxtor:Secret and Paxtor:SecretFile are both set: remove one.");
         if ((secret ?? secretFile) is not null && (certificate || authority))
             throw new PaxtorConfigurationException("Paxtor has both a secret and certificates: use only one of them.");
         if (certificate != authority)
         {
             throw new PaxtorConfigurationException(
                 certificate
-                    ? "Paxtor:CertificateFile is set without Paxtor:AuthorityFile: name the file with the authorities that have signed the certificates of the nodes."
+                    ? "Paxtor:CertificateFile is set without Paxtor:AuthorityFile: set it to the file with the "
+                        + "certificates of the CAs that signed the node certificates."
                     : "Paxtor:AuthorityFile is set without Paxtor:CertificateFile: this node needs a certificate of its own."
             );
         }
@@ -132,8 +133,10 @@ internal sealed class SecuritySetting
         {
             throw new PaxtorConfigurationException(
                 key is null
-                    ? $"Paxtor:CertificateFile '{file}' contains no certificate with its private key in PEM: {e.Message}"
-                    : $"Paxtor:CertificateKeyFile '{key}' is not the key of Paxtor:CertificateFile '{file}', or one of them is not in PEM: {e.Message}",
+                    ? $"Paxtor:CertificateFile '{file}' contains no certificate with its private key in PEM format: "
+                        + $"{e.Message}"
+                    : $"Paxtor:CertificateKeyFile '{key}' is not the key of Paxtor:CertificateFile '{file}', or one of "
+                        + $"them is not in PEM format: {e.Message}",
                 e
             );
         }
@@ -145,7 +148,7 @@ internal sealed class SecuritySetting
         catch (CryptographicException e)
         {
             throw new PaxtorConfigurationException(
-                $"Paxtor:AuthorityFile '{authorityFile}' contains no authority in PEM: {e.Message}",
+                $"Paxtor:AuthorityFile '{authorityFile}' contains no CA certificate in PEM format: {e.Message}",
                 e
             );
         }

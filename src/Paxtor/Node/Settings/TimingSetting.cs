@@ -22,59 +22,71 @@ internal static class TimingSetting
                 && timeToLive.Ticks % TimeSpan.TicksPerSecond == 0,
             "SessionTimeToLive",
             timeToLive,
-            "whole seconds from 2 s to an hour are expected, written as 00:00:10 for 10 s (10 alone means days)"
+            "expected a whole number of seconds between 2 s and one hour, written as 00:00:10 for 10 s (10 alone means "
+                + "days)"
         );
         Require(
             margin > TimeSpan.Zero,
             "SessionMargin",
             margin,
-            "it must be positive, because clocks run at different speeds"
+            "it must be positive, because clocks drift"
         );
         Require(
             margin <= timeToLive / 2,
             "SessionMargin",
             margin,
-            $"it must be at most half of Paxtor:SessionTimeToLive, which is {Text(timeToLive)}; a tenth of that is usual"
+            $"it must be at most half of Paxtor:SessionTimeToLive, which is {Text(timeToLive)}; a tenth of that is "
+                + "typical"
         );
         Require(
             renewal > TimeSpan.Zero && renewal <= (timeToLive - margin) / 2,
             "SessionRenewal",
             renewal,
-            $"it must be positive and at most half of Paxtor:SessionTimeToLive less Paxtor:SessionMargin, which is {Text((timeToLive - margin) / 2)}, so that one renewal may fail; a third of the time to live is usual"
+            "it must be positive and at most half of Paxtor:SessionTimeToLive minus Paxtor:SessionMargin, which is "
+                + $"{Text((timeToLive - margin) / 2)}, so that one renewal can fail; a third of the TTL is typical"
         );
         Require(
             options.SessionCrashDelay >= TimeSpan.Zero && options.SessionCrashDelay <= LargestTimeToLive - timeToLive,
             "SessionCrashDelay",
             options.SessionCrashDelay,
-            $"it must not be negative, and together with Paxtor:SessionTimeToLive, which is {Text(timeToLive)}, at most an hour, the longest life of a lease; write 30 s as 00:00:30"
+            $"it must not be negative, and together with Paxtor:SessionTimeToLive, which is {Text(timeToLive)}, it "
+                + "must not exceed one hour, the maximum TTL of a lease; write 30 s as 00:00:30"
         );
-        Require(options.Heartbeat >= TimeSpan.FromMilliseconds(1), "Heartbeat", options.Heartbeat, "1 ms is the least");
+        Require(
+            options.Heartbeat >= TimeSpan.FromMilliseconds(1),
+            "Heartbeat",
+            options.Heartbeat,
+            "the minimum is 1 ms"
+        );
         Require(
             options.ElectionTimeout >= options.Heartbeat * 2 && options.ElectionTimeout <= TimeSpan.FromMinutes(1),
             "ElectionTimeout",
             options.ElectionTimeout,
-            $"it must be at least twice Paxtor:Heartbeat, which is {Text(options.Heartbeat)}, and at most a minute; ten times the heartbeat is usual"
+            $"it must be at least twice Paxtor:Heartbeat, which is {Text(options.Heartbeat)}, and at most one minute; "
+                + "ten times the heartbeat is typical"
         );
         Require(
             options.RequestTimeout >= TimeSpan.FromMilliseconds(100)
                 && options.RequestTimeout <= TimeSpan.FromMinutes(1),
             "RequestTimeout",
             options.RequestTimeout,
-            "100 ms to a minute are expected"
+            "it must be between 100 ms and one minute"
         );
         Require(
             options.StopTimeout > TimeSpan.Zero && options.StopTimeout <= TimeSpan.FromMinutes(10),
             "StopTimeout",
             options.StopTimeout,
-            "more than zero and at most ten minutes are expected"
+            "it must be greater than zero and at most ten minutes"
         );
         if (options.RequestTimeout > TimeSpan.FromSeconds(2))
             warnings.Add(
-                $"Paxtor:RequestTimeout is {Text(options.RequestTimeout)}: the error 'no quorum' may come later than after the usual 2 s."
+                $"Paxtor:RequestTimeout is {Text(options.RequestTimeout)}: the 'no quorum' error may take longer than "
+                    + "the usual 2 s to be reported."
             );
         if (options.ElectionTimeout > TimeSpan.FromSeconds(1.8))
             warnings.Add(
-                $"Paxtor:ElectionTimeout is {Text(options.ElectionTimeout)}: the loss of the quorum is noticed only after this time, which is more than the usual 2 s."
+                $"Paxtor:ElectionTimeout is {Text(options.ElectionTimeout)}: quorum loss is detected only after this "
+                    + "time, which is longer than the usual 2 s."
             );
         if (timeToLive - margin < (options.ElectionTimeout * 3) + renewal)
             warnings.Add(

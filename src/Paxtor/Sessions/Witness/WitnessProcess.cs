@@ -108,7 +108,7 @@ internal sealed class WitnessProcess : IDisposable
         }
 
         throw new PlatformNotSupportedException(
-            "it needs Linux with a shell (sh), grep, and a /proc that shows its own processes"
+            "it requires Linux with a shell (sh), grep, and a /proc that shows its own processes"
         );
     }
 
