@@ -8,7 +8,7 @@ public sealed class TransportException : Exception
 {
     /// <summary>Makes an exception with a general message.</summary>
     public TransportException()
-        : this("The transport is configured wrongly.") { }
+        : this("The transport configuration is invalid.") { }
 
     /// <summary>Makes an exception.</summary>
     /// <param name="message">The problem and its remedy.</param>

@@ -71,7 +71,7 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
                 return TryAdmit(place);
             HandshakeBudget budget = known.Contains(place.Address) ? knownBudget : unknownBudget;
             if (!budget.TryTake(place.Address))
-                return "that of TLS handshakes with strangers";
+                return "TLS handshakes with unauthenticated peers";
             place.Budget = budget;
             return null;
         }
@@ -130,7 +130,7 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
         if (place.Kind == PlaceKind.Member)
             return null;
         if (place.Kind == PlaceKind.Lost)
-            return "that of strangers";
+            return "unauthenticated connections";
         if (memberPlaces.TryEnter(place.Address) is { } limit)
             return limit;
         Remove(place, PlaceKind.Member);

@@ -147,7 +147,7 @@ internal sealed class Handshaker(
         {
             if (!dial.Cancelled.IsCancellationRequested)
             {
-                dial.Failure = e is OperationCanceledException ? "no answer" : e.Message;
+                dial.Failure = e is OperationCanceledException ? "no response" : e.Message;
                 log.DialFailed(dial.Peer.Name, $"{dial.Endpoint.Host}:{dial.Endpoint.Port}", e);
             }
 
@@ -182,7 +182,7 @@ internal sealed class Handshaker(
             if (e is not HandshakeFailedException { Refusal.Code: RefusalCode.Duplicate })
                 dial.Failure =
                     e is OperationCanceledException
-                        ? $"no handshake within {options.HandshakeTimeout.TotalSeconds} s"
+                        ? $"the handshake timed out after {options.HandshakeTimeout.TotalSeconds} s"
                         : e.Message;
             Report($"{dial.Peer.Name} at {dial.Endpoint.Host}:{dial.Endpoint.Port}", e, attempt.CertificateProblem);
             await TryRefuseAsync(attempt, e, either.Token).ConfigureAwait(false);
@@ -196,7 +196,7 @@ internal sealed class Handshaker(
     {
         if (identities.Answer(serverName, out bool isMember) is not { } identity)
             throw new HandshakeFailedException(
-                new Refusal(RefusalCode.OtherSecret, "it has another secret that this node knows"),
+                new Refusal(RefusalCode.OtherSecret, "it uses a different one of this node's secrets"),
                 byPeer: false
             );
         ThrowIfReached(gate.TryBeginTls(place, isMember));
@@ -209,7 +209,7 @@ internal sealed class Handshaker(
             throw new HandshakeFailedException(
                 new Refusal(
                     RefusalCode.TooManyPeers,
-                    $"a limit of '{options.LocalName}' for handshakes is reached: {limit}"
+                    $"'{options.LocalName}' has reached a handshake limit: {limit}"
                 ),
                 byPeer: false
             );
@@ -325,7 +325,7 @@ internal sealed class Handshaker(
     )
     {
         HandshakeMessage message = await ReadAsync(attempt, cancellationToken).ConfigureAwait(false);
-        Hello said = message.Hello ?? throw HandshakeStream.Malformed("it did not begin with a hello");
+        Hello said = message.Hello ?? throw HandshakeStream.Malformed("it did not start with a hello");
         X509Certificate2? shown = attempt.PeerCertificate;
         Hello hello = said with
         {
@@ -354,7 +354,7 @@ internal sealed class Handshaker(
     {
         HandshakeMessage message = await ReadAsync(attempt, cancellationToken).ConfigureAwait(false);
         return message.Decision?.Number
-            ?? throw HandshakeStream.Malformed("a decision was due, and something else came");
+            ?? throw HandshakeStream.Malformed("it sent another message instead of the expected decision");
     }
 
     private static async Task<HandshakeMessage> ReadAsync(HandshakeAttempt attempt, CancellationToken cancellationToken)
@@ -399,14 +399,15 @@ internal sealed class Handshaker(
             case AuthenticationException:
                 log.HandshakeFailed(
                     remote,
-                    $"TLS failed ({failure.Message}); do both nodes have the same secret, or certificates of the same authority?"
+                    $"TLS failed ({failure.Message}); check that both nodes have the same secret, or certificates from "
+                        + "the same CA"
                 );
                 break;
             case OperationCanceledException:
-                log.HandshakeFailed(remote, $"it did not end within {options.HandshakeTimeout.TotalSeconds} s");
+                log.HandshakeFailed(remote, $"it timed out after {options.HandshakeTimeout.TotalSeconds} s");
                 break;
             case EndOfStreamException:
-                log.HandshakeFailed(remote, "the other side closed the connection");
+                log.HandshakeFailed(remote, "the peer closed the connection");
                 break;
             default:
                 log.HandshakeFailed(
@@ -456,9 +457,9 @@ internal static class HandshakeStream
         await stream.ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
         uint length = BinaryPrimitives.ReadUInt32LittleEndian(header);
         if (header[0] == 0x16 && header[1] == 0x03)
-            throw Malformed("it speaks TLS, and this node has neither a secret nor certificates");
+            throw Malformed("it uses TLS, but this node has neither a secret nor certificates");
         if (length is 0 or > FrameFormat.MaxHandshakeBytes)
-            throw Malformed("it does not speak this protocol");
+            throw Malformed("it does not use the Paxtor protocol");
         byte[] body = new byte[length];
         await stream.ReadExactlyAsync(body, cancellationToken).ConfigureAwait(false);
         try
@@ -499,12 +500,13 @@ internal static class HelloCheck
     )
     {
         if (hello.Magic != Hello.ExpectedMagic)
-            return new Refusal(RefusalCode.Malformed, "it does not speak this protocol");
+            return new Refusal(RefusalCode.Malformed, "it does not use the Paxtor protocol");
         if (hello.Min > Hello.VersionMax || hello.Max < Hello.VersionMin || hello.Min > hello.Max)
         {
             return new Refusal(
                 RefusalCode.Version,
-                $"it speaks versions {hello.Min} to {hello.Max} of the transport protocol, and '{options.LocalName}' speaks {Hello.VersionMin} to {Hello.VersionMax}"
+                $"it supports versions {hello.Min} to {hello.Max} of the transport protocol, but '{options.LocalName}' "
+                    + $"supports {Hello.VersionMin} to {Hello.VersionMax}"
             );
         }
 
@@ -514,7 +516,7 @@ internal static class HelloCheck
             || hello.Incarnation == 0
             || hello.MaxFrameBytes < 1024
         )
-            return new Refusal(RefusalCode.Malformed, "its names, incarnation or frame limit are not valid");
+            return new Refusal(RefusalCode.Malformed, "its names, incarnation or frame limit are invalid");
         if (hello.Cluster != options.ClusterName)
             return new Refusal(
                 RefusalCode.Cluster,
@@ -525,17 +527,18 @@ internal static class HelloCheck
             return new Refusal(
                 RefusalCode.Name,
                 hello.Incarnation == options.Incarnation
-                    ? $"'{hello.Node}' has dialed itself: an endpoint of another node leads here"
-                    : $"another node uses the name '{hello.Node}' of this node"
+                    ? $"'{hello.Node}' connected to itself: the endpoint of another node points to it"
+                    : $"another node uses this node's name '{hello.Node}'"
             );
         }
 
         if (dialed is not null && hello.Node != dialed)
-            return new Refusal(RefusalCode.Name, $"'{dialed}' was dialed, and '{hello.Node}' answered");
+            return new Refusal(RefusalCode.Name, $"expected '{dialed}', but '{hello.Node}' responded");
         if (dialed is null && hello.Target != options.LocalName)
             return new Refusal(
                 RefusalCode.Name,
-                $"'{hello.Node}' looks for '{(NodeName.IsValid(hello.Target) ? hello.Target : "?")}' at the endpoint of '{options.LocalName}'"
+                $"'{hello.Node}' expects '{(NodeName.IsValid(hello.Target) ? hello.Target : "?")}' at the endpoint of "
+                    + $"'{options.LocalName}'"
             );
         if (identity is not null && (certificate is null || !identity.Names(certificate, hello.Node)))
             return new Refusal(RefusalCode.Name, $"its certificate does not name '{hello.Node}'");
@@ -546,7 +549,7 @@ internal static class HelloCheck
         )
             return new Refusal(
                 RefusalCode.Name,
-                $"'{hello.Node}' is a voter, and its certificate names the host alone: {ExactNameRemedy(hello.Node)}"
+                $"'{hello.Node}' is a voter, but its certificate names only the host: {ExactNameRemedy(hello.Node)}"
             );
         if (hello.Peer.Access.Role != AccessRole.Operator && options.OperatorNames.Contains(hello.Node))
             return new Refusal(

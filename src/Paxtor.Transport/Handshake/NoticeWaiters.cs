@@ -30,7 +30,7 @@ internal sealed class NoticeWaiters(
         {
             Interlocked.Decrement(ref count);
             throw new HandshakeFailedException(
-                new Refusal(RefusalCode.TooManyPeers, $"'{options.LocalName}' waits for the notices of too many nodes"),
+                new Refusal(RefusalCode.TooManyPeers, $"'{options.LocalName}' awaits crash notices of too many nodes"),
                 byPeer: false
             );
         }

@@ -63,7 +63,7 @@ public sealed class RevocationList
             rest = rest[fields.Location.End..];
         }
 
-        return any ? found : throw new ArgumentException($"there is no PEM block '{Label}' in it.");
+        return any ? found : throw new ArgumentException($"it contains no '{Label}' PEM block.");
     }
 
     private static void Read(byte[] der, HashSet<string> found)
@@ -90,7 +90,7 @@ public sealed class RevocationList
     private static void SkipTime(AsnReader reader)
     {
         if (!IsTime(reader))
-            throw new AsnContentException("A CRL has no date of issue.");
+            throw new AsnContentException("A CRL has no issue date.");
         reader.ReadEncodedValue();
     }
 

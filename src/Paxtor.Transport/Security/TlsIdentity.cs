@@ -173,7 +173,7 @@ internal sealed class TlsIdentity : IDisposable
             string? why =
                 Revoked?.Contains(RevocationList.KeyOf(certificate)) == true ? "was revoked"
                 : now + skew < certificate.NotBefore.ToUniversalTime() ? "is not valid yet"
-                : now - skew > certificate.NotAfter.ToUniversalTime() ? "has ended"
+                : now - skew > certificate.NotAfter.ToUniversalTime() ? "has expired"
                 : null;
             if (why is null)
                 continue;

@@ -116,8 +116,9 @@ public abstract class TransportSecurity : IDisposable
         if (IsLoopbackOnly && !parsed.IsLoopback)
         {
             throw new TransportException(
-                $"The endpoint '{endpoint}' is not a loopback address, and other machines are talked to only with a secret or certificates. "
-                    + "Make a secret with 'paxtor secret new FILE' and give it to every node by the setting Paxtor:SecretFile (or Paxtor:Secret)."
+                $"The endpoint '{endpoint}' is not a loopback address, and connections to other machines require a "
+                    + "secret or certificates. Generate a secret with 'paxtor secret new FILE' and set it on every "
+                    + "node with Paxtor:SecretFile (or Paxtor:Secret)."
             );
         }
     }
@@ -227,10 +228,10 @@ internal sealed class CertificateSecurity : TransportSecurity
     )
     {
         if (!certificate.HasPrivateKey)
-            throw new TransportException("The node's certificate comes without its private key.");
+            throw new TransportException("The node's certificate has no private key.");
         if (authorities.Count == 0)
             throw new TransportException(
-                "Certificates of the operator need at least one authority to verify the peers' certificates against."
+                "At least one CA certificate is required to verify the certificates of peers."
             );
         Access = PeerAccess.Of([certificate])
             ?? throw new TransportException(
@@ -246,7 +247,7 @@ internal sealed class CertificateSecurity : TransportSecurity
         ];
         if (this.authorities.Length == 0)
             throw new TransportException(
-                "None of the authorities has signed itself: add the certificate of the root authority."
+                "None of the CA certificates is self-signed: add the root CA certificate."
             );
         intermediates = [.. authorities.Except(this.authorities.Select(static a => a.Certificate))];
         Accepted = [.. this.authorities.Select(static a => a.Id)];
@@ -285,8 +286,8 @@ internal sealed class CertificateSecurity : TransportSecurity
             return null;
         string when = Expires.Value.UtcDateTime.ToString("u", CultureInfo.InvariantCulture);
         return left > TimeSpan.Zero
-            ? $"The node's certificate ends in {(int)left.TotalDays} days, at {when}: renew it."
-            : $"The node's certificate has ended at {when}, and other nodes refuse it: renew it.";
+            ? $"The node's certificate expires in {(int)left.TotalDays} days, at {when}: renew it."
+            : $"The node's certificate expired at {when}, and other nodes reject it: renew it.";
     }
 
     internal override IReadOnlyList<TlsIdentity> CreateIdentities(string localName, TimeProvider time, ECDsa key)

@@ -234,7 +234,7 @@ internal sealed class Connection
             return;
         if (++ticksSilent > (probing ? ticksToProbeDeath : ticksToDeath))
         {
-            table.ConnectionLost(this, "nothing came from the peer for too long", isFault: true);
+            table.ConnectionLost(this, "the peer was unresponsive for too long", isFault: true);
             return;
         }
 
@@ -302,7 +302,7 @@ internal sealed class Connection
             if (!IsClosed)
                 table.ConnectionLost(
                     this,
-                    count == 0 ? "the peer closed it" : receiver.Error ?? "broken",
+                    count == 0 ? "the peer closed it" : receiver.Error ?? "socket error",
                     isFault: false
                 );
             ReleaseWhenIdle();
@@ -337,7 +337,7 @@ internal sealed class Connection
                 else if (mark == FrameFormat.Moved)
                 {
                     if (hasReceivedMoved || !incoming.IsEmpty)
-                        throw new WireFormatException("something follows the end of a socket");
+                        throw new WireFormatException("data follows the end-of-stream marker");
                     hasReceivedMoved = true;
                     FollowPeer();
                 }
@@ -354,7 +354,7 @@ internal sealed class Connection
         }
         catch (WireFormatException e)
         {
-            table.ConnectionLost(this, "it sent what cannot be read: " + e.Message, isFault: true);
+            table.ConnectionLost(this, "it sent malformed data: " + e.Message, isFault: true);
         }
 
         TransportMetrics.FramesReceived.Add(frames);
@@ -384,7 +384,7 @@ internal sealed class Connection
     {
         if (sender.Sent <= 0)
         {
-            table.ConnectionLost(this, sender.Error ?? "broken", isFault: false);
+            table.ConnectionLost(this, sender.Error ?? "socket error", isFault: false);
             return false;
         }
 

@@ -104,7 +104,7 @@ internal sealed class CredentialSweep
         {
             current = kept.Peer;
             timer.Arm(pause);
-            table.ConnectionLost(kept, "its secret or authority is no longer accepted", isFault: false);
+            table.ConnectionLost(kept, "its secret or CA is no longer accepted", isFault: false);
         }
     }
 

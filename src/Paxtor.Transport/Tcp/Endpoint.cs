@@ -26,7 +26,7 @@ internal sealed record Endpoint(string Host, int Port, IPAddress? Address)
         TryParse(text, out Endpoint? endpoint)
             ? endpoint
             : throw new TransportException(
-                $"'{text}' is not an endpoint: 'host:port' is expected, with an IPv6 address in brackets."
+                $"Invalid endpoint '{text}': expected 'host:port', with an IPv6 address in brackets."
             );
 
     public static bool TryParse(string? text, [NotNullWhen(true)] out Endpoint? endpoint)

@@ -53,8 +53,8 @@ internal sealed class Listener : IDisposable
             string why = e.SocketErrorCode switch
             {
                 SocketError.AddressAlreadyInUse => "the port is in use, perhaps by another node on this machine",
-                SocketError.AddressNotAvailable => "this machine does not have the address",
-                SocketError.AccessDenied => "this user may not use that port",
+                SocketError.AddressNotAvailable => "the address does not belong to this machine",
+                SocketError.AccessDenied => "this user is not permitted to use the port",
                 _ => e.Message,
             };
             throw new TransportException(

@@ -75,7 +75,7 @@ internal sealed class PeerTable
     public Peer Open(string name, Endpoint[] endpoints)
     {
         Peer peer = Find(name)
-            ?? throw new TransportException($"There are {options.MaxPeers} peers, which is the limit (MaxPeers).");
+            ?? throw new TransportException($"The limit of {options.MaxPeers} peers (MaxPeers) has been reached.");
         if (peer.Endpoint is not null && peer.Endpoints.SequenceEqual(endpoints))
             return peer;
         (peer.Endpoints, peer.Endpoint) = (endpoints, endpoints[0]);
@@ -140,7 +140,7 @@ internal sealed class PeerTable
             return Refuse(
                 candidate,
                 RefusalCode.Name,
-                $"'{hello.Node}' has proven a credential that '{options.LocalName}' has just ceased to accept"
+                $"'{hello.Node}' authenticated with a credential that '{options.LocalName}' no longer accepts"
             );
         if (hello.IsForNotice)
             return DecideOnNotice(candidate);
@@ -150,7 +150,7 @@ internal sealed class PeerTable
             return Refuse(
                 candidate,
                 RefusalCode.TooManyPeers,
-                $"'{options.LocalName}' is connected to {options.MaxPeers} peers already"
+                $"'{options.LocalName}' is already connected to {options.MaxPeers} peers"
             );
         if (peer.Connection is { } present && !MayReplace(peer, present, candidate, options.Incarnation))
         {
@@ -161,17 +161,18 @@ internal sealed class PeerTable
                 ? Refuse(
                     candidate,
                     RefusalCode.Duplicate,
-                    $"'{options.LocalName}' has a connection to '{peer.Name}' already"
+                    $"'{options.LocalName}' already has a connection to '{peer.Name}'"
                 )
                 : Refuse(
                     candidate,
                     RefusalCode.NameInUse,
-                    $"another start of '{peer.Name}' is connected to '{options.LocalName}'; two nodes have one name, or the other is dead, which is being found out"
+                    $"another instance of '{peer.Name}' is connected to '{options.LocalName}'; either two nodes have "
+                        + "the same name, or the other instance is dead, which is being checked"
                 );
         }
 
         if (IsStale(peer, candidate))
-            return Refuse(candidate, RefusalCode.Duplicate, "a later connection was decided for already");
+            return Refuse(candidate, RefusalCode.Duplicate, "a newer connection was already chosen");
         if (candidate.IsInquiry)
         {
             candidate.Lost = LostOf(peer);
@@ -231,7 +232,7 @@ internal sealed class PeerTable
         }
         catch (WireFormatException e)
         {
-            Log.Dropped(hello.Node, "its notice cannot be read: " + e.Message);
+            Log.Dropped(hello.Node, "its crash notice cannot be read: " + e.Message);
         }
     }
 
@@ -271,7 +272,7 @@ internal sealed class PeerTable
             throw new InvalidOperationException("An attempt to dial ended that was not the peer's.");
         peer.Dial = null;
         if (peer.Connection is { IsStranded: true } stranded)
-            ConnectionLost(stranded, "it broke while it moved to another socket", isFault: false);
+            ConnectionLost(stranded, "it was lost while switching to another socket", isFault: false);
         if (peer.Endpoint is not null && peer.Endpoint != attempt.Endpoint)
         {
             DialNow(peer);
@@ -357,7 +358,7 @@ internal sealed class PeerTable
             || hello.Incarnation != present.Incarnation
             || hello.Peer.Access.ToString() != present.Info.Access.ToString()
         )
-            return Refuse(candidate, RefusalCode.Duplicate, "the connection to renew has ended, or has another role");
+            return Refuse(candidate, RefusalCode.Duplicate, "the connection to renew is closed, or has another role");
         if (candidate.IsInquiry)
         {
             present.ExpectOffer(candidate);
@@ -367,7 +368,7 @@ internal sealed class PeerTable
         if (candidate.IsDialed)
             present.MoveTo(candidate.TakeTransport(), hello.Peer);
         else if (!present.TryOffer(candidate))
-            return Refuse(candidate, RefusalCode.Duplicate, "a later renewal has begun");
+            return Refuse(candidate, RefusalCode.Duplicate, "a newer renewal has started");
         return HandshakeVerdict.Attached;
     }
 
@@ -390,7 +391,7 @@ internal sealed class PeerTable
             return Refuse(
                 candidate,
                 RefusalCode.NameInUse,
-                $"another start of '{hello.Node}' is connected to '{options.LocalName}'"
+                $"another instance of '{hello.Node}' is connected to '{options.LocalName}'"
             );
         Handler.OnNoticePrepared();
         return HandshakeVerdict.Proceed;

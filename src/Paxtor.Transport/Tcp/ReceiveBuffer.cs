@@ -63,7 +63,7 @@ internal sealed class ReceiveBuffer(int maxFrameBytes)
         {
             if (length < FrameFormat.Renew)
                 throw new Foundation.Wire.WireFormatException(
-                    $"a frame of {length} bytes was announced, and {maxFrameBytes} are allowed"
+                    $"a frame of {length} bytes was announced, but the limit is {maxFrameBytes}"
                 );
             start += FrameFormat.HeaderBytes;
             mark = length;

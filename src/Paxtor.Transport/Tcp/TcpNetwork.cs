@@ -74,7 +74,7 @@ public sealed class TcpNetwork : INodeNetwork
         ArgumentNullException.ThrowIfNull(handler);
         ObjectDisposedException.ThrowIf(Volatile.Read(ref disposed) != 0, this);
         if (Interlocked.Exchange(ref started, 1) != 0)
-            throw new InvalidOperationException("A network is started once.");
+            throw new InvalidOperationException("The network has already been started.");
         if (options.ListenEndpoint is { } endpoint)
         {
             listener = Listener.Open(endpoint, options.Security.IsLoopbackOnly, log);
@@ -120,9 +120,9 @@ public sealed class TcpNetwork : INodeNetwork
     {
         loop.AssertCurrent();
         if (!NodeName.IsValid(name))
-            throw new TransportException($"'{name}' is not a node name: 'name@host' is expected.");
+            throw new TransportException($"Invalid node name '{name}': expected 'name@host'.");
         if (name == LocalName)
-            throw new TransportException($"'{name}' is the name of this node, which is no peer of itself.");
+            throw new TransportException($"'{name}' is the name of this node, which cannot be its own peer.");
         return peers.Open(name, [.. endpoint.Split(',').Select(each => ParseDialable(name, each))]).Id;
     }
 
@@ -139,7 +139,9 @@ public sealed class TcpNetwork : INodeNetwork
         Endpoint parsed = Endpoint.Parse(endpoint);
         return parsed is { IsAny: false, Port: not 0 }
             ? parsed
-            : throw new TransportException($"The endpoint '{endpoint}' of '{name}' can be listened on but not dialed.");
+            : throw new TransportException(
+                $"The endpoint '{endpoint}' of '{name}' is valid for listening, but not for connecting."
+            );
     }
 
     /// <summary>
@@ -268,7 +270,8 @@ public sealed class TcpNetwork : INodeNetwork
         foreach (TlsIdentity identity in made)
             identity.Dispose();
         throw new TransportException(
-            $"'{options.LocalName}' is a voter, and its certificate names the host alone: {HelloCheck.ExactNameRemedy(options.LocalName)}."
+            $"'{options.LocalName}' is a voter, but its certificate names only the host: "
+                + $"{HelloCheck.ExactNameRemedy(options.LocalName)}."
         );
     }
 

@@ -78,12 +78,13 @@ public sealed record TcpNetworkOptions
     {
         Check(
             NodeName.IsValid(LocalName),
-            $"'{LocalName}' is not a node name: 'name@host' of ASCII letters, digits, '-', '_', '.' is expected."
+            $"Invalid node name '{LocalName}': expected 'name@host', using ASCII letters, digits, '-', '_' and '.'."
         );
         Check(Incarnation != 0, "The incarnation of a node must not be zero.");
         Check(
             NodeName.IsValidCluster(ClusterName),
-            $"'{ClusterName}' is not a cluster name: 1 to {NodeName.MaxNameChars} ASCII letters, digits, '-', '_', '.' are expected."
+            $"Invalid cluster name '{ClusterName}': expected 1 to {NodeName.MaxNameChars} ASCII letters, digits, '-', "
+                + "'_' or '.'."
         );
         Check(MaxFrameBytes is >= 1024 and <= 1024 * 1024 * 1024, "MaxFrameBytes must be between 1 KiB and 1 GiB.");
         Check(

@@ -118,7 +118,7 @@ internal sealed partial class TransportLogMessages(ILogger logger, string node, 
 
     public void Listening(string endpoint) => LogListening(node, endpoint);
 
-    [LoggerMessage(1, LogLevel.Information, "{Node} listens on {Endpoint}")]
+    [LoggerMessage(1, LogLevel.Information, "{Node} is listening on {Endpoint}")]
     private partial void LogListening(string node, string endpoint);
 
     [LoggerMessage(2, LogLevel.Information, "{Node} is connected to {Peer} ({Remote})")]
@@ -127,19 +127,19 @@ internal sealed partial class TransportLogMessages(ILogger logger, string node, 
     [LoggerMessage(3, LogLevel.Information, "{Node} lost its connection to {Peer}: {Reason}")]
     private partial void LogLost(string node, string peer, string reason);
 
-    [LoggerMessage(4, LogLevel.Warning, "{Node} refused {Remote}: {Reason}")]
+    [LoggerMessage(4, LogLevel.Warning, "{Node} rejected {Remote}: {Reason}")]
     private partial void LogRefused(string node, string remote, string reason);
 
-    [LoggerMessage(5, LogLevel.Warning, "{Node} was refused by {Remote}: {Reason}")]
+    [LoggerMessage(5, LogLevel.Warning, "{Node} was rejected by {Remote}: {Reason}")]
     private partial void LogRefusedByPeer(string node, string remote, string reason);
 
-    [LoggerMessage(6, LogLevel.Warning, "{Node} had no handshake with {Remote}: {Reason}")]
+    [LoggerMessage(6, LogLevel.Warning, "{Node} could not complete the handshake with {Remote}: {Reason}")]
     private partial void LogHandshakeFailed(string node, string remote, string reason);
 
     [LoggerMessage(
         7,
         LogLevel.Warning,
-        "{Node} closed a connection of {Remote} before its handshake: the limit {Limit} is reached"
+        "{Node} closed a connection from {Remote}, because it has reached a handshake limit: {Limit}"
     )]
     private partial void LogTooManyHandshakes(string node, string remote, string limit);
 
@@ -159,10 +159,10 @@ internal sealed partial class TransportLogMessages(ILogger logger, string node, 
     )]
     private partial void LogFrameTooLarge(string node, string peer, int bytes, int limit);
 
-    [LoggerMessage(12, LogLevel.Error, "{Node}: a handshake failed because of a defect in Paxtor")]
+    [LoggerMessage(12, LogLevel.Error, "{Node}: a handshake failed because of a bug in Paxtor")]
     private partial void LogDefect(Exception exception, string node);
 
-    [LoggerMessage(EventId = 13, Message = "{Node} held back {Count} lines like the next one")]
+    [LoggerMessage(EventId = 13, Message = "{Node} suppressed {Count} messages like the next one")]
     private partial void LogSuppressed(LogLevel level, string node, int count);
 
     [LoggerMessage(

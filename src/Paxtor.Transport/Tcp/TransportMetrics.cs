@@ -40,7 +40,7 @@ internal static class TransportMetrics
     public static readonly Histogram<int> SendSize = Meter.CreateHistogram(
         "paxtor.transport.send.size",
         "By",
-        "Bytes handed to the operating system at once, before encryption.",
+        "Bytes per write to the socket, before encryption.",
         advice: new InstrumentAdvice<int>
         {
             HistogramBucketBoundaries = [64, 256, 1024, 4096, 16384, 65536, 262144, 1048576, 4194304],
@@ -58,13 +58,13 @@ internal static class TransportMetrics
     public static readonly Counter<long> FramesDropped = Meter.CreateCounter<long>(
         "paxtor.transport.frames.dropped",
         "{frame}",
-        "Frames not taken because there was no connection or its queue was full."
+        "Frames dropped because there was no connection or its queue was full."
     );
 
     /// <summary>The connections that ended before both sides had authenticated.</summary>
     public static readonly Counter<long> HandshakeFailures = Meter.CreateCounter<long>(
         "paxtor.transport.handshake.failures",
         "{connection}",
-        "Connections refused or broken before both sides had authenticated."
+        "Connections rejected or lost before both sides had authenticated."
     );
 }

@@ -102,7 +102,7 @@ public sealed class SecretCommandTests : IDisposable
     [InlineData(64, "is empty", "--role", "member", "--from", "paxtor.secret", "--key-prefix", "")]
     [InlineData(64, "--role member", "--role", "viewer", "--from", "paxtor.secret", "--key-prefix", "a")]
     [InlineData(78, "none", "--role", "viewer", "--from", "none")]
-    [InlineData(78, "made of the cluster's secret alone", "--role", "viewer", "--from", "viewer")]
+    [InlineData(78, "created only from the cluster secret", "--role", "viewer", "--from", "viewer")]
     public async Task Role_ThatCannotBe_SaysWhy(int expected, string words, params string[] options)
     {
         int from = Array.IndexOf(options, "--from") + 1;

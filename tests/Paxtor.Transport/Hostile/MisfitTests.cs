@@ -14,8 +14,8 @@ public sealed class MisfitTests
         await using var a = new TestNode("a@x", security: one);
         await using var b = new TestNode("b@x", security: other);
         await a.OpenAsync(b);
-        await a.Log.UntilAsync("do both nodes have the same secret");
-        await b.Log.UntilAsync("had no handshake with");
+        await a.Log.UntilAsync("check that both nodes have the same secret");
+        await b.Log.UntilAsync("could not complete the handshake with");
         Assert.Equal(0, await a.RunAsync(n => n.Connects));
         Assert.Equal(0, await b.RunAsync(n => n.Connects));
     }
@@ -27,9 +27,9 @@ public sealed class MisfitTests
         await using var a = new TestNode("a@x", o => o with { ClusterName = "blue" }, secret);
         await using var b = new TestNode("b@x", o => o with { ClusterName = "green" }, secret);
         await a.OpenAsync(b);
-        await b.Log.UntilAsync("b@x refused 127.0.0.1");
+        await b.Log.UntilAsync("b@x rejected 127.0.0.1");
         await b.Log.UntilAsync("'a@x' belongs to the cluster 'blue', and 'b@x' to 'green'");
-        await a.Log.UntilAsync("a@x was refused by b@x");
+        await a.Log.UntilAsync("a@x was rejected by b@x");
         await a.Log.UntilAsync("'a@x' belongs to the cluster 'blue', and 'b@x' to 'green'");
         Assert.Equal(0, await a.RunAsync(n => n.Connects));
     }
@@ -41,12 +41,12 @@ public sealed class MisfitTests
         await using var imposter = new TestNode("a@x");
         await using var b = new TestNode("b@x");
         await imposter.OpenAsync("b@x", a.Endpoint);
-        await a.Log.UntilAsync("another node uses the name 'a@x' of this node");
+        await a.Log.UntilAsync("another node uses this node's name 'a@x'");
         await a.OpenAsync(b);
         await b.UntilConnectedAsync("a@x");
         await imposter.OpenAsync(b);
-        await b.Log.UntilAsync("another start of 'a@x' is connected to 'b@x'");
-        await imposter.Log.UntilAsync("another start of 'a@x' is connected to 'b@x'");
+        await b.Log.UntilAsync("another instance of 'a@x' is connected to 'b@x'");
+        await imposter.Log.UntilAsync("another instance of 'a@x' is connected to 'b@x'");
         Assert.Equal((1, 0), await b.RunAsync(n => (n.Connects, n.Disconnects)));
     }
 
@@ -55,7 +55,7 @@ public sealed class MisfitTests
     {
         await using var a = new TestNode("a@x");
         await a.OpenAsync("b@x", a.Endpoint);
-        await a.Log.UntilAsync("'a@x' has dialed itself");
+        await a.Log.UntilAsync("'a@x' connected to itself");
         await Assert.ThrowsAsync<TransportException>(() => a.OpenAsync("a@x", a.Endpoint));
     }
 
@@ -65,8 +65,8 @@ public sealed class MisfitTests
         await using var a = new TestNode("a@x");
         await using var b = new TestNode("b@x");
         await a.OpenAsync("c@x", b.Endpoint);
-        await b.Log.UntilAsync("'a@x' looks for 'c@x' at the endpoint of 'b@x'");
-        await a.Log.UntilAsync("a@x was refused by c@x");
+        await b.Log.UntilAsync("'a@x' expects 'c@x' at the endpoint of 'b@x'");
+        await a.Log.UntilAsync("a@x was rejected by c@x");
         Assert.Equal(0, await a.RunAsync(n => n.Connects));
     }
 
@@ -87,7 +87,7 @@ public sealed class MisfitTests
         await a.UntilConnectedAsync("b@x");
         await c.UntilConnectedAsync("b@x");
         await a.SendAsync(ab, "bad");
-        await b.Log.UntilAsync("it sent what cannot be read: a test does not like it");
+        await b.Log.UntilAsync("it sent malformed data: a test does not like it");
         await a.UntilAsync(n => n.Disconnects == 1);
         await a.UntilAsync(n => n.Connects == 2);
         await c.SendAsync(cb, "good");
@@ -107,7 +107,7 @@ public sealed class MisfitTests
         await b.UntilAsync(n => n.Frames.Contains((name, "fine")));
         await client.SendAsync(RawClient.Frame([], length));
         await b.UntilAsync(n => n.Disconnects == 1);
-        await b.Log.UntilAsync("was announced, and 1048576 are allowed");
+        await b.Log.UntilAsync("was announced, but the limit is 1048576");
         Assert.Empty(await client.UntilClosedAsync());
     }
 

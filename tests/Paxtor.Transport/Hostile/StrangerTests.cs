@@ -91,7 +91,7 @@ public sealed class StrangerTests : IAsyncLifetime
         await slow.SendAsync([200, 0, 0, 0, 10]);
         Assert.Empty(await mute.UntilClosedAsync());
         Assert.Empty(await slow.UntilClosedAsync());
-        await b.Log.UntilAsync("did not end within 3 s");
+        await b.Log.UntilAsync("it timed out after 3 s");
         await StillWorksAsync(a, b, ab);
     }
 
@@ -106,7 +106,7 @@ public sealed class StrangerTests : IAsyncLifetime
         using RawClient client = await RawClient.ConnectAsync(b);
         await client.SendAsync(RawClient.Frame([], length));
         Assert.Empty(await client.UntilClosedAsync());
-        await b.Log.UntilAsync("does not speak this protocol");
+        await b.Log.UntilAsync("does not use the Paxtor protocol");
         await StillWorksAsync(a, b, ab);
     }
 
@@ -139,7 +139,7 @@ public sealed class StrangerTests : IAsyncLifetime
             Assert.InRange(b.Network.PendingHandshakes, 0, 10);
         }
 
-        await b.Log.UntilAsync("MaxPendingHandshakesPerAddress (10) is reached");
+        await b.Log.UntilAsync("it has reached a handshake limit: MaxPendingHandshakesPerAddress (10)");
         await StillWorksAsync(a, b, ab);
         var c = new TestNode("c@x", security: tls ? secret : null);
         nodes.Add(c);
@@ -149,7 +149,7 @@ public sealed class StrangerTests : IAsyncLifetime
             client.Dispose();
 
         await StillWorksAsync(a, b, ab);
-        AssertBounded(b.Log.CountOf("is reached"), begun);
+        AssertBounded(b.Log.CountOf("has reached a handshake limit"), begun);
     }
 
     /// <summary>As when all nodes of a machine start at once: none may end the handshake of another.</summary>
@@ -171,7 +171,7 @@ public sealed class StrangerTests : IAsyncLifetime
         nodes.Add(c);
         await c.OpenAsync(b);
         await c.UntilConnectedAsync("b@x");
-        Assert.Equal(0, b.Log.CountOf("is reached"));
+        Assert.Equal(0, b.Log.CountOf("has reached a handshake limit"));
         Assert.InRange(b.Network.PendingHandshakes, 500, 501);
         foreach (RawClient client in crowd)
             client.Dispose();
@@ -184,8 +184,8 @@ public sealed class StrangerTests : IAsyncLifetime
         await using var tls = new TestNode("t@x", security: secret);
         await plain.OpenAsync(tls);
         await tls.OpenAsync(plain);
-        await plain.Log.UntilAsync("it speaks TLS, and this node has neither a secret nor certificates");
-        await tls.Log.UntilAsync("had no handshake with");
+        await plain.Log.UntilAsync("it uses TLS, but this node has neither a secret nor certificates");
+        await tls.Log.UntilAsync("could not complete the handshake with");
         Assert.Equal(0, await plain.RunAsync(n => n.Connects));
         Assert.Equal(0, await tls.RunAsync(n => n.Connects));
     }
@@ -217,7 +217,7 @@ public sealed class StrangerTests : IAsyncLifetime
                 throw new IOException("closed");
         });
         Assert.True(failure is IOException or AuthenticationException, failure?.ToString());
-        await b.Log.UntilAsync("had no handshake with");
+        await b.Log.UntilAsync("could not complete the handshake with");
         await StillWorksAsync(a, b, ab);
     }
 
@@ -233,7 +233,7 @@ public sealed class StrangerTests : IAsyncLifetime
         await client.SendAsync(proxy.Recorded);
         client.Stream.Socket.Shutdown(SocketShutdown.Send);
         await client.UntilClosedAsync();
-        await b.Log.UntilAsync("had no handshake with");
+        await b.Log.UntilAsync("could not complete the handshake with");
         Assert.Equal((1, 0), await b.RunAsync(n => (n.Connects, n.Disconnects)));
     }
 

@@ -25,7 +25,7 @@ public class LogLevelTests
             messages.DialFailed("b@x", "localhost:4700", new SocketException((int)SocketError.ConnectionRefused));
         clock.Now += TimeSpan.FromMinutes(1);
         messages.DialFailed("b@x", "localhost:4700", new SocketException((int)SocketError.ConnectionRefused));
-        Assert.Equal(1, log.CountOf("Debug: a@x held back 13 lines like the next one"));
+        Assert.Equal(1, log.CountOf("Debug: a@x suppressed 13 messages like the next one"));
         Assert.Equal(0, log.CountOf("Warning"));
         Assert.Equal(7, log.Lines.Count());
     }

@@ -53,7 +53,7 @@ public sealed class LossTests
         proxy.Silent = true;
         await a.UntilAsync(n => n.Disconnects == 1);
         await b.UntilAsync(n => n.Disconnects == 1);
-        await a.Log.UntilAsync("nothing came from the peer for too long");
+        await a.Log.UntilAsync("the peer was unresponsive for too long");
         proxy.Silent = false;
         await a.UntilAsync(n => n.Connects == 2);
     }

@@ -128,7 +128,7 @@ public sealed class CertificateTests : IDisposable
         await using var b = new TestNode("b@x", security: Issue(ours, n => n.AddEmailAddress("b@x")));
         await using var a = new TestNode("a@x", security: Issue(theirs, n => n.AddEmailAddress("a@x"), trusted: ours));
         await a.OpenAsync(b);
-        await b.Log.UntilAsync("certificates of the same authority");
+        await b.Log.UntilAsync("certificates from the same CA");
         Assert.Equal(0, await b.RunAsync(n => n.Connects));
     }
 
@@ -148,7 +148,7 @@ public sealed class CertificateTests : IDisposable
         await b.Log.UntilAsync(
             usage is null
                 ? "the certificate 'CN=some node' with the serial number"
-                : "certificates of the same authority"
+                : "certificates from the same CA"
         );
         Assert.Equal(0, await b.RunAsync(n => n.Connects));
     }
@@ -191,7 +191,7 @@ public sealed class CertificateTests : IDisposable
         await using var thief = new TestNode("v@127.0.0.1", security: host);
         await using var client = new TestNode("c@127.0.0.1", security: host);
         await thief.OpenAsync(voter);
-        await voter.Log.UntilAsync("'v@127.0.0.1' is a voter, and its certificate names the host alone");
+        await voter.Log.UntilAsync("'v@127.0.0.1' is a voter, but its certificate names only the host");
         await client.OpenAsync(voter);
         await client.UntilConnectedAsync(voter.Name);
         Assert.Equal(exact.Expires, await client.RunAsync(n => n.Network.InfoOf(new PeerId(0)).CertificateExpires));
@@ -269,15 +269,15 @@ public sealed class CertificateTests : IDisposable
         Assert.Equal((1, 0), await a.RunAsync(n => (n.Connects, n.Disconnects)));
         await using var d = new TestNode("d@x", security: Issue(old, n => n.AddEmailAddress("d@x"), trusted: next));
         await d.OpenAsync(b);
-        await b.Log.UntilAsync("certificates of the same authority");
+        await b.Log.UntilAsync("certificates from the same CA");
         Assert.False(await b.RunAsync(n => n.IsConnectedTo("d@x")));
         Assert.True(await b.RunAsync(n => n.IsConnectedTo("a@x")));
     }
 
     [Theory]
     [InlineData(30, null)]
-    [InlineData(3, "ends in 2 days")]
-    [InlineData(-1, "has ended")]
+    [InlineData(3, "expires in 2 days")]
+    [InlineData(-1, "expired at")]
     public void A_certificate_that_ends_soon_is_a_problem(int toDay, string? problem)
     {
         TransportSecurity security = Issue(

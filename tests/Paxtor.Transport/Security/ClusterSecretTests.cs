@@ -27,7 +27,7 @@ public sealed class ClusterSecretTests
     {
         Assert.False(ClusterSecret.TryParse(text, out ClusterSecret? secret, out string? error));
         Assert.Null(secret);
-        Assert.Matches("paxtor secret new|[Cc]opy it again", error);
+        Assert.Matches("paxtor secret new|[Cc]opy the complete secret again", error);
         if (text is { Length: > 5 })
             Assert.DoesNotContain(text, error, StringComparison.Ordinal);
     }

@@ -170,7 +170,7 @@ public sealed class RoleTests
         await voter.UntilConnectedAsync(name);
         await using TestNode thief = new(name, o => o with { Incarnation = victim.Options.Incarnation }, member);
         await thief.OpenAsync(voter);
-        await thief.Log.UntilAsync("two nodes have one name");
+        await thief.Log.UntilAsync("two nodes have the same name");
         Assert.Equal((1, 0), await voter.RunAsync(n => (n.Connects, n.Disconnects)));
     }
 
@@ -192,7 +192,7 @@ public sealed class RoleTests
         );
         await member.OpenAsync(voter);
         await member.UntilConnectedAsync("m@x");
-        await viewer.Log.UntilAsync("two nodes have one name");
+        await viewer.Log.UntilAsync("two nodes have the same name");
         Assert.Equal("member", await AccessOf(voter, name));
     }
 

@@ -128,13 +128,13 @@ public sealed class HealthTests
         HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Degraded, report.Entries["paxtor.ready"].Status);
         Assert.Contains(
-            "certificate ends in 3 days",
+            "certificate expires in 3 days",
             report.Entries["paxtor.ready"].Description,
             StringComparison.Ordinal
         );
         Assert.Equal(ends, Assert.Single(await node.GetVotersAsync()).CertificateExpires);
         Assert.Contains(host.Services.GetRequiredService<TestLog>().Lines, static l =>
-            l.Contains("certificate ends in 3 days", StringComparison.Ordinal)
+            l.Contains("certificate expires in 3 days", StringComparison.Ordinal)
         );
         await host.StopAsync();
     }
