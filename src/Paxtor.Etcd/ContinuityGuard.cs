@@ -174,10 +174,13 @@ internal sealed partial class ContinuityGuard(ILogger logger)
         OnChanged?.Invoke();
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "This node gives up its session. {Problem}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "This node is abandoning its session. {Problem}")]
     private static partial void LogBlocked(ILogger logger, string problem);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "etcd gives safe fencing tokens again. The node goes on.")]
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Fencing tokens from etcd are safe again. The node resumes."
+    )]
     private static partial void LogResumed(ILogger logger);
 }
 

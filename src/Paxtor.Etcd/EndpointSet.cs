@@ -150,7 +150,7 @@ internal sealed partial class EndpointSet : IDisposable
             guard.Admit(endpoint.Address, ResponseHeader.Of(reply.Body), expected)
             && (keys is null || guard.Admit(keys, expected))
             ? reply
-            : GrpcReply.Broken("its response does not continue the history that this node has seen", sent: true);
+            : GrpcReply.Broken("its response is inconsistent with the history that this node has seen", sent: true);
     }
 
     /// <summary>Records that a member gave a linearizable response.</summary>
@@ -192,7 +192,7 @@ internal sealed partial class EndpointSet : IDisposable
         token = null;
         tokensUnwanted = false;
         if (current is not null)
-            Suspect(current, "the user's token was refused");
+            Suspect(current, "the user's auth token was rejected");
     }
 
     public void Dispose()
@@ -244,7 +244,7 @@ internal sealed partial class EndpointSet : IDisposable
         if (Ready is not { } serving)
             ProbeAll();
         else if (serving.Probe is { } pending && now - pending.SentAt >= loop.Time.ToTimestamp(SlowAfter))
-            Suspect(serving, "it responds slowly");
+            Suspect(serving, "it is responding slowly");
         else if (serving.Probe is null && now - lastProof >= loop.Time.ToTimestamp(ProbeAfter))
             Send(serving);
         if (!disposed)
@@ -412,19 +412,19 @@ internal sealed partial class EndpointSet : IDisposable
             Send(endpoint);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "etcd has a quorum, as {Endpoint} responded.")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "etcd has a quorum: {Endpoint} responded.")]
     private static partial void LogQuorum(ILogger logger, Uri endpoint);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "etcd has lost its quorum, or this node reaches no member of it. {Problem}"
+        Message = "etcd has lost its quorum, or this node cannot reach any of its members. {Problem}"
     )]
     private static partial void LogQuorumGone(ILogger logger, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "No etcd member with a quorum responds. {Problem}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "No etcd member with a quorum is responding. {Problem}")]
     private static partial void LogNoQuorum(ILogger logger, string problem);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "Requests go to {Endpoint} from now on.")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "Requests are now sent to {Endpoint}.")]
     private static partial void LogUses(ILogger logger, Uri endpoint);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Endpoint} runs etcd {Version}.")]
@@ -432,7 +432,8 @@ internal sealed partial class EndpointSet : IDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Endpoint} runs etcd {Version}. Upgrade it to {Recommended}: in rare cases older versions end leases early or lose watch events."
+        Message = "{Endpoint} runs etcd {Version}. Upgrade it to {Recommended}: in rare cases, older versions expire "
+            + "leases early or lose watch events."
     )]
     private static partial void LogOldVersion(ILogger logger, Uri endpoint, string version, string recommended);
 }

@@ -20,7 +20,7 @@ internal sealed class EtcdCallDispatcher
     /// <summary>The pause after a member refused a call because it is overloaded.</summary>
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(50);
 
-    private const string MayHaveHappened = "The request may have been carried out, or may still be.";
+    private const string MayHaveHappened = "The request may have been executed, or may be executed later.";
 
     private readonly EventLoop loop;
     private readonly EndpointSet endpoints;
@@ -66,7 +66,8 @@ internal sealed class EtcdCallDispatcher
         else if (open.Count >= MaxCalls)
             call.Completion.TrySetException(
                 new NoQuorumException(
-                    $"{MaxCalls} requests to etcd await a response, which is the limit. This one was not sent; try again later."
+                    $"The limit of {MaxCalls} pending requests to etcd has been reached. This request was not sent; "
+                        + "try again later."
                 )
             );
         else
@@ -203,7 +204,7 @@ internal sealed class EtcdCallDispatcher
             Fail(
                 call,
                 new NoQuorumException(
-                    guard.IsBlocked ? guard.Problem : $"No etcd member with a quorum responds: {why}."
+                    guard.IsBlocked ? guard.Problem : $"No etcd member with a quorum is responding: {why}."
                 )
             );
         if (isOut)

@@ -114,9 +114,9 @@ internal static class EtcdBinding
             if (settings.Contains(child.Key, StringComparer.OrdinalIgnoreCase))
                 continue;
             string remedy = SettingNames.Nearest(child.Key, settings) is { } meant
-                ? $"Is {meant} meant?"
-                : $"There are: {string.Join(", ", settings)}.";
-            throw new PaxtorConfigurationException($"{child.Path} is no setting of the etcd engine. {remedy}");
+                ? $"Did you mean '{meant}'?"
+                : $"Valid settings: {string.Join(", ", settings)}.";
+            throw new PaxtorConfigurationException($"Unknown setting '{child.Path}' of the etcd engine. {remedy}");
         }
     }
 }

@@ -137,7 +137,8 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
             .FirstOrDefault(e => e.Contains(id, StringComparison.Ordinal));
         return alarm is null ? null
             : alarm.Contains("NOSPACE", StringComparison.Ordinal)
-                ? "Its database has reached its quota, so etcd refuses changes. Compact and defragment it, then run 'etcdctl alarm disarm'."
+                ? "Its database has reached its quota, so etcd rejects writes. Compact and defragment it, then run "
+                    + "'etcdctl alarm disarm'."
             : $"It has raised an alarm: {alarm.Trim()}.";
     }
 

@@ -36,7 +36,8 @@ internal sealed class EtcdSettings
         Uri[] endpoints = [.. SettingText.Split(options.Endpoints).Select(ReadEndpoint).Distinct()];
         if (endpoints.Length is 0 or > MaxEndpoints)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:Endpoints names {endpoints.Length} endpoints. Name the client URLs of all members, at most {MaxEndpoints}: 'https://10.0.0.1:2379, https://10.0.0.2:2379'."
+                $"Paxtor:Etcd:Endpoints lists {endpoints.Length} endpoints. List the client URLs of all members, at "
+                    + $"most {MaxEndpoints}: 'https://10.0.0.1:2379, https://10.0.0.2:2379'."
             );
         if (
             !options.AllowPlainHttp
@@ -53,7 +54,8 @@ internal sealed class EtcdSettings
             !tls && (SettingText.Clean(options.AuthorityFile) ?? SettingText.Clean(options.CertificateFile)) is { } file
         )
             throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd has the certificate file '{file}', but all Paxtor:Etcd:Endpoints begin with http://. Use https:// endpoints, or remove the certificates."
+                $"Paxtor:Etcd specifies the certificate file '{file}', but all Paxtor:Etcd:Endpoints start with "
+                    + "http://. Use https:// endpoints, or remove the certificates."
             );
         return new EtcdSettings
         {
@@ -75,13 +77,15 @@ internal sealed class EtcdSettings
             || uri.AbsolutePath != "/"
         )
             throw new PaxtorConfigurationException(
-                $"'{text}' in Paxtor:Etcd:Endpoints is no URL of an etcd member. Use 'https://host:port' or 'http://host:port'."
+                $"'{text}' in Paxtor:Etcd:Endpoints is not a valid etcd client URL. Use 'https://host:port' or "
+                    + "'http://host:port'."
             );
 
         // Errors are logged, so the message must not repeat the password.
         if (uri.UserInfo.Length > 0)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:Endpoints holds a user at '{uri.Authority}': name the user in Paxtor:Etcd:UserName, and set Paxtor:Etcd:PasswordFile."
+                $"Paxtor:Etcd:Endpoints contains a user name in the URL of '{uri.Authority}'. Set Paxtor:Etcd:UserName "
+                    + "and Paxtor:Etcd:PasswordFile instead."
             );
         return uri;
     }
@@ -93,7 +97,10 @@ internal sealed class EtcdSettings
     private static string? ReadPrefix(EtcdOptions options) =>
         options.Prefix is { Length: > 0 } prefix && !options.ExactPrefix && SettingText.Clean(prefix) != prefix
             ? throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:Prefix is '{SettingText.Show(prefix)}', with blanks, quotes or invisible characters around it, so this node would share no locks with nodes that have '{SettingText.Clean(prefix)}'. Remove them. If the cluster already keeps its keys under exactly this prefix, set Paxtor:Etcd:ExactPrefix=true (paxtor: PAXTOR_ETCD_EXACT_PREFIX=true)."
+                $"Paxtor:Etcd:Prefix is '{SettingText.Show(prefix)}', with whitespace, quotes or invisible characters "
+                    + "around it, so this node would share no locks with nodes that use "
+                    + $"'{SettingText.Clean(prefix)}'. Remove them. If the cluster already stores its keys under "
+                    + "exactly this prefix, set Paxtor:Etcd:ExactPrefix=true (paxtor: PAXTOR_ETCD_EXACT_PREFIX=true)."
             )
             : options.Prefix;
 
@@ -142,14 +149,14 @@ internal sealed class EtcdSettings
             catch (CryptographicException e)
             {
                 throw new PaxtorConfigurationException(
-                    $"Paxtor:Etcd:AuthorityFile '{authorities}' holds no certificate in PEM: {e.Message}",
+                    $"Paxtor:Etcd:AuthorityFile '{authorities}' contains no PEM certificate: {e.Message}",
                     e
                 );
             }
 
             if (policy.CustomTrustStore.Count == 0)
                 throw new PaxtorConfigurationException(
-                    $"Paxtor:Etcd:AuthorityFile '{authorities}' holds no certificate in PEM."
+                    $"Paxtor:Etcd:AuthorityFile '{authorities}' contains no PEM certificate."
                 );
             tls.CertificateChainPolicy = policy;
         }
@@ -181,7 +188,7 @@ internal sealed class EtcdSettings
         catch (CryptographicException e)
         {
             throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:CertificateFile '{file}' holds no certificate with its private key in PEM: {e.Message}",
+                $"Paxtor:Etcd:CertificateFile '{file}' contains no PEM certificate with its private key: {e.Message}",
                 e
             );
         }

@@ -113,7 +113,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
             case CallVerdict.LeaseNotFound:
                 throw new LeaseNotFoundException(await FindMissingAsync(transaction, deadline).ConfigureAwait(false));
             case CallVerdict.AnswerTooLarge when writes:
-                throw new OutcomeUnknownException($"{answer.Message} etcd has carried out the transaction.");
+                throw new OutcomeUnknownException($"{answer.Message} etcd executed the transaction.");
             case CallVerdict.AnswerTooLarge:
                 throw new InvalidStoreRequestException($"{answer.Message} Read with a limit.");
             default:
@@ -211,7 +211,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     }
 
     private static InvalidStoreRequestException Refused(CallAnswer answer) =>
-        new($"etcd refused the request: {answer.Message}");
+        new($"etcd rejected the request: {answer.Message}");
 
     private static bool UsesLease(Transaction transaction) =>
         transaction.Then.Concat(transaction.Else).Any(static o => !o.Lease.IsNone);
@@ -255,7 +255,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         }
         catch (NoQuorumException e)
         {
-            throw new OutcomeUnknownException($"etcd has carried out the transaction. {e.Message}", e);
+            throw new OutcomeUnknownException($"etcd executed the transaction. {e.Message}", e);
         }
     }
 
@@ -291,7 +291,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         {
             throw writes
                 ? new OutcomeUnknownException(
-                    $"etcd has carried out the transaction, but its response is malformed: {e.Message}.",
+                    $"etcd executed the transaction, but its response is malformed: {e.Message}.",
                     e
                 )
                 : new NoQuorumException($"etcd's response is malformed: {e.Message}.", e);
@@ -323,7 +323,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
 
     [LoggerMessage(
         Level = LogLevel.Debug,
-        Message = "The other nodes were not told of the restore; the next probe tries again. {Reason}"
+        Message = "The other nodes were not notified of the restore; the next probe retries. {Reason}"
     )]
     private static partial void LogFloorNotSet(ILogger logger, string reason);
 }

@@ -69,7 +69,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         string? refusal =
             closed ? "The store is closed."
             : watches.Count >= MaxWatches
-                ? $"There are {MaxWatches} watches, which is the limit. End one before you begin another."
+                ? $"The limit of {MaxWatches} watches has been reached. Close one before you open another."
             : StoreRequestValidator.Validate(request.Range, limits);
         watches.Add(watch.Id, watch);
         if (refusal is not null)
@@ -234,7 +234,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         if (isDenied && watch.WasDenied)
         {
             watches.Remove(watch.Id);
-            watch.Observer.OnEnded(new InvalidStoreRequestException($"etcd refused the watch: {answer.CancelReason}"));
+            watch.Observer.OnEnded(new InvalidStoreRequestException($"etcd rejected the watch: {answer.CancelReason}"));
             return;
         }
 
@@ -244,7 +244,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         lost.Close();
         if (isDenied)
             endpoints.ForgetToken(endpoints.Token);
-        OnEnded(lost, GrpcReply.Broken($"etcd ended a watch: {answer.CancelReason}", sent: true));
+        OnEnded(lost, GrpcReply.Broken($"etcd cancelled a watch: {answer.CancelReason}", sent: true));
     }
 
     private void Refuse(EtcdWatch watch, string refusal)
@@ -253,7 +253,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
             watch.Observer.OnEnded(new InvalidStoreRequestException(refusal));
     }
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The watch stream to {Endpoint} has ended: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Debug, Message = "The watch stream to {Endpoint} was closed: {Reason}")]
     private static partial void LogLost(ILogger logger, Uri endpoint, string reason);
 }
 

@@ -61,7 +61,7 @@ internal sealed partial class LastWriteCheck(
 
     [LoggerMessage(
         Level = LogLevel.Debug,
-        Message = "The last write was not checked; the next connection tries again. {Reason}"
+        Message = "The last write was not verified; this is retried on the next connection. {Reason}"
     )]
     private static partial void LogNotChecked(ILogger logger, string reason);
 }

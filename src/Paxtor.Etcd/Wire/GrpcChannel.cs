@@ -133,7 +133,7 @@ internal sealed class GrpcChannel : IDisposable
 
     /// <summary>An exception and its cause, in one line.</summary>
     public static string Describe(Exception e) =>
-        e is OperationCanceledException ? "no response came in time"
+        e is OperationCanceledException ? "the request timed out"
         : e.InnerException is { } inner && inner.Message != e.Message ? $"{e.Message} ({inner.Message})"
         : e.Message;
 

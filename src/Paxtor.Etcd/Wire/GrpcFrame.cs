@@ -38,7 +38,7 @@ internal static class GrpcFrame
         if (read == 0)
             return null;
         if (read < HeaderBytes)
-            throw new InvalidDataException("a frame is cut off");
+            throw new InvalidDataException("a frame is truncated");
         if (header[0] != 0)
             throw new InvalidDataException("a message is compressed, although the request does not allow it");
         uint length = BinaryPrimitives.ReadUInt32BigEndian(header.AsSpan(1));

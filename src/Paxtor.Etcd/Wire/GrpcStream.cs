@@ -88,7 +88,7 @@ internal sealed class GrpcStream
             end = GrpcStatus.Read(response) is { } status
                 ? GrpcReply.Of(status.Code, status.Message, [])
                 : GrpcReply.Broken(
-                    $"the stream ended without a gRPC status (HTTP {(int)response.StatusCode})",
+                    $"the stream was closed without a gRPC status (HTTP {(int)response.StatusCode})",
                     sent: true
                 );
         }

@@ -63,7 +63,7 @@ internal sealed class LeaseCodec
         }
 
         if (seconds is < -MaxTimeToLiveSeconds or > MaxTimeToLiveSeconds)
-            throw new WireFormatException("a time to live is out of range");
+            throw new WireFormatException("a TTL is out of range");
         return new LeaseAnswer(header, new LeaseId(lease), seconds);
     }
 }

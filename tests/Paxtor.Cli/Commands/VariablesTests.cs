@@ -25,7 +25,7 @@ public sealed class VariablesTests
     }
 
     [Theory]
-    [InlineData("etcd\r", "Paxtor:Etcd:Endpoints names 0 endpoints")]
+    [InlineData("etcd\r", "Paxtor:Etcd:Endpoints lists 0 endpoints")]
     [InlineData("etdc", "PAXTOR_ENGINE is 'etdc'")]
     public async Task Engine_IsNeverTakenForTheDefault(string engine, string message)
     {

@@ -35,20 +35,20 @@ public sealed class ConfigurationTests(OneMember etcd)
     }
 
     [Theory]
-    [InlineData("Paxtor:Etcd:Endpoint", "x", "Is Endpoints meant?")]
-    [InlineData("Paxtor:Etcd:Shoesize", "x", "There are: Endpoints")]
-    [InlineData("Paxtor:Etcd:Limits:MaxOperation", "x", "Is MaxOperations meant?")]
+    [InlineData("Paxtor:Etcd:Endpoint", "x", "Did you mean 'Endpoints'?")]
+    [InlineData("Paxtor:Etcd:Shoesize", "x", "Valid settings: Endpoints")]
+    [InlineData("Paxtor:Etcd:Limits:MaxOperation", "x", "Did you mean 'MaxOperations'?")]
     [InlineData("Paxtor:Etcd:Limits:MaxOperations", "many", "many")]
     [InlineData("Paxtor:Etcd:Endpoints:1", "10.0.0.1:2379", "'https://host:port'")]
     [InlineData("Paxtor:Etcd:Endpoints:1", "http://10.0.0.1:2379", "Paxtor:Etcd:AllowPlainHttp=true")]
     [InlineData(
         "Paxtor:Etcd:Endpoints:1",
         "http://me:password@127.0.0.1:2379",
-        "at '127.0.0.1:2379': name the user in Paxtor:Etcd:UserName"
+        "in the URL of '127.0.0.1:2379'. Set Paxtor:Etcd:UserName"
     )]
     [InlineData("Paxtor:Etcd:PasswordFile", "/no/such/file", "UserName is missing")]
     [InlineData("Paxtor:Etcd:CertificateFile", "/no/such/file", "Use https:// endpoints")]
-    [InlineData("Paxtor:Etcd:Prefix", "app/\r", @"is 'app/\r', with blanks")]
+    [InlineData("Paxtor:Etcd:Prefix", "app/\r", @"is 'app/\r', with whitespace")]
     [InlineData("Paxtor:Etcd:Prefix", "\"app/\"", "ExactPrefix=true")]
     [InlineData("Paxtor:Etcd:UserName:0", "me", "takes a single text")]
     [InlineData("Paxtor:Quorum", "single", "contradict each other")]
