@@ -111,7 +111,7 @@ public sealed class SimulatedCluster
     /// <param name="name">The name, such as <c>c1@sim</c>.</param>
     public SimulatedNode this[string name] =>
         nodes.Find(n => string.Equals(n.Name, name, StringComparison.Ordinal))
-        ?? throw new ArgumentException($"There is no node {name}.", nameof(name));
+        ?? throw new ArgumentException($"Unknown node {name}.", nameof(name));
 
     /// <summary>Starts all nodes that do not run.</summary>
     public void Start()

@@ -98,7 +98,9 @@ internal sealed class SimulatedLocks(ILocks inner) : ILocks, IFenceChecker
     {
         if (SynchronizationContext.Current is not SimulatedUserContext)
             throw new InvalidOperationException(
-                $"Locks of a simulated node are used by code under {nameof(SimulatedNode)}.{nameof(SimulatedNode.Run)}, which awaits without ConfigureAwait(false)."
+                "The locks of a simulated node must be used inside "
+                    + $"{nameof(SimulatedNode)}.{nameof(SimulatedNode.Run)}, by code that awaits without "
+                    + "ConfigureAwait(false)."
             );
     }
 

@@ -109,7 +109,7 @@ public sealed class SimulatedNode
         ProcessRuntime?.Processes
         ?? throw (
             IsRunning
-                ? new InvalidOperationException("The cluster has no processes: set SimulatedClusterOptions.Processes.")
+                ? new InvalidOperationException("Actors are not enabled: set SimulatedClusterOptions.Processes.")
                 : NotRunning()
         );
 
@@ -120,7 +120,7 @@ public sealed class SimulatedNode
         NameService?.Public
         ?? throw (
             IsRunning
-                ? new InvalidOperationException("The cluster has no processes: set SimulatedClusterOptions.Processes.")
+                ? new InvalidOperationException("Actors are not enabled: set SimulatedClusterOptions.Processes.")
                 : NotRunning()
         );
 
@@ -144,7 +144,7 @@ public sealed class SimulatedNode
     public void Start()
     {
         if (IsRunning)
-            throw new InvalidOperationException($"{Name} runs already.");
+            throw new InvalidOperationException($"{Name} is already running.");
         Problem = null;
         IsRemoved = false;
         Starts++;
@@ -216,7 +216,7 @@ public sealed class SimulatedNode
     internal void ReplaceDisk(SimulatedDisk disk)
     {
         if (IsRunning)
-            throw new InvalidOperationException($"{Name} runs.");
+            throw new InvalidOperationException($"{Name} is still running.");
         Disk = disk;
     }
 
@@ -414,7 +414,7 @@ public sealed class SimulatedNode
             Disk?.Kill();
     }
 
-    private InvalidOperationException NotRunning() => new($"{Name} does not run.");
+    private InvalidOperationException NotRunning() => new($"{Name} is not running.");
 
     /// <summary>The clock for the pauses of the log worker, which has no loop.</summary>
     private sealed class TrueTime(Simulation simulation) : TimeProvider

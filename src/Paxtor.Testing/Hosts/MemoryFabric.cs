@@ -81,7 +81,7 @@ internal sealed class MemoryFabric
             ConnectWanted();
             return links.Exists(link => link.Joins(from) && link.Other(from).LocalName == to) ? null
                 : cutOff.Contains(to) || cutOff.Contains(from.LocalName) ? "the test cluster has cut it off"
-                : "it does not run in the test cluster";
+                : "it is not running in the test cluster";
         }
     }
 

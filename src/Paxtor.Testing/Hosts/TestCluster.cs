@@ -205,7 +205,8 @@ public sealed class TestCluster : IAsyncDisposable
         string first = Interlocked.CompareExchange(ref clusterName, name, null) ?? name;
         if (first != name)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Cluster is '{name}', but this test cluster has nodes of the cluster '{first}'. Make a TestCluster for each."
+                $"Paxtor:Cluster is '{name}', but this test cluster has nodes of the cluster '{first}'. Create a "
+                    + "separate TestCluster for each."
             );
     }
 
@@ -232,7 +233,7 @@ public sealed class TestCluster : IAsyncDisposable
         {
             ObjectDisposedException.ThrowIf(disposed, this);
             TestNode node = nodes.Values.FirstOrDefault(n => ReferenceEquals(n.Loop, context.Loop))
-                ?? throw new InvalidOperationException("The test has killed this node before it had started.");
+                ?? throw new InvalidOperationException("The test killed this node before it had started.");
             node.Runtime = context.Node;
             return node.Store = new TestStore(context.Loop, store, fabric);
         }
@@ -244,8 +245,9 @@ public sealed class TestCluster : IAsyncDisposable
         nodes.GetValueOrDefault(FullName(name))
         ?? throw new ArgumentException(
             nodes.Count == 0
-                ? $"No node {name} runs in the test cluster: no node has joined it. A WebApplicationFactory starts its host with CreateClient()."
-                : $"No node {name} runs in the test cluster. There are: {string.Join(", ", nodes.Keys)}.",
+                ? $"Node {name} is not running in the test cluster: no node has joined it. A WebApplicationFactory "
+                    + "starts its host with CreateClient()."
+                : $"Node {name} is not running in the test cluster. Running nodes: {string.Join(", ", nodes.Keys)}.",
             nameof(name)
         );
 
@@ -272,7 +274,8 @@ public sealed class TestCluster : IAsyncDisposable
         {
             if (BootTimeProvider.Instance.GetElapsedTime(begun) > SettleTimeout)
                 throw new TimeoutException(
-                    $"The nodes of the test cluster were busy for {SettleTimeout.TotalSeconds} s without a pause, so the clock was not set ahead."
+                    $"The nodes of the test cluster did not become idle within {SettleTimeout.TotalSeconds} s, so the "
+                        + "clock was not advanced."
                 );
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System).ConfigureAwait(false);
         }

@@ -247,7 +247,7 @@ internal sealed class MemoryCall<T>(
             engine.Execute(request);
         else if (fault == StoreFault.RequestLate)
             engine.Late.Enqueue(request);
-        completion.TrySetException(new OutcomeUnknownException("No answer came in time."));
+        completion.TrySetException(new OutcomeUnknownException("No response arrived in time."));
     }
 
     private void Answer()

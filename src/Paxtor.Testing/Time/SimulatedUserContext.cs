@@ -11,7 +11,7 @@ internal sealed class SimulatedUserContext(SimulatedLoop loop) : OwnContext
     public override void Post(SendOrPostCallback d, object? state) => loop.Post(new Work(this, d, state));
 
     public override void Send(SendOrPostCallback d, object? state) =>
-        throw new SimulationException("Waiting for another loop would stop the simulation.");
+        throw new SimulationException("A synchronous wait for another loop would block the simulation.");
 
     public override SynchronizationContext CreateCopy() => this;
 

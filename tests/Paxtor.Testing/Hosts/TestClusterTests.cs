@@ -150,7 +150,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         PaxtorConfigurationException second = await Assert.ThrowsAsync<PaxtorConfigurationException>(() =>
             cluster.StartNodeAsync(configure: static o => o.Cluster = "stock")
         );
-        Assert.Contains("Make a TestCluster for each", second.Message, StringComparison.Ordinal);
+        Assert.Contains("Create a separate TestCluster for each", second.Message, StringComparison.Ordinal);
     }
 
     [Fact]
