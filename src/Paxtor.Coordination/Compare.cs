@@ -79,7 +79,7 @@ public readonly record struct Compare
     public static Compare Of(KeyRange range, CompareTarget target, CompareOperator @operator, long operand)
     {
         if (target == CompareTarget.Value)
-            throw new ArgumentException("A value is compared with OfValue.", nameof(target));
+            throw new ArgumentException("Use OfValue to compare a value.", nameof(target));
         return new Compare(range, target, @operator, operand, default);
     }
 

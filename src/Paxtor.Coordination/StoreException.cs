@@ -23,7 +23,8 @@ public sealed class OutcomeUnknownException(string message, Exception? innerExce
 /// <param name="compactedRevision">The last revision that was compacted. A watch may begin at the next one.</param>
 public sealed class CompactedException(long requestedRevision, long compactedRevision)
     : StoreException(
-        $"The watch needs the changes from revision {requestedRevision}, but those up to {compactedRevision} are compacted. Read the keys, and watch from the revision of the answer plus one."
+        $"The watch needs the changes from revision {requestedRevision}, but those up to {compactedRevision} have been "
+            + "compacted. Read the keys, and watch from the revision of the response plus one."
     )
 {
     /// <summary>The first revision of the watch.</summary>

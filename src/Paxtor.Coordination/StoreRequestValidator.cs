@@ -50,7 +50,8 @@ public static class StoreRequestValidator
         if (Validate(lease) is { } error)
             return error;
         return timeToLive <= TimeSpan.Zero || timeToLive.TotalSeconds > StoreLimits.MaxTimeToLiveSeconds
-            ? $"The time to live {timeToLive} is out of range: more than zero, at most {StoreLimits.MaxTimeToLiveSeconds} s."
+            ? $"The TTL {timeToLive} is out of range: it must be positive and at most "
+                + $"{StoreLimits.MaxTimeToLiveSeconds} s."
             : null;
     }
 
@@ -88,10 +89,10 @@ public static class StoreRequestValidator
         operation.Kind switch
         {
             OperationKind.Get when operation.Limit < 0 || operation.MaxCreateRevision < 0 =>
-                "A limit and a greatest create revision must not be negative.",
+                "The limit and the maximum create revision must not be negative.",
             OperationKind.Put when !operation.Range.IsSingle => "A put writes one key, not a range.",
             OperationKind.Put when operation.Lease.Value < 0 => "The id of a lease must not be negative.",
-            < OperationKind.Get or > OperationKind.Delete => $"The operation {(int)operation.Kind} does not exist.",
+            < OperationKind.Get or > OperationKind.Delete => $"Unknown operation {(int)operation.Kind}.",
             _ => null,
         };
 

@@ -32,5 +32,6 @@ public sealed record WatchRequest
 
     /// <summary>The error message for a watch of a key with <see cref="WellKnownKeys.IsUnwatched"/>.</summary>
     internal static string CannotWatch(StoreKey key) =>
-        $"The key {key} cannot be watched, since changes of states and of their wake times are not kept. Read it instead.";
+        $"The key {key} cannot be watched, because changes to states and their wake times are not recorded. Read it "
+        + "instead.";
 }

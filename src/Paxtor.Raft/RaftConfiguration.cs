@@ -36,7 +36,7 @@ public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
         if (this.voters.Length == 0)
             throw new ArgumentException("A configuration needs at least one voter.", nameof(voters));
         if (this.voters.Length + this.learners.Length > MaxMembers)
-            throw new ArgumentException($"A configuration has at most {MaxMembers} members.", nameof(voters));
+            throw new ArgumentException($"A configuration may have at most {MaxMembers} members.", nameof(voters));
         foreach (var id in this.learners)
         {
             if (IsVoter(id))
@@ -96,7 +96,7 @@ public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
             if (sorted[i] == 0)
                 throw new ArgumentException("A node id must not be 0.", nameof(ids));
             if (i > 0 && sorted[i] == sorted[i - 1])
-                throw new ArgumentException($"Node {sorted[i]} is named twice.", nameof(ids));
+                throw new ArgumentException($"Node {sorted[i]} is listed twice.", nameof(ids));
         }
 
         return sorted;

@@ -62,7 +62,7 @@ internal static partial class FileReplacement
                 if (time.GetElapsedTime(begun) >= LongestWait)
                     throw new IOException(
                         $"{to} could not be replaced within {LongestWait.TotalSeconds} s, and is unchanged. "
-                            + "Another program has it open, or this user may not delete it. "
+                            + "Another program has it open, or this user is not permitted to delete it. "
                             + "Close that program, or let it open the file with FileShare.Delete.",
                         e
                     );

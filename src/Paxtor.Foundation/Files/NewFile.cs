@@ -14,7 +14,7 @@ internal static partial class NewFile
     public static void Write(string path, Action<Stream> write)
     {
         if (Path.Exists(path))
-            throw new IOException($"The file {path} exists already, and is not replaced. Choose another name.");
+            throw new IOException($"The file {path} already exists, and was not overwritten. Choose another name.");
         string temporary = $"{path}.{RandomNumberGenerator.GetHexString(8, lowercase: true)}.tmp";
         FileStream file = OwnerOnly.OpenFile(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None);
         try

@@ -98,7 +98,7 @@ public ref struct ProtoReader
         }
         catch (DecoderFallbackException e)
         {
-            throw new WireFormatException("a string is not UTF-8", e);
+            throw new WireFormatException("a string is not valid UTF-8", e);
         }
     }
 
@@ -132,13 +132,13 @@ public ref struct ProtoReader
     private readonly void Expect(int expected)
     {
         if (wireType != expected)
-            throw new WireFormatException("a field has another wire type than expected");
+            throw new WireFormatException("a field has an unexpected wire type");
     }
 
     private ReadOnlySpan<byte> Take(int count)
     {
         if (data.Length - position < count)
-            throw new WireFormatException("a message ends in the middle of a field");
+            throw new WireFormatException("a message is truncated in the middle of a field");
         ReadOnlySpan<byte> slice = data.Slice(position, count);
         position += count;
         return slice;
@@ -152,7 +152,7 @@ public ref struct ProtoReader
         for (int shift = 0; shift < 70; shift += 7)
         {
             if (position >= data.Length)
-                throw new WireFormatException("a message ends in the middle of a number");
+                throw new WireFormatException("a message is truncated in the middle of a number");
             byte b = data[position++];
             if (shift == 63 && b > 1)
                 break;

@@ -76,7 +76,7 @@ internal static class BackupFile
             file.ReadAtLeast(prefix, prefix.Length, throwOnEndOfStream: false) < prefix.Length
             || !SnapshotFormat.TryReadPrefix(prefix, Magic, out int bodyBytes)
         )
-            throw new StorageException($"{path} is not a backup made by paxtor.");
+            throw new StorageException($"{path} is not a Paxtor backup.");
         try
         {
             byte[] body = ReadExactly(file, bodyBytes);
@@ -97,7 +97,8 @@ internal static class BackupFile
         catch (WireFormatException e)
         {
             throw new StorageException(
-                $"{path} cannot be read: {e.Message}. It was written by a newer version; use that one, or a later one.",
+                $"{path} cannot be read: {e.Message}. It was written by a newer version; use that version or a later "
+                    + "one.",
                 e
             );
         }
@@ -129,7 +130,7 @@ internal static class BackupFile
         }
 
         if (takenAt < 0 || takenAt > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
-            throw new WireFormatException("the time at which it was taken is out of range");
+            throw new WireFormatException("its timestamp is out of range");
         return (DateTimeOffset.FromUnixTimeMilliseconds(takenAt), revision, hasSmallTokens);
     }
 
@@ -163,5 +164,5 @@ internal static class BackupFile
     }
 
     private static StorageException Damaged(string path) =>
-        new($"The backup {path} is damaged: it is not as it was written. Use another one.");
+        new($"The backup {path} is damaged: it has changed since it was written. Use another backup.");
 }

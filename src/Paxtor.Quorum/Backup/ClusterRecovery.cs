@@ -32,7 +32,7 @@ internal static class ClusterRecovery
         VoterDirectory old = VoterDirectoryReader.ReadLocked(disk, options);
         string names = string.Join(", ", FindLost(old, lost));
         QuorumMember self = old.Members.Find(old.Identity.NodeId)
-            ?? throw new StorageMismatchException($"The members of the cluster in {disk.Directory} lack its own node.");
+            ?? throw new StorageMismatchException($"The cluster membership in {disk.Directory} lacks its own node.");
         (IReadOnlyList<ReadOnlyMemory<byte>> begin, long tokensAbove) = ClusterRestore.Begin(
             old.State.Encode(),
             tokens
@@ -60,7 +60,7 @@ internal static class ClusterRecovery
         string all = string.Join(", ", voters);
         if (voters is [var only] && only == self)
             throw new StorageMismatchException(
-                $"{self} is the only voter of its cluster, so it needs no other one: start it."
+                $"{self} is the only voter of its cluster, so no recovery is needed: start it."
             );
         HashSet<string> lost = new(StringComparer.Ordinal);
         foreach (string name in names)
@@ -70,11 +70,12 @@ internal static class ClusterRecovery
             );
             if (found is not [var voter])
                 throw new StorageMismatchException(
-                    $"'{name}' names {(found.Length == 0 ? "no voter" : "several voters")} of this cluster. Its voters are {all}."
+                    $"'{name}' matches {(found.Length == 0 ? "no voter" : "several voters")} of this cluster. Its "
+                        + $"voters are {all}."
                 );
             if (voter == self)
                 throw new StorageMismatchException(
-                    $"{voter} is not lost: this directory has its data. Name the voters that are lost."
+                    $"{voter} is not lost: this directory contains its data. Specify the voters that are lost."
                 );
             lost.Add(voter);
         }
@@ -82,7 +83,8 @@ internal static class ClusterRecovery
         string[] left = Array.FindAll(voters, v => !lost.Contains(v));
         if (left.Length > voters.Length / 2)
             throw new StorageMismatchException(
-                $"{string.Join(", ", left)} are a majority of the voters {all}, so the cluster is not lost: start them. If some of them are lost too, name every lost voter."
+                $"{string.Join(", ", left)} are a majority of the voters {all}, so the cluster is not lost: start "
+                    + "them. If some of them are also lost, specify every lost voter."
             );
         return [.. lost];
     }

@@ -37,7 +37,8 @@ internal static class ClusterRestore
     {
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
             throw new StorageException(
-                $"The directory {directory} is not empty. A restore makes a new cluster and changes no other: name a directory that does not exist."
+                $"The directory {directory} is not empty. A restore creates a new cluster and never modifies an "
+                    + "existing one: specify a directory that does not exist."
             );
         (IReadOnlyList<ReadOnlyMemory<byte>> begin, long tokensAbove) = Begin(state, tokens);
         UInt128 id = NewClusterId();
@@ -103,7 +104,8 @@ internal static class ClusterRestore
         catch (OverflowException e)
         {
             throw new StorageException(
-                $"No fencing token can be higher than those of the backup and the requested minimum of {tokens.Above}.",
+                "Fencing tokens would overflow: they must exceed those of the backup and the requested minimum of "
+                    + $"{tokens.Above}.",
                 e
             );
         }

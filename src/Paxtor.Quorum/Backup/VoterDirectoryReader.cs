@@ -66,7 +66,7 @@ internal static class VoterDirectoryReader
     {
         if (IdentityStore.Load(disk) is not { State: FormationState.Formed, IsRemoved: false } identity)
             throw new StorageException(
-                $"The directory {disk.Directory} is not that of a member of a cluster: it has no data."
+                $"The directory {disk.Directory} is not the data directory of a voter: it contains no data."
             );
         StoredLog recovered = new(disk, options, identity);
         StoreStateMachine machine = new(new StoreStateMachineOptions());
@@ -80,7 +80,8 @@ internal static class VoterDirectoryReader
         catch (UnsupportedCommandException e)
         {
             throw new StorageException(
-                $"The log in {disk.Directory} was written by a newer version: {e.Message} Use that one, or a later one.",
+                $"The log in {disk.Directory} was written by a newer version: {e.Message} Use that version or a later "
+                    + "one.",
                 e
             );
         }

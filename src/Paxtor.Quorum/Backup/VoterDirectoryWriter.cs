@@ -32,7 +32,7 @@ internal static class VoterDirectoryWriter
         StoredIdentity identity = VoterIdentity.Configured(name, voters);
         using VoterStorage storage = VoterStorage.Open(disk, options, identity);
         if (storage.Identity.State != FormationState.Empty)
-            throw new StorageMismatchException($"The directory {disk.Directory} belongs to a voter already.");
+            throw new StorageMismatchException($"The directory {disk.Directory} already belongs to a voter.");
         storage.SaveIdentity(identity with { ClusterId = clusterId, State = FormationState.Formed, HasLists = true });
 
         // With a list, clients learn these voters although their settings name the former ones.

@@ -11,13 +11,13 @@ internal static class ClientMetrics
     public static readonly UpDownCounter<int> Active = Meter.CreateUpDownCounter<int>(
         "paxtor.client.requests.active",
         "{request}",
-        "Requests of this node to the quorum that are not answered yet, waiting to be sent included."
+        "Pending requests from this node to the voters, including those waiting to be sent."
     );
 
     public static readonly Histogram<double> Duration = Meter.CreateHistogram(
         "paxtor.client.request.duration",
         "s",
-        "From a request of this node to the quorum to its answer, or to its time-out.",
+        "Duration of a request from this node to the voters, until its response or timeout.",
         advice: PaxtorTelemetry.Seconds
     );
 }

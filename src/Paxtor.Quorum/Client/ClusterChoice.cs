@@ -133,17 +133,20 @@ internal sealed partial class ClusterChoice(IReadOnlyList<VoterAddress> configur
         if (against.Count > 0 && (!hasChanged || isOtherWorking || IsMajority(against.Count)))
             return (
                 Verdict.Refuse,
-                $"Paxtor:Quorum names voters of several clusters, which would grant the same locks: cluster {status.ClusterId:x32} has a "
-                    + $"quorum, but another cluster has {string.Join(", ", against)}. This node uses none of them. Name only the present "
-                    + "voters of one cluster in Paxtor:Quorum, and restart this node. 'paxtor status' shows the problem of each voter."
+                "Paxtor:Quorum lists voters of several clusters, which would grant the same locks: cluster "
+                    + $"{status.ClusterId:x32} has a quorum, but another cluster includes "
+                    + $"{string.Join(", ", against)}. This node uses none of them. List only the current voters of one "
+                    + "cluster in Paxtor:Quorum, and restart this node. 'paxtor status' shows the problem of each "
+                    + "voter."
             );
         if (hasChanged || IsMajority(with + empty))
             return (hasWaited ? Verdict.FollowForNow : Verdict.Wait, "");
         return (
             Verdict.Wait,
-            $"Cluster {status.ClusterId:x32} has a quorum, but its voters are not a majority of those in Paxtor:Quorum. This node does not "
-                + $"use it before it has heard from {string.Join(", ", silent)}, which may belong to another cluster. Start those nodes, "
-                + "or name only the present voters in Paxtor:Quorum."
+            $"Cluster {status.ClusterId:x32} has a quorum, but its voters are not a majority of those in "
+                + $"Paxtor:Quorum. This node does not use it until it has heard from {string.Join(", ", silent)}, "
+                + "which may belong to another cluster. Start those nodes, or list only the current voters in "
+                + "Paxtor:Quorum."
         );
     }
 

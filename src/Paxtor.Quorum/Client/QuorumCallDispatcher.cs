@@ -68,7 +68,7 @@ internal sealed class QuorumCallDispatcher
 
         if (closed)
         {
-            call.SetException(new NoQuorumException("The request was not sent: the node is stopping."));
+            call.SetException(new NoQuorumException("The request was not sent: the node is shutting down."));
             return call;
         }
 
@@ -86,7 +86,7 @@ internal sealed class QuorumCallDispatcher
                 Fail(
                     call,
                     new NoQuorumException(
-                        $"The request was not sent, because {queue.Count} others are waiting, which is the limit."
+                        $"The request was not sent: the limit of {queue.Count} queued requests has been reached."
                     )
                 );
             else
@@ -117,7 +117,7 @@ internal sealed class QuorumCallDispatcher
         if (call is null)
             return;
         if (call.Voter != voter)
-            throw new WireFormatException("an answer came from a voter that was not asked");
+            throw new WireFormatException("a response came from a voter to which the request was not sent");
         switch (response.Status)
         {
             case ResponseStatus.Ok:
@@ -141,19 +141,19 @@ internal sealed class QuorumCallDispatcher
                     call,
                     new InvalidStoreRequestException(
                         RequestRouter.Explain(response.Message, voter.Name)
-                            ?? "The request breaks a rule or a limit of the store."
+                            ?? "The request violates a rule or a limit of the store."
                     )
                 );
                 break;
             case ResponseStatus.Denied:
                 Fail(
                     call,
-                    new PermissionDeniedException(response.Message ?? "The credential of this node does not allow it.")
+                    new PermissionDeniedException(response.Message ?? "This node's credential does not permit this.")
                 );
                 break;
             default:
                 voters.Pause(voter, now, options.RetryPause);
-                FailOrRetry(call, $"{voter.Name} does not know what became of it: {response.Message}", repeat: true);
+                FailOrRetry(call, $"{voter.Name} does not know its outcome: {response.Message}", repeat: true);
                 break;
         }
 
@@ -168,7 +168,7 @@ internal sealed class QuorumCallDispatcher
         for (int i = 0; i < inFlight.Range; i++)
         {
             if (inFlight.At(i) is { } call && call.Voter == voter)
-                FailOrRetry(call, $"{reason} before it answered", repeat: true);
+                FailOrRetry(call, $"{reason} before it responded", repeat: true);
         }
     }
 
@@ -180,7 +180,7 @@ internal sealed class QuorumCallDispatcher
         while (deadlines.Oldest is { } call && call.Deadline <= now)
         {
             string asked = call.Voter is { } voter
-                ? $"{voter.Name} did not answer"
+                ? $"{voter.Name} did not respond"
                 : "no voter with a quorum could be reached";
             FailOrRetry(call, $"{asked} within {options.RequestTimeout.TotalSeconds} s", repeat: false);
         }
@@ -202,7 +202,7 @@ internal sealed class QuorumCallDispatcher
     {
         closed = true;
         while (deadlines.Oldest is { } call)
-            FailOrRetry(call, "the node stopped before it was answered", repeat: false);
+            FailOrRetry(call, "the node stopped before a response arrived", repeat: false);
     }
 
     private void RepeatReadsOf(VoterLink voter)
@@ -308,11 +308,11 @@ internal sealed class QuorumCallDispatcher
     private void FailOrRetry(StoreCall call, string reason, bool repeat)
     {
         if (call.Id != 0 && call.IsMutating)
-            Fail(call, new OutcomeUnknownException($"It is unknown whether the request was carried out: {reason}."));
+            Fail(call, new OutcomeUnknownException($"The outcome of the request is unknown: {reason}."));
         else if (repeat && call.Id != 0)
             Repeat(call);
         else
-            Fail(call, new NoQuorumException($"The request was not carried out: {reason}."));
+            Fail(call, new NoQuorumException($"The request was not executed: {reason}."));
     }
 
     private void Repeat(StoreCall call)

@@ -253,7 +253,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, INetworkHandler,
             return;
         watches.OnVoterLost(voter);
         voters.OnDisconnected(voter);
-        calls.OnVoterLost(voter, $"the connection to {voter.Name} broke");
+        calls.OnVoterLost(voter, $"the connection to {voter.Name} was lost");
         Update(Loop.Time.GetTimestamp());
     }
 
@@ -370,7 +370,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, INetworkHandler,
         bool had = observers.HasQuorum;
         bool has = voters.HasQuorum(now);
         if (had != has && logger is not null)
-            LogQuorum(logger, has ? "reached" : "lost");
+            LogQuorum(logger, has ? "available" : "lost");
         observers.Set(has);
         OnVoterChanged?.Invoke();
     }
@@ -388,7 +388,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, INetworkHandler,
                 continue;
             watches.OnVoterLost(voter);
             voter.OnLeftBehind();
-            calls.OnVoterLost(voter, $"another leader was elected, and {voter.Name} was silent");
+            calls.OnVoterLost(voter, $"another leader was elected, and {voter.Name} was unresponsive");
         }
     }
 
@@ -440,13 +440,14 @@ internal sealed partial class QuorumStore : ICoordinationStore, INetworkHandler,
     [LoggerMessage(EventId = 80, Level = LogLevel.Information, Message = "The quorum is {Change}.")]
     private static partial void LogQuorum(ILogger logger, string change);
 
-    [LoggerMessage(EventId = 81, Level = LogLevel.Information, Message = "The voter {Voter} leaves: {Reason}")]
+    [LoggerMessage(EventId = 81, Level = LogLevel.Information, Message = "Voter {Voter} is leaving: {Reason}")]
     private static partial void LogGoodbye(ILogger logger, string voter, string reason);
 
     [LoggerMessage(
         EventId = 82,
         Level = LogLevel.Error,
-        Message = "The voter {Voter} belongs to another cluster than the voters that this node has used, and is ignored. If the voters have formed a new cluster, restart this node."
+        Message = "Voter {Voter} is ignored, because it belongs to a different cluster than the voters that this node "
+            + "has used. If the voters have bootstrapped a new cluster, restart this node."
     )]
     private static partial void LogForeign(ILogger logger, string voter);
 }

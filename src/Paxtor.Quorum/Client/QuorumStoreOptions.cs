@@ -57,7 +57,8 @@ internal sealed record QuorumStoreOptions
         Check(
             maxFrameBytes - Limits.MaxRequestBytes >= FrameOverhead,
             nameof(Limits),
-            $"allow requests of {Limits.MaxRequestBytes} bytes; with {FrameOverhead} more they must fit a frame, which is {maxFrameBytes}"
+            $"allow requests of {Limits.MaxRequestBytes} bytes; with {FrameOverhead} bytes of overhead, they must fit "
+                + $"in a frame of {maxFrameBytes} bytes"
         );
     }
 

@@ -42,11 +42,11 @@ internal sealed class QuorumWatchMultiplexer
     {
         StoreWatch watch = new(this, request.Range, request.FromRevision, observer);
         StoreException? refusal =
-            closed ? new NoQuorumException("The node is stopping.")
+            closed ? new NoQuorumException("The node is shutting down.")
             : StoreRequestValidator.Validate(request.Range, options.Limits) is { } text
                 ? new InvalidStoreRequestException(text)
             : open.Count + waiting.Count >= options.MaxWatches
-                ? new InvalidStoreRequestException($"{options.MaxWatches} watches are open, which is the limit.")
+                ? new InvalidStoreRequestException($"The limit of {options.MaxWatches} open watches has been reached.")
             : null;
         if (refusal is not null)
         {
@@ -132,7 +132,7 @@ internal sealed class QuorumWatchMultiplexer
                 End(
                     watch,
                     new InvalidStoreRequestException(
-                        ended.Message ?? "The watch breaks a rule or a limit of the store."
+                        ended.Message ?? "The watch violates a rule or a limit of the store."
                     )
                 );
                 return;
@@ -198,7 +198,7 @@ internal sealed class QuorumWatchMultiplexer
         {
             waiting.Remove(node);
             node.Value.Waiting = null;
-            loop.Post(static w => End(w, new NoQuorumException("The node is stopping.")), node.Value);
+            loop.Post(static w => End(w, new NoQuorumException("The node is shutting down.")), node.Value);
         }
     }
 
@@ -213,7 +213,7 @@ internal sealed class QuorumWatchMultiplexer
     {
         StoreWatch? watch = open.Find(id);
         if (watch is not null && watch.Voter != voter)
-            throw new WireFormatException("a watch was told of by a voter on which it is not open");
+            throw new WireFormatException("a voter reported on a watch that is not open on it");
         return watch;
     }
 
@@ -228,7 +228,7 @@ internal sealed class QuorumWatchMultiplexer
         {
             long at = change.Item.ModRevision;
             if (at < last || at > revision || !watch.Range.Contains(change.Item.Key.Span))
-                throw new WireFormatException("the changes of a watch are out of order, or not of its keys");
+                throw new WireFormatException("the changes of a watch are out of order or outside its key range");
             last = at;
             if (at < watch.Next)
                 notified++;

@@ -49,7 +49,7 @@ internal sealed partial class VoterDialer(INetwork network, IReadOnlyList<VoterA
     [LoggerMessage(
         EventId = 83,
         Level = LogLevel.Warning,
-        Message = "The voter {Voter} cannot be dialed from here: {Reason}"
+        Message = "This node cannot connect to voter {Voter}: {Reason}"
     )]
     private static partial void LogCannotDial(ILogger logger, string voter, string reason);
 }

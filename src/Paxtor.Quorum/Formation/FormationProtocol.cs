@@ -496,7 +496,7 @@ internal sealed class FormationProtocol
     {
         mayPass = false;
         if (frame.Name != from.Name)
-            return $"{from.Name} calls itself {frame.Name}.";
+            return $"{from.Name} identifies itself as {frame.Name}.";
         bool isFormed = identity.State == FormationState.Formed;
         if (frame.ClusterId != 0 && identity.ClusterId != 0 && frame.ClusterId != identity.ClusterId)
             return isFormed && frame.State == FormationState.Formed && events.FindVoter(from.Name) is null
@@ -525,7 +525,7 @@ internal sealed class FormationProtocol
         if (ahead <= -2)
             return VoterRefusals.LostDiskWhileForming(identity.NodeName, from.Name);
         mayPass = false;
-        return frame.Refusal.Length > 0 ? $"{from.Name} refuses this node: {frame.Refusal}" : "";
+        return frame.Refusal.Length > 0 ? $"{from.Name} rejects this node: {frame.Refusal}" : "";
     }
 
     /// <summary>

@@ -96,7 +96,8 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
         string pause =
             leaderless >= TimeSpan.FromSeconds(1) ? $", after {(long)leaderless.TotalSeconds} s without a leader" : "";
         leaderless = TimeSpan.Zero;
-        Add($"term {term}", HistoryKind.Election, leader, $"{(leader.Length > 0 ? leader : "A voter")} leads{pause}.");
+        string elected = leader.Length > 0 ? leader : "A voter";
+        Add($"term {term}", HistoryKind.Election, leader, $"{elected} was elected leader{pause}.");
     }
 
     /// <summary>Records which nodes vote, because a list of members is applied.</summary>
@@ -109,13 +110,18 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
         foreach (QuorumMember member in now.Members)
         {
             if (member.IsVoter && before.Find(member.Id) is not { IsVoter: true })
-                Add($"{index} {member.Id}", HistoryKind.VotersChanged, member.Name, $"{member.Name} votes.");
+                Add($"{index} {member.Id}", HistoryKind.VotersChanged, member.Name, $"{member.Name} became a voter.");
         }
 
         foreach (QuorumMember member in before.Members)
         {
             if (member.IsVoter && now.Find(member.Id) is not { IsVoter: true })
-                Add($"{index} {member.Id}", HistoryKind.VotersChanged, member.Name, $"{member.Name} no longer votes.");
+                Add(
+                    $"{index} {member.Id}",
+                    HistoryKind.VotersChanged,
+                    member.Name,
+                    $"{member.Name} is no longer a voter."
+                );
         }
     }
 
@@ -185,7 +191,9 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
         bool? isCrash = revoked.Remove(lease.Id, out bool crash) ? crash : null;
         if (!isLive || FindSession(lease) is not { } session)
             return;
-        string owned = isLarge ? $" It held or awaited {Number(keys, "lock")} and names." : Owned(lease);
+        string owned = isLarge
+            ? $" It had {Number(keys, "lock")} (held or awaited) and actors in total."
+            : Owned(lease);
         if (joined >= 0)
         {
             DateTimeOffset at = joining[joined].At;
@@ -196,6 +204,7 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
         }
 
         // A large lease always ends as expired, also if it was revoked. Older leaders write no notes.
+        // ClusterEvent.IsLoss looks for " crashed." and " expired.", also in released versions.
         string text =
             isCrash == true ? $"{session.Node} has crashed."
             : isCrash == false ? $"{session.Node} ended its session."
@@ -268,8 +277,8 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
         {
             (0, 0) => "",
             (_, 0) => $" It held or awaited {Number(locks, "lock")}.",
-            (0, _) => $" It had {Number(names, "name")}.",
-            _ => $" It held or awaited {Number(locks, "lock")}, and had {Number(names, "name")}.",
+            (0, _) => $" It hosted {Number(names, "actor")}.",
+            _ => $" It held or awaited {Number(locks, "lock")}, and hosted {Number(names, "actor")}.",
         };
     }
 
@@ -306,7 +315,7 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
             if (move.Count > move.Told && clock.GetElapsedTime(move.ToldAt, now) >= MoveInterval)
             {
                 (move.Told, move.ToldAt) = (move.Count, now);
-                string text = $"{Number(move.Count, "name")} moved from {move.FromNode} to {move.ToNode}.";
+                string text = $"{Number(move.Count, "actor")} moved from {move.FromNode} to {move.ToNode}.";
                 events.Set(new HistoryEvent(move.Id, move.At, HistoryKind.NamesMoved, move.ToNode, text));
             }
 

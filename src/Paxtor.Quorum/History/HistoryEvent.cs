@@ -84,7 +84,7 @@ internal sealed record HistoryEvent(string Id, DateTimeOffset At, HistoryKind Ki
         }
 
         if (at < 0 || at > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
-            throw new WireFormatException("an event has an impossible time");
+            throw new WireFormatException("an event has an invalid timestamp");
         return new HistoryEvent(
             id,
             DateTimeOffset.FromUnixTimeMilliseconds(at),

@@ -33,14 +33,14 @@ internal sealed record MemberSigner(UInt128 ClusterId, ulong Id, MemberKey Key)
     public static MemberSigner Read(string directory)
     {
         if (!Directory.Exists(directory))
-            throw new StorageException($"There is no directory {directory}.");
+            throw new StorageException($"The directory {directory} does not exist.");
         using PhysicalDisk disk = PhysicalDisk.OpenDirectory(directory);
         if (
             !disk.Exists(MemberKey.FileName)
             || IdentityStore.Load(disk) is not { State: FormationState.Formed, IsRemoved: false } identity
         )
             throw new StorageException(
-                $"The directory {directory} belongs to no member of a quorum. Name the data directory of a voter."
+                $"The directory {directory} does not belong to a voter. Specify the data directory of a voter."
             );
         return new MemberSigner(identity.ClusterId, identity.NodeId, MemberKey.Load(disk))
         {

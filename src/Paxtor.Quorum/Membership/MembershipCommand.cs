@@ -120,7 +120,7 @@ internal sealed record MembershipCommand
         }
 
         if (readmit > int.MaxValue || replace > int.MaxValue || voters.Count > Paxtor.Raft.RaftConfiguration.MaxMembers)
-            throw new WireFormatException("a command about members is out of range");
+            throw new WireFormatException("a membership command is out of range");
         return new MembershipCommand
         {
             SeenIndex = seen,

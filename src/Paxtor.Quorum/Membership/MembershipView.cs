@@ -111,7 +111,7 @@ internal sealed record MembershipView
         }
 
         if (list is null || list.Members.Count != states.Count)
-            throw new WireFormatException("a view of the members is incomplete");
+            throw new WireFormatException("a membership view is incomplete");
         return new MembershipView
         {
             Index = index,

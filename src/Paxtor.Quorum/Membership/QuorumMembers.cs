@@ -73,7 +73,7 @@ internal sealed record QuorumMembers
         }
         catch (ArgumentException e)
         {
-            throw new WireFormatException("a list of members is impossible", e);
+            throw new WireFormatException("a membership list is invalid", e);
         }
     }
 
@@ -163,7 +163,7 @@ internal sealed record QuorumMembers
         }
 
         if (level > int.MaxValue || readmit > int.MaxValue || replace > int.MaxValue)
-            throw new WireFormatException("a list of members is out of range");
+            throw new WireFormatException("a membership list is out of range");
         return new QuorumMembers
         {
             Level = (int)level,

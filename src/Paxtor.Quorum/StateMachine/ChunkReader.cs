@@ -52,7 +52,7 @@ internal sealed class ChunkReader(IReadOnlyList<ReadOnlyMemory<byte>> chunks)
         for (int shift = 0; shift < 63; shift += 7)
         {
             if (!HasMore())
-                throw new WireFormatException("a snapshot ends in the middle of a number");
+                throw new WireFormatException("a snapshot is truncated in the middle of a number");
             byte b = chunks[chunk].Span[position++];
             value |= (ulong)(b & 0x7F) << shift;
             if (b < 0x80)
@@ -77,7 +77,7 @@ internal sealed class ChunkReader(IReadOnlyList<ReadOnlyMemory<byte>> chunks)
         while (filled < length)
         {
             if (!HasMore())
-                throw new WireFormatException("a snapshot ends in the middle of a field");
+                throw new WireFormatException("a snapshot is truncated in the middle of a field");
             int part = Math.Min(length - filled, chunks[chunk].Length - position);
             if (joined.Length < filled + part)
                 Array.Resize(ref joined, Math.Max(filled + part, joined.Length * 2));

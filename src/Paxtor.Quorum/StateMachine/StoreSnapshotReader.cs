@@ -49,7 +49,7 @@ internal sealed class StoreSnapshotReader
         while (chunks.Next(out int field, out ReadOnlySpan<byte> bytes))
         {
             if ((field == 1) == (format != 0))
-                throw new WireFormatException("a snapshot has its header not once and first");
+                throw new WireFormatException("the header of a snapshot is missing, repeated or not first");
             switch (field)
             {
                 case 1:
@@ -70,9 +70,9 @@ internal sealed class StoreSnapshotReader
         }
 
         if (format == 0 || leases.Count != leaseCount || records.Count != keyCount || changes.Count != changeCount)
-            throw new WireFormatException("a snapshot is not complete");
+            throw new WireFormatException("a snapshot is incomplete");
         if (StateHasher.Of(hashes, revision, grants) != hash)
-            throw new WireFormatException("a snapshot does not have the state hash it claims");
+            throw new WireFormatException("the state hash of a snapshot does not match");
     }
 
     private void ReadHeader(ReadOnlySpan<byte> bytes)
@@ -116,7 +116,7 @@ internal sealed class StoreSnapshotReader
                 $"a snapshot has format {format}; this version reads format {StoreSnapshot.Format}"
             );
         if (revision < 1 || grants < 0 || compacted < 0 || compacted > revision)
-            throw new WireFormatException("the header of a snapshot contradicts itself");
+            throw new WireFormatException("the header of a snapshot is inconsistent");
     }
 
     private void ReadLease(ReadOnlySpan<byte> bytes)
@@ -149,7 +149,7 @@ internal sealed class StoreSnapshotReader
             || grant > grants
             || !leaseIds.Add(id)
         )
-            throw new WireFormatException("a lease in a snapshot is out of range or there twice");
+            throw new WireFormatException("a lease in a snapshot is out of range or duplicated");
         leases.Add((id, timeToLive, grant));
         hashes += StateHasher.Of(new LeaseRecord(id, timeToLive, grant));
     }
@@ -205,7 +205,7 @@ internal sealed class StoreSnapshotReader
             || record.Version < 1
             || record.Lease < 0
         )
-            throw new WireFormatException("a key in a snapshot contradicts itself");
+            throw new WireFormatException("a key in a snapshot is inconsistent");
         return record;
     }
 }

@@ -137,7 +137,7 @@ internal sealed class StoreStateMachine
                 Expire(body, entryTerm, response);
                 break;
             default:
-                Answer(response, new InvalidStoreRequestException("A keep-alive is no command of the log."));
+                Answer(response, new InvalidStoreRequestException("A keep-alive is not a log command."));
                 break;
         }
     }
@@ -152,7 +152,7 @@ internal sealed class StoreStateMachine
         StoreRequestChecker checker = new(limits: null);
         if (!checker.Check(request, out StoreRequestKind kind) || kind != StoreRequestKind.ReadTransaction)
         {
-            Answer(response, new InvalidStoreRequestException(checker.Refusal ?? "The request does not only read."));
+            Answer(response, new InvalidStoreRequestException(checker.Refusal ?? "The request is not read-only."));
             return;
         }
 

@@ -180,10 +180,10 @@ internal ref struct BoundedResponse
             Writer,
             wrote
                 ? new OutcomeUnknownException(
-                    $"The transaction was carried out, but its answer would be larger than {bytesMax} bytes."
+                    $"The transaction was executed, but its response would be larger than {bytesMax} bytes."
                 )
                 : new InvalidStoreRequestException(
-                    $"The answer would be larger than {bytesMax} bytes; read with a limit."
+                    $"The response would be larger than {bytesMax} bytes; read with a limit."
                 )
         );
     }

@@ -29,8 +29,8 @@ internal static class DirectoryReplacement
         Finish(disk);
         if (disk.Exists(Plan))
             throw new StorageException(
-                $"{disk.Directory} has a file '{Plan}' of another program, and a recovery needs that name. "
-                    + "Move it away."
+                $"{disk.Directory} contains a file '{Plan}' of another program, and recovery needs that file name. "
+                    + "Move it elsewhere."
             );
         DeleteUnused(disk);
         return new PrefixedDisk(disk, NewPrefix);
@@ -125,7 +125,7 @@ internal static class DirectoryReplacement
 
         // Without new files, it is a file of another program that happens to have this name.
         return disk.List().Any(IsNew)
-            ? throw new StorageDamagedException(disk.Directory, Plan, 0, "it is not the plan of a recovery")
+            ? throw new StorageDamagedException(disk.Directory, Plan, 0, "it is not a recovery plan")
             : null;
     }
 }

@@ -67,7 +67,7 @@ internal sealed class DiskRoomMonitor(VoterStorage storage, TimeProvider time)
         if (refusal is not null)
             return $"The disk of {storage.Directory} is full. {free}{refusal.Message}";
         return isLow
-            ? $"The disk of {storage.Directory} is nearly full. {free}Make room before this voter needs it."
+            ? $"The disk of {storage.Directory} is nearly full. {free}Free up disk space before it runs out."
             : null;
     }
 }

@@ -27,10 +27,10 @@ internal static class IdentityStore
         {
             long length = file.Length;
             if (length is < SnapshotFormat.HeaderBytes or > SnapshotFormat.ChunkBytesMax)
-                throw Damaged(disk, length, "the file has a length that no identity has");
+                throw Damaged(disk, length, "the file has an invalid length");
             bytes = new byte[length];
             if (file.Read(0, bytes) < bytes.Length)
-                throw Damaged(disk, 0, "the file ended while it was read");
+                throw Damaged(disk, 0, "the file was truncated while it was being read");
         }
 
         ReadOnlySpan<byte> body = bytes.AsSpan(SnapshotFormat.HeaderBytes);
@@ -47,7 +47,8 @@ internal static class IdentityStore
         catch (WireFormatException e)
         {
             throw new StorageException(
-                $"The file {Name} in {disk.Directory} cannot be read: {e.Message}. It was written by a newer version; run that one, or a later one.",
+                $"The file {Name} in {disk.Directory} cannot be read: {e.Message}. It was written by a newer version; "
+                    + "run that version or a later one.",
                 e
             );
         }
@@ -179,7 +180,7 @@ internal static class IdentityStore
         if (state > (ulong)FormationState.Formed)
             throw new WireFormatException($"it has formation state {state}, which this version does not know");
         if (voters.Exists(static v => v.Id == 0) || voters.DistinctBy(static v => v.Id).Count() != voters.Count)
-            throw new WireFormatException("two voters have one id, or a voter has none");
+            throw new WireFormatException("a voter id is duplicated or missing");
         return new StoredIdentity
         {
             NodeName = name,

@@ -134,7 +134,7 @@ internal sealed class PhysicalDisk : IDisk
     {
         string path = PathOf(name);
         if (!File.Exists(path))
-            throw new FileNotFoundException($"There is no file {path} to delete.", path);
+            throw new FileNotFoundException($"Cannot delete {path}: the file does not exist.", path);
         File.Delete(path);
     }
 

@@ -137,12 +137,12 @@ internal static class SnapshotFormat
         {
             RaftConfiguration configuration = new(voters, learners, members);
             if (!members.IsEmpty && !QuorumMembers.ReadConfiguration(members).Equals(configuration))
-                throw new WireFormatException("a snapshot has two lists of members");
+                throw new WireFormatException("a snapshot has two membership lists");
             return new RaftSnapshot(index, term, configuration);
         }
         catch (ArgumentException e)
         {
-            throw new WireFormatException("a snapshot's configuration is impossible", e);
+            throw new WireFormatException("a snapshot's configuration is invalid", e);
         }
     }
 

@@ -48,14 +48,14 @@ internal sealed class SnapshotReader : IDisposable
     public SnapshotData? Step()
     {
         if (file.Read(position, chunkHeader) < chunkHeader.Length)
-            throw Damaged(position, "the file ends too early");
+            throw Damaged(position, "the file is truncated");
         uint count = BinaryPrimitives.ReadUInt32LittleEndian(chunkHeader);
         uint expected = BinaryPrimitives.ReadUInt32LittleEndian(chunkHeader.AsSpan(4));
         if (count > SnapshotFormat.ChunkBytesMax || count > dataBytes - total)
             throw Damaged(position, "the length of a chunk is out of range");
         var chunk = new byte[count];
         if (file.Read(position + chunkHeader.Length, chunk) < count)
-            throw Damaged(position, "the file ends too early");
+            throw Damaged(position, "the file is truncated");
         crc = count == 0 ? crc : Crc32C.Append(crc, chunk);
         if (crc != expected)
             throw Damaged(position, "a chunk's checksum does not match");
@@ -82,7 +82,7 @@ internal sealed class SnapshotReader : IDisposable
     {
         var prefix = new byte[SnapshotFormat.HeaderBytes];
         if (file.Read(0, prefix) < prefix.Length || !SnapshotFormat.TryReadPrefix(prefix, out int bodyBytes))
-            throw Damaged(0, "the file does not begin as a snapshot");
+            throw Damaged(0, "the file does not start with a snapshot header");
         var body = new byte[bodyBytes];
         position = prefix.Length + bodyBytes;
         crc = BinaryPrimitives.ReadUInt32LittleEndian(prefix.AsSpan(12));
@@ -94,13 +94,15 @@ internal sealed class SnapshotReader : IDisposable
             return cluster == clusterId
                 ? (found, length)
                 : throw new StorageMismatchException(
-                    $"The snapshot {name} in {disk.Directory} is of cluster {cluster:x32}, and the directory belongs to cluster {clusterId:x32}."
+                    $"The snapshot {name} in {disk.Directory} belongs to cluster {cluster:x32}, but the directory "
+                        + $"belongs to cluster {clusterId:x32}."
                 );
         }
         catch (WireFormatException e)
         {
             throw new StorageException(
-                $"The snapshot {name} in {disk.Directory} cannot be read: {e.Message}. It was written by a newer version; run that one, or a later one.",
+                $"The snapshot {name} in {disk.Directory} cannot be read: {e.Message}. It was written by a newer "
+                    + "version; run that version or a later one.",
                 e
             );
         }
@@ -156,6 +158,6 @@ internal sealed class SnapshotReceiver
         IsComplete
             ? new SnapshotData(Meta, chunks)
             : throw new InvalidOperationException(
-                $"Only {receivedBytes} of {lengthBytes} bytes of the snapshot are here."
+                $"Only {receivedBytes} of {lengthBytes} bytes of the snapshot have been received."
             );
 }

@@ -79,7 +79,7 @@ internal sealed class SnapshotStore
                 disk.Directory,
                 name,
                 0,
-                "the log marks this snapshot, and it is missing"
+                "the log refers to this snapshot, but it is missing"
             );
     }
 

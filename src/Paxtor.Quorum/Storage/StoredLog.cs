@@ -25,7 +25,7 @@ internal sealed class StoredLog
         catch (StorageDamagedException damage) when (older is not null || replay.FirstIndex == 1)
         {
             Snapshot = older is { } stand ? snapshots.Load(stand.Index, stand.Term) : null;
-            string used = older is null ? "the whole log" : $"the snapshot of {older.Value.Index}";
+            string used = older is null ? "the whole log" : $"the snapshot at entry {older.Value.Index}";
             Damage = $"{damage.Message} The log still covers it, so recovery used {used} instead.";
         }
 
@@ -37,7 +37,7 @@ internal sealed class StoredLog
                 disk.Directory,
                 WalFileNames.Segment(1),
                 0,
-                $"the log begins with entry {Entries[0].Index}, and the snapshot ends with {from}"
+                $"the log starts at entry {Entries[0].Index}, but the snapshot ends at entry {from}"
             );
     }
 

@@ -320,7 +320,7 @@ internal sealed class VoterStorage : IDisposable
             // Only addresses differ, as they always do at the first restart of a voter that joined later.
             notes.Add(
                 $"The addresses in Paxtor:Quorum are used, but could not be stored; "
-                    + $"the next start tries again. {e.Message}"
+                    + $"this is retried at the next start. {e.Message}"
             );
         }
 
@@ -355,14 +355,14 @@ internal sealed class VoterStorage : IDisposable
                 disk.Directory,
                 IdentityStore.Name,
                 0,
-                "the file is missing, and there are files of a voter beside it"
+                "the file is missing, but the directory contains other files of a voter"
             );
         if (stored is not null && stored.State != FormationState.Formed && used)
             throw new StorageDamagedException(
                 disk.Directory,
                 IdentityStore.Name,
                 0,
-                $"it says that the voter is {stored.State}, and there is a log or snapshot that was used"
+                $"it records the voter as {stored.State}, but there is a log or snapshot that has been used"
             );
     }
 

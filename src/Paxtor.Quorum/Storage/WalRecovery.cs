@@ -37,7 +37,7 @@ internal sealed class WalRecovery
                 if (!isLast || replay.SegmentRecords > 0 || segment.TornBytes > 0)
                     throw previous.Damaged(
                         previous.End,
-                        "the log goes on in a later segment, and this one is not sealed"
+                        "the log continues in a later segment, but this one is not sealed"
                     );
                 lacksSeal = true;
             }
@@ -47,7 +47,7 @@ internal sealed class WalRecovery
             if (isLast && replay.SealedBy != 0)
                 throw segment.Damaged(
                     segment.End,
-                    $"the segment is sealed, and its successor {WalFileNames.Segment(replay.SealedBy)} is missing"
+                    $"the segment is sealed, but its successor {WalFileNames.Segment(replay.SealedBy)} is missing"
                 );
             if (!isLast)
                 older.Add((segment.Sequence, replay.SegmentMaxIndex));
@@ -95,7 +95,7 @@ internal sealed class WalRecovery
                 disk.Directory,
                 WalFileNames.Segment(1),
                 0,
-                "the log is missing, and the meta file says that there was one"
+                "the log is missing, although the meta file records one"
             );
         for (int i = 1; i < sequences.Count; i++)
         {
@@ -104,7 +104,7 @@ internal sealed class WalRecovery
                     disk.Directory,
                     WalFileNames.Segment(sequences[i - 1] + 1),
                     0,
-                    "a segment between others is missing"
+                    "a segment in the middle of the log is missing"
                 );
         }
 
@@ -130,7 +130,7 @@ internal sealed class WalRecovery
         WalRecords.WriteSeal(stream, successor.Sequence);
         var group = new byte[WalFrame.GroupBytes(stream.Length)];
         if (segment.Rest.Length < group.Length)
-            throw segment.Damaged(segment.End, "the segment has no room for its seal");
+            throw segment.Damaged(segment.End, "the segment has no space for its seal");
         WalFrame.WriteGroup(
             group,
             stream.Written,
@@ -160,7 +160,7 @@ internal sealed class WalRecovery
         {
             int count = file.Read(at, buffer.AsSpan(0, Math.Min(buffer.Length, segment.End - at)));
             if (count <= 0)
-                throw segment.Damaged(at, "the file became shorter while it was read");
+                throw segment.Damaged(at, "the file was truncated while it was being read");
             file.Write(at, buffer.AsSpan(0, count));
             at += count;
         }
@@ -178,8 +178,8 @@ internal sealed class WalRecovery
             file.DataSync();
         }
 
-        return $"A torn write of {segment.TornBytes} bytes at offset {segment.End} of {segment.Name} was cut: it had not been synced when the "
-            + $"machine stopped, so nothing of it was acknowledged. {copy}";
+        return $"A torn write of {segment.TornBytes} bytes at offset {segment.End} of {segment.Name} was discarded: it "
+            + $"had not been synced when the machine stopped, so none of it was acknowledged. {copy}";
     }
 
     /// <summary>
@@ -191,7 +191,7 @@ internal sealed class WalRecovery
         try
         {
             if (disk.FreeBytes < 2L * cut)
-                return "The disk has no room for a copy.";
+                return "There is not enough disk space for a copy.";
             List<string> copies = [.. disk.List().Where(WalFileNames.IsTorn)];
             for (int i = 0; i <= copies.Count - TornCopiesMax; i++)
                 disk.Delete(copies[i]);

@@ -94,7 +94,7 @@ internal sealed class WalReplay
             case WalRecords.HardState:
                 (ulong term, ulong vote, _) = WalRecords.ReadNumbers(body.Span);
                 if (term < HardState.Term)
-                    throw segment.Damaged(segment.End, $"the term goes back from {HardState.Term} to {term}");
+                    throw segment.Damaged(segment.End, $"the term decreases from {HardState.Term} to {term}");
                 HardState = new RaftHardState(term, vote);
                 break;
             case WalRecords.Entry:

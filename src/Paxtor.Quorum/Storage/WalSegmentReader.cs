@@ -108,7 +108,7 @@ internal sealed class WalSegmentReader
             {
                 int read = file.Read(at, content.AsSpan(at, Math.Min(ChunkBytes, content.Length - at)));
                 if (read <= 0)
-                    throw new StorageDamagedException(disk.Directory, name, at, "the file ended while it was read");
+                    throw new StorageDamagedException(disk.Directory, name, at, "the file was truncated during a read");
                 at += read;
             }
         }
@@ -144,14 +144,15 @@ internal sealed class WalSegmentReader
     /// <summary>Makes the exception for a segment that is not damaged, but of a newer version.</summary>
     public StorageException Unreadable(Exception cause) =>
         new(
-            $"The log in {directory} cannot be read: file {Name}: {cause.Message}. It was written by a newer version; run that one, or a later one.",
+            $"The log in {directory} cannot be read: file {Name}: {cause.Message}. It was written by a newer version; "
+                + "run that version or a later one.",
             cause
         );
 
     private void CheckFirst(UInt128 clusterId, ulong nodeId)
     {
         if (!WalFrame.TryReadHeader(bytes, 0, out WalFrame.Header header))
-            throw Damaged(0, "the segment does not begin with a whole frame");
+            throw Damaged(0, "the segment does not start with a complete frame");
         CheckVersion(0, header);
         for (int i = 1; i < header.Sectors; i++)
         {
@@ -163,17 +164,18 @@ internal sealed class WalSegmentReader
         if (record.ClusterId != clusterId || record.NodeId != nodeId)
         {
             throw new StorageMismatchException(
-                $"The log in {directory} belongs to node {record.NodeId} of cluster {record.ClusterId:x32}, and its meta file says node "
-                    + $"{nodeId} of cluster {clusterId:x32}: files of different directories were mixed (file {Name}). Put back the ones that belong together."
+                $"The log in {directory} belongs to node {record.NodeId} of cluster {record.ClusterId:x32}, but its "
+                    + $"meta file specifies node {nodeId} of cluster {clusterId:x32}: files of different directories "
+                    + $"were mixed (file {Name}). Restore the files that belong together."
             );
         }
 
         if (record.Sequence != sequence)
             throw Damaged(0, $"the file holds segment {record.Sequence}: it was renamed");
         if (record.LengthBytes != bytes.Length)
-            throw Damaged(bytes.Length, $"the segment was made with {record.LengthBytes} bytes and has {bytes.Length}");
+            throw Damaged(bytes.Length, $"the segment has {bytes.Length} bytes instead of {record.LengthBytes}");
         if (header.Salt != salt)
-            throw Damaged(0, "the frame's salt is not that of its segment");
+            throw Damaged(0, "the frame's salt does not match its segment");
         FirstGroup = header.Group;
         FirstChain = header.Chain;
         Group = header.Group - 1;
@@ -265,7 +267,7 @@ internal sealed class WalSegmentReader
             return;
         TornBytes = last + 1;
         if (!isLast)
-            throw Damaged(damageAt, "the log goes on in a later segment, and this one does not end as it was sealed");
+            throw Damaged(damageAt, "the log continues in a later segment, but this one changed after it was sealed");
         bool headerLost = false;
         for (int at = damageAt; at < bytes.Length; )
         {
@@ -283,7 +285,7 @@ internal sealed class WalSegmentReader
             else if (!headerLost)
                 throw Damaged(
                     at,
-                    "a sector is neither what was written nor what was there before, so it is not a torn write"
+                    "a sector matches neither the new nor the previous contents, so it is not a torn write"
                 );
             at += WalFrame.SectorBytes;
         }
@@ -295,7 +297,8 @@ internal sealed class WalSegmentReader
         if (header.Synced > Group)
             throw Damaged(
                 damageAt,
-                $"group {Group + 1} is damaged, and it was durable: group {header.Group} at offset {at} was written after its sync"
+                $"group {Group + 1} is damaged, although it was durable: group {header.Group} at offset {at} was "
+                    + "written after its sync"
             );
         for (int i = 1; i < header.Sectors; i++)
         {
@@ -303,7 +306,7 @@ internal sealed class WalSegmentReader
             if (!WalFrame.IsSectorRight(bytes, at, i) && !IsZero(sector))
                 throw Damaged(
                     sector,
-                    "a sector is neither what was written nor what was there before, so it is not a torn write"
+                    "a sector matches neither the new nor the previous contents, so it is not a torn write"
                 );
         }
     }

@@ -78,7 +78,7 @@ internal sealed partial class AuditTrail(ILogger log, TimeProvider clock)
     [LoggerMessage(
         EventId = 253,
         Level = LogLevel.Information,
-        Message = "The voters {Voters} formed the cluster {ClusterId}."
+        Message = "The voters {Voters} bootstrapped cluster {ClusterId}."
     )]
     public static partial void LogFounded(ILogger log, string clusterId, string voters);
 
@@ -95,7 +95,7 @@ internal sealed partial class AuditTrail(ILogger log, TimeProvider clock)
     [LoggerMessage(
         EventId = 252,
         Level = LogLevel.Warning,
-        Message = "Denied: {Reason} {Count} requests of this node were denied since the last line like this."
+        Message = "Denied: {Reason} {Count} requests from that node were denied since the last such message."
     )]
     private static partial void LogDenied(ILogger log, string reason, long count);
 }

@@ -40,7 +40,7 @@ internal sealed class ConnectionWatches(PeerConnection connection, Outbox outbox
         new WatchEventsFrame { Watch = watch }.WriteHead(outbox.Head, 0);
         if (!outbox.TrySend(connection))
         {
-            End(watch, WatchEndReason.Overloaded, "The connection is full.");
+            End(watch, WatchEndReason.Overloaded, "The send queue of the connection is full.");
             return;
         }
 
@@ -115,7 +115,7 @@ internal sealed class ConnectionWatches(PeerConnection connection, Outbox outbox
             End(
                 watcher.Id,
                 WatchEndReason.Overloaded,
-                $"Changes of {encoded.Length} bytes do not fit a frame of {outbox.MaxFrameBytes}."
+                $"Changes of {encoded.Length} bytes exceed the frame limit of {outbox.MaxFrameBytes} bytes."
             );
             return true;
         }
@@ -135,7 +135,7 @@ internal sealed class ConnectionWatches(PeerConnection connection, Outbox outbox
         End(
             watcher.Id,
             WatchEndReason.Compacted,
-            "Changes it needs are compacted.",
+            "The changes that the watch needs have been compacted.",
             watcher.NextRevision,
             compactedRevision
         );

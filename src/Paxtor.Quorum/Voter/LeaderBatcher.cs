@@ -121,18 +121,18 @@ internal sealed class LeaderBatcher
         if (!StoreCodec.Check(request, options.Limits, out StoreRequestKind kind, out string? refusal))
             responder.Answer(origin, ResponseStatus.Invalid, refusal);
         else if (operation != OperationOf(kind))
-            responder.Answer(origin, ResponseStatus.Invalid, $"A request of kind {kind} came as {operation}.");
+            responder.Answer(origin, ResponseStatus.Invalid, $"A request of kind {kind} was sent as {operation}.");
         else if (operation is RequestOperation.Read or RequestOperation.KeepAlive)
             AcceptRead(origin, operation, request);
         else if (
             raft.UncommittedBytes + commands.Length + request.Length > options.MaxUncommittedBytes
             && raft.UncommittedBytes > 0
         )
-            Refuse(origin, "too much is proposed and not yet committed");
+            Refuse(origin, "too many proposals are not yet committed");
         else if (kind == StoreRequestKind.GrantLease && machine.Leases.Count >= options.MaxLeases)
-            Refuse(origin, $"there are {options.MaxLeases} leases");
+            Refuse(origin, $"the limit of {options.MaxLeases} leases has been reached");
         else if (TakesOnlyDeletes && shares.LimitOf(request) < options.StoreBytesMax)
-            Refuse(origin, "the disks of the voters are full, and take only deletes now");
+            Refuse(origin, "the disks of the voters are full, so only deletes are accepted");
         else if (IsTooMuch(request, out long limit))
             RefuseAsFull(origin, limit);
         else if (kind == StoreRequestKind.RevokeLease)
@@ -187,7 +187,7 @@ internal sealed class LeaderBatcher
     private void AcceptRead(in RequestOrigin origin, RequestOperation operation, ReadOnlySpan<byte> request)
     {
         if (reads.Bytes + round.Bytes + request.Length > options.MaxUncommittedBytes)
-            Refuse(origin, "too many reads wait for their round");
+            Refuse(origin, "too many reads are waiting for leader confirmation");
         else
             round.Add(origin, operation, request);
     }
@@ -294,7 +294,7 @@ internal sealed class LeaderBatcher
             if (origin.Connection is null)
                 continue;
             if (result == RaftProposeResult.TooMuchUncommitted)
-                Refuse(origin, "too much is proposed and not yet committed");
+                Refuse(origin, "too many proposals are not yet committed");
             else
                 router.Route(origin, RequestOperation.Write, request);
         }
@@ -318,7 +318,7 @@ internal sealed class LeaderBatcher
         foreach (ref readonly ReadItem item in sealing.Items)
         {
             if (result == RaftReadResult.TooManyReads)
-                Refuse(item.Origin, "too many reads wait for their round");
+                Refuse(item.Origin, "too many reads are waiting for leader confirmation");
             else
                 router.Route(item.Origin, item.Operation, sealing.Request(item));
         }
@@ -331,24 +331,24 @@ internal sealed class LeaderBatcher
         string holds = $"the store is full: it holds {machine.StoredBytes} bytes, and";
         if (limit != shares.GrowingStates)
         {
-            Refuse(origin, $"{holds} keys like this one may fill {limit}");
+            Refuse(origin, $"{holds} keys of this kind may fill it only up to {limit}");
             return;
         }
 
         // Not as overloaded: clients repeat such requests, and delay all others meanwhile.
-        string reason = $"{holds} states may grow only up to {limit}, half of the whole";
+        string reason = $"{holds} states may grow only up to {limit}, half of its capacity";
         refusals.Record(reason);
         responder.Answer(
             origin,
             ResponseStatus.Invalid,
-            $"Not taken: {reason}. Delete states, or save one that is not longer than before."
+            $"Request rejected: {reason}. Delete states, or save a state that is no larger than before."
         );
     }
 
     private void Refuse(in RequestOrigin origin, string reason)
     {
         refusals.Record(reason);
-        responder.Answer(origin, ResponseStatus.Overloaded, $"Not taken: {reason}.");
+        responder.Answer(origin, ResponseStatus.Overloaded, $"Request rejected: {reason}.");
     }
 
     private static RequestOperation OperationOf(StoreRequestKind kind) =>

@@ -136,7 +136,7 @@ internal sealed partial class MembershipLeader(
         }
 
         if (refusal is null && command.SeenIndex != raft.ConfigurationIndex)
-            refusal = "The members have changed since you looked at them. Look again, then repeat the command.";
+            refusal = "The membership has changed since you read it. Check it again, then repeat the command.";
         refusal ??= TryApply(command, members, out members);
         if (refusal is null && command.ChangesGoal && LeavesFounderBehind(members))
             refusal = VoterRefusals.FoundsAlone(options.Name);
@@ -151,7 +151,7 @@ internal sealed partial class MembershipLeader(
             responder.Answer(
                 origin,
                 ResponseStatus.Overloaded,
-                "Another change of the members is not committed yet. Try again."
+                "Another membership change is not committed yet. Try again."
             );
             return;
         }
@@ -172,7 +172,7 @@ internal sealed partial class MembershipLeader(
             if (index == entry.Index && term == entry.Term)
                 Answer(origin);
             else
-                responder.Answer(origin, ResponseStatus.NoQuorum, "Another leader has replaced the change.");
+                responder.Answer(origin, ResponseStatus.NoQuorum, "A new leader has discarded the change.");
         }
     }
 
@@ -355,15 +355,15 @@ internal sealed partial class MembershipLeader(
             case RaftMembershipAction.AddLearner:
                 QuorumMember joins = joining.First(w => w.Id == step.Member);
                 if (TryPropose(members with { Members = [.. members.Members, joins] }, out _))
-                    LogStep(logger, joins.Name, "gets a copy of the data, and votes later");
+                    LogStep(logger, joins.Name, "is catching up as a learner, and becomes a voter afterwards");
                 break;
             case RaftMembershipAction.Promote:
                 if (TryPropose(members.With(member! with { IsVoter = true }), out _))
-                    LogStep(logger, member!.Name, "votes from now on");
+                    LogStep(logger, member!.Name, "is promoted to voter");
                 break;
             case RaftMembershipAction.Remove:
                 if (TryPropose(Without(members, member!), out _))
-                    LogStep(logger, member!.Name, "is no longer a member");
+                    LogStep(logger, member!.Name, "is removed from the membership");
                 break;
             case RaftMembershipAction.Transfer:
                 TransferAway(goal, now);
@@ -378,15 +378,15 @@ internal sealed partial class MembershipLeader(
         if (member is null)
             return;
         waitsFor = member.IsVoter
-            ? $"{member.Name}, which must be heard and up to date before another voter changes"
-            : $"{member.Name}, which gets a copy of the data";
+            ? $"{member.Name}, which must be reachable and up to date before another voter changes"
+            : $"{member.Name}, which is catching up";
         if (member.IsVoter || raft.GetProgress(member.Id) is { Active: true })
             return;
 
         // Its node may be back with another data directory. Then this learner never comes.
         bool isLost = Willing().Exists(w => w.Name == member.Name && w.Id != member.Id);
         if ((isLost || SilenceOf(member.Id, now) >= LearnerPatience) && TryPropose(Without(members, member), out _))
-            LogStep(logger, member.Name, "is not heard, and is no learner any more");
+            LogStep(logger, member.Name, "is unreachable, and is removed as a learner");
     }
 
     private static QuorumMembers Without(QuorumMembers members, QuorumMember gone) =>
@@ -400,7 +400,7 @@ internal sealed partial class MembershipLeader(
     /// </summary>
     private void TransferAway(List<ulong> goal, long now)
     {
-        waitsFor = "a voter that stays to take over the leadership";
+        waitsFor = "a remaining voter to take over as leader";
         if (now < nextTransfer)
             return;
         nextTransfer = now + clock.ToTimestamp(TransferPause);
@@ -412,7 +412,7 @@ internal sealed partial class MembershipLeader(
             .FirstOrDefault();
         lastTarget = target;
         if (target != 0 && raft.TransferLeadership(target))
-            LogStep(logger, connections.Voter(target)?.Name ?? "", "takes over the leadership, because this node goes");
+            LogStep(logger, connections.Voter(target)?.Name ?? "", "takes over as leader before this node is removed");
     }
 
     private bool TryPropose(QuorumMembers members, out ulong index)
@@ -428,7 +428,7 @@ internal sealed partial class MembershipLeader(
     private string? FindDenial(MembershipCommand command, QuorumMembers members, in RequestOrigin origin)
     {
         if (origin.Client is { IsLimited: true })
-            return "Only a node with the full rights of an operator may change the members.";
+            return "Only a node with full operator rights may change the membership.";
         ReadOnlyMemory<byte> key = members.Find(command.Signer) is not { IsVoter: true } signer
             ? default
             : Shown(signer).PublicKey;
@@ -436,7 +436,8 @@ internal sealed partial class MembershipLeader(
             key.IsEmpty
             || !MemberKey.Verify(key.Span, MemberProof.Of(formation.ClusterId, command), command.Signature.Span)
         )
-            return "Only a voter may change the members. Run the command on a voter, with its data directory (--data).";
+            return "Only a voter may change the membership. Run the command on a voter, with its data directory "
+                + "(--data).";
         return null;
     }
 
@@ -461,7 +462,8 @@ internal sealed partial class MembershipLeader(
             // A dead member that goes need not be updated.
             bool stays = command.Voters?.Contains(member.Name) ?? member.Name != command.Replaced;
             if (stays)
-                return $"{member.Name} is not connected, and may run an older version, which cannot change the members. Start it first, or replace it.";
+                return $"{member.Name} is not connected, and may run an older version, which does not support "
+                    + "membership changes. Start it first, or replace it.";
         }
 
         return null;
@@ -486,11 +488,13 @@ internal sealed partial class MembershipLeader(
                 ),
             ];
             if (voters.Count is 0 or > 9 || voters.Distinct(StringComparer.Ordinal).Count() != voters.Count)
-                return "Name one to nine voters, each once.";
+                return "Specify 1 to 9 voters, without duplicates.";
             next = next with { Goal = voters, Members = kept };
             QuorumMembers named = next;
             if (voters.FirstOrDefault(v => named.Find(v) is null && !IsWilling(v)) is { } unknown)
-                return $"{unknown} is neither a member nor a connected node with an empty data directory. Start it with Paxtor:DataDirectory and Paxtor:Listen, and with the present voters in Paxtor:Quorum. If it runs and has voted before, restart it.";
+                return $"{unknown} is not a voter, a learner or a connected node with an empty data directory. Start "
+                    + "it with Paxtor:DataDirectory and Paxtor:Listen, and with the current voters in Paxtor:Quorum. "
+                    + "If it is running and was a voter before, restart it.";
         }
 
         if (command.Replaced.Length == 0)
@@ -499,11 +503,11 @@ internal sealed partial class MembershipLeader(
             return $"{command.Replaced} is not a voter.";
         string by = command.Replacement.Length == 0 ? command.Replaced : command.Replacement;
         if (by == command.Replaced && connections.Voter(replaced.Id) is { IsConnected: true, IsBound: true })
-            return $"{command.Replaced} works. To replace it by another node, name that one with --by.";
+            return $"{command.Replaced} is healthy. To replace it with another node, specify that node with --by.";
         if (by == command.Replaced && replaced.Id == raft.Id)
-            return $"{command.Replaced} leads. To replace it by another node, name that one with --by.";
+            return $"{command.Replaced} is the leader. To replace it with another node, specify that node with --by.";
         if (by != command.Replaced && members.Find(by) is { IsVoter: true })
-            return $"{by} votes already.";
+            return $"{by} is already a voter.";
 
         // The new directory of a voter may come later than the command.
         if (by != command.Replaced && members.Find(by) is null && !IsWilling(by))
@@ -601,9 +605,10 @@ internal sealed partial class MembershipLeader(
 
     private static string Describe(MembershipCommand command) =>
         command.Replaced.Length > 0
-            ? $"replaces {command.Replaced} by {(command.Replacement.Length > 0 ? command.Replacement : "its new data directory")}"
-        : command.Voters is { } voters ? $"wants the voters {string.Join(", ", voters)}"
-        : $"sets the automatic replacement: readmit after {command.ReadmitAfter}, replace after {command.ReplaceAfter}";
+            ? $"requested to replace {command.Replaced} with "
+                + $"{(command.Replacement.Length > 0 ? command.Replacement : "its new data directory")}"
+        : command.Voters is { } voters ? $"requested the voters {string.Join(", ", voters)}"
+        : $"set automatic replacement: readmit after {command.ReadmitAfter}, replace after {command.ReplaceAfter}";
 
     [LoggerMessage(EventId = 255, Level = LogLevel.Information, Message = "An operator on {Node} {Change}.")]
     private static partial void LogCommand(ILogger log, string node, string change);
@@ -611,7 +616,7 @@ internal sealed partial class MembershipLeader(
     [LoggerMessage(
         EventId = 256,
         Level = LogLevel.Warning,
-        Message = "The voter {Dead} was silent for {Seconds} s. {Next} takes its place."
+        Message = "Voter {Dead} was unreachable for {Seconds} s. {Next} replaces it."
     )]
     private static partial void LogReplacesDead(ILogger log, string dead, long seconds, string next);
 

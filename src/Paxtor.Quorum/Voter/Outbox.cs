@@ -43,7 +43,8 @@ internal sealed class Outbox(INetwork network, LocalLink local)
         if (payload.Length > MaxFrameBytes - 256)
         {
             message =
-                $"The answer has {payload.Length} bytes, and a frame at most {MaxFrameBytes}. The request was carried out. Read less at once.";
+                $"The response has {payload.Length} bytes, but the frame limit is {MaxFrameBytes}. The request was "
+                + "executed. Read less data per request.";
             status = ResponseStatus.Unknown;
             payload = default;
         }

@@ -107,7 +107,7 @@ internal sealed class PendingReads(Responder responder)
                     continue;
                 }
 
-                responder.Answer(item.Origin, ResponseStatus.NoQuorum, "No majority has confirmed the leader in time.");
+                responder.Answer(item.Origin, ResponseStatus.NoQuorum, "No majority confirmed the leader in time.");
                 item = item with { Origin = default };
             }
 

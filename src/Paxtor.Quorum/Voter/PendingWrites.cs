@@ -47,7 +47,7 @@ internal sealed class PendingWrites(Responder responder)
                 Fail(
                     queue.Dequeue(),
                     ResponseStatus.NoQuorum,
-                    "The leader changed, and another entry replaced the request in the log. It was not carried out."
+                    "The leader changed, and another entry replaced the request in the log. It was not executed."
                 );
                 continue;
             }
@@ -75,7 +75,7 @@ internal sealed class PendingWrites(Responder responder)
         {
             WriteBatch batch = queue.Dequeue();
             if (batch.Index <= index)
-                Fail(batch, ResponseStatus.Unknown, "The leader was replaced, and this voter caught up by a snapshot.");
+                Fail(batch, ResponseStatus.Unknown, "The leader changed, and this voter caught up from a snapshot.");
             else
                 queue.Enqueue(batch);
         }
@@ -104,7 +104,7 @@ internal sealed class PendingWrites(Responder responder)
                 responder.Answer(
                     origin,
                     ResponseStatus.Unknown,
-                    "No majority has confirmed the request in time. It may have been carried out, or may still be."
+                    "No majority confirmed the request in time. It may have been executed, or may be executed later."
                 );
                 origin = default;
             }

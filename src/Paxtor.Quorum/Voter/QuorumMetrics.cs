@@ -16,13 +16,13 @@ internal static class QuorumMetrics
     public static readonly Counter<long> Elections = Meter.CreateCounter<long>(
         "paxtor.quorum.elections",
         "{election}",
-        "Elections this voter began."
+        "Elections started by this voter."
     );
 
     public static readonly Counter<long> LeaderChanges = Meter.CreateCounter<long>(
         "paxtor.quorum.leader_changes",
         "{change}",
-        "Times this voter saw another leader than before."
+        "Leader changes seen by this voter."
     );
 
     public static readonly Counter<long> Proposals = Meter.CreateCounter<long>(
@@ -41,14 +41,14 @@ internal static class QuorumMetrics
     public static readonly Histogram<double> CommitDuration = Meter.CreateHistogram(
         "paxtor.quorum.commit.duration",
         "s",
-        "From the proposal of an entry to its being applied by the leader.",
+        "Time from proposing an entry until the leader has applied it.",
         advice: PaxtorTelemetry.Seconds
     );
 
     public static readonly Histogram<double> PersistDuration = Meter.CreateHistogram(
         "paxtor.quorum.persist.duration",
         "s",
-        "From handing a batch to the log worker to its being durable, the wait for the sync before it included.",
+        "Time from handing a batch to the log worker until it is durable, including the wait for the previous sync.",
         advice: PaxtorTelemetry.Seconds
     );
 
@@ -67,7 +67,7 @@ internal static class QuorumMetrics
     public static readonly Counter<long> Refusals = Meter.CreateCounter<long>(
         "paxtor.quorum.refusals",
         "{request}",
-        "Requests refused because a limit was reached."
+        "Requests rejected because a limit was reached."
     );
 
     public static readonly Counter<long> Snapshots = Meter.CreateCounter<long>(
@@ -79,20 +79,20 @@ internal static class QuorumMetrics
     public static readonly Histogram<double> SnapshotDuration = Meter.CreateHistogram(
         "paxtor.quorum.snapshot.duration",
         "s",
-        "From capturing the store's state to its snapshot's being durable.",
+        "Time from capturing the store's state until its snapshot is durable.",
         advice: PaxtorTelemetry.Seconds
     );
 
     public static readonly Histogram<double> SyncDuration = Meter.CreateHistogram(
         "paxtor.quorum.sync.duration",
         "s",
-        "One sync of the log to disk (fdatasync).",
+        "Duration of one sync of the log to disk (fdatasync).",
         advice: PaxtorTelemetry.Seconds
     );
 
     public static readonly UpDownCounter<int> PendingRequests = Meter.CreateUpDownCounter<int>(
         "paxtor.quorum.requests.pending",
         "{request}",
-        "Requests that this voter has taken and not answered."
+        "Requests that this voter has accepted and not yet responded to."
     );
 }

@@ -112,7 +112,7 @@ internal sealed partial class QuorumVoter
     private void OnFormation(PeerConnection from, FormationFrame frame)
     {
         if (from.Access.Role != AccessRole.Operator)
-            throw new WireFormatException($"a node with the credential of a {from.Access} takes part as a voter");
+            throw new WireFormatException($"a node with the credential of a {from.Access} acts as a voter");
         bool wasBound = from.IsBound;
         formation.OnFrame(from, frame);
         if (!frame.IsRemoved)

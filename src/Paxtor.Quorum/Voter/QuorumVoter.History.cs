@@ -45,7 +45,7 @@ internal sealed partial class QuorumVoter
         catch (WireFormatException e)
         {
             // Another voter may have forwarded it, and its connection must not break.
-            responder.Answer(origin, ResponseStatus.Invalid, $"The question cannot be read: {e.Message}.");
+            responder.Answer(origin, ResponseStatus.Invalid, $"The request cannot be read: {e.Message}.");
             return;
         }
 

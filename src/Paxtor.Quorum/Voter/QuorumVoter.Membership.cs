@@ -118,7 +118,7 @@ internal sealed partial class QuorumVoter
     /// </summary>
     private void Retire()
     {
-        const string reason = "This node is no longer a member of the quorum.";
+        const string reason = "This node is no longer a voter.";
         formation.Leave();
         router.FailAll(reason);
         driver!.FailRevocations(reason);

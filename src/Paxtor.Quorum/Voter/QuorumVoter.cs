@@ -133,7 +133,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
             + 1024;
         if (network.MaxFrameBytes < needed)
             throw new ArgumentException(
-                $"The largest batch or answer needs frames of {needed} bytes, and the network's limit is {network.MaxFrameBytes}.",
+                $"A batch or response may need frames of {needed} bytes; the network allows {network.MaxFrameBytes}.",
                 nameof(network)
             );
         if (recovered is null == (identity.State == FormationState.Formed))
@@ -396,7 +396,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         formation.OnDisconnected(connection);
         if (connection.VoterId == 0)
             return;
-        router.Abandon(connection, "The connection to the leader broke before its answer.");
+        router.Abandon(connection, "The connection to the leader was lost before it responded.");
         if (driver is not null)
         {
             driver.SnapshotsOut.OnDisconnected(connection);
@@ -448,7 +448,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         foreach (ulong id in raft.Configuration.Voters)
         {
             if (id != raft.Leader && connections.Voter(id) is { IsConnected: true } voter && voter.Term < raft.Term)
-                router.Abandon(voter, $"Another leader was elected before {voter.Name} answered, which was silent.");
+                router.Abandon(voter, $"Another leader was elected while {voter.Name} was unresponsive.");
         }
     }
 
@@ -612,7 +612,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         bool busy = leads || responder.InFlight > 0;
         if (busy && clock.GetTimestamp() < leaveUntil)
             return;
-        const string reason = "This voter leaves.";
+        const string reason = "This voter is shutting down.";
         router.FailAll(reason);
         driver?.FailRevocations(reason);
         driver?.Writes.FailAll(reason);

@@ -186,11 +186,11 @@ internal sealed record QuorumVoterOptions
     /// <exception cref="ArgumentException">The message names the setting.</exception>
     public void Validate()
     {
-        Check(Voters.Count is >= 1 and <= 9, nameof(Voters), "must name 1 to 9 voters");
+        Check(Voters.Count is >= 1 and <= 9, nameof(Voters), "must list 1 to 9 voters");
         Check(
             Voters.Select(v => v.Name).Distinct(StringComparer.Ordinal).Count() == Voters.Count,
             nameof(Voters),
-            "must not name a voter twice"
+            "must not list a voter twice"
         );
         Check(HeartbeatInterval >= TimeSpan.FromMilliseconds(1), nameof(HeartbeatInterval), "must be at least 1 ms");
         Check(

@@ -409,7 +409,7 @@ internal sealed class RaftDriver
             return;
         leases.StopLeading();
         Reads.StopLeading();
-        leaseCommands.Stop("The leader was replaced while it ended the lease.");
+        leaseCommands.Stop("The leader was replaced while it was revoking the lease.");
         SnapshotsOut.CancelAll();
         ledTerm = Raft.Role == RaftRole.Leader ? Raft.Term : 0;
     }

@@ -57,7 +57,7 @@ internal sealed class RequestRouter
 
     /// <summary>The message about a voter with a version that has no list of members.</summary>
     public static string TooOld(string voter) =>
-        $"{voter} runs an older version, which cannot show or change the members. Update it first.";
+        $"{voter} runs an older version, which cannot show or change the membership. Upgrade it first.";
 
     /// <summary>
     /// Returns the message of an answer. If the voter does not know the operation, the message names it. Only people
@@ -70,7 +70,7 @@ internal sealed class RequestRouter
     public void OnRequest(PeerConnection from, in RequestFrame frame)
     {
         if (frame.Id == 0)
-            throw new WireFormatException("a request has no number");
+            throw new WireFormatException("a request has no id");
         if (frame.Operation is < RequestOperation.Write or > RequestOperation.Report)
         {
             outbox.Answer(
@@ -128,10 +128,10 @@ internal sealed class RequestRouter
             responder.Answer(
                 origin,
                 ResponseStatus.NoQuorum,
-                leaderless ? "There is no leader that a majority follows." : "This voter does not lead."
+                leaderless ? "There is no leader with a quorum." : "This voter is not the leader."
             );
         else if (held.Bytes + request.Length > options.MaxUncommittedBytes)
-            Refuse(origin, "too much waits for a leader");
+            Refuse(origin, "too many requests are waiting for a leader");
         else
             held.Add(origin, operation, request, deadline);
     }
@@ -219,7 +219,7 @@ internal sealed class RequestRouter
         held.Sweep(now);
         int at = 0;
         while (forwards.TryTakeNext(ref at, null, now, out Forwarded forwarded))
-            AnswerLost(forwarded, "The leader has not answered in time.");
+            AnswerLost(forwarded, "The leader did not respond in time.");
     }
 
     /// <summary>Answers all requests, because this voter is stopping.</summary>
@@ -259,7 +259,7 @@ internal sealed class RequestRouter
 
         if (forwards.Bytes + request.Length > options.MaxUncommittedBytes)
         {
-            Refuse(origin, "too much is forwarded and not yet answered");
+            Refuse(origin, "too much forwarded data is waiting for a response");
             return true;
         }
 
@@ -275,7 +275,7 @@ internal sealed class RequestRouter
         };
         if (id == 0)
         {
-            Refuse(origin, "too many requests are forwarded");
+            Refuse(origin, "too many forwarded requests are pending");
             return true;
         }
 
@@ -284,7 +284,7 @@ internal sealed class RequestRouter
         if (outbox.TrySend(leader, request))
             return true;
         if (forwards.TryTake(leader, id, out Forwarded unsent))
-            Refuse(unsent.Origin, "the connection to the leader is full");
+            Refuse(unsent.Origin, "the send queue to the leader is full");
         return true;
     }
 
@@ -327,6 +327,6 @@ internal sealed class RequestRouter
     private void Refuse(in RequestOrigin origin, string reason)
     {
         refusals.Record(reason);
-        responder.Answer(origin, ResponseStatus.Overloaded, $"Not taken: {reason}.");
+        responder.Answer(origin, ResponseStatus.Overloaded, $"Request rejected: {reason}.");
     }
 }

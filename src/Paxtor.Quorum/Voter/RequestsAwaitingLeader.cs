@@ -62,7 +62,7 @@ internal sealed class RequestsAwaitingLeader(Responder responder)
             HeldRequest request = held[i];
             if (request.Origin.IsWaiting && request.HoldUntil > now)
                 continue;
-            responder.Answer(request.Origin, ResponseStatus.NoQuorum, "There is no leader that a majority follows.");
+            responder.Answer(request.Origin, ResponseStatus.NoQuorum, "There is no leader with a quorum.");
             Bytes -= request.Request.Length;
             held[i] = held[^1];
             held.RemoveAt(held.Count - 1);

@@ -98,7 +98,7 @@ internal sealed class SnapshotSender(
                 ReleaseIfIdle();
                 break;
             default:
-                Fail(from.VoterId, "the follower refused it");
+                Fail(from.VoterId, "the follower rejected it");
                 break;
         }
     }
@@ -119,7 +119,7 @@ internal sealed class SnapshotSender(
         }
 
         foreach (ulong voter in ended)
-            Fail(voter, "no answer for 10 s");
+            Fail(voter, "no response for 10 s");
         ended.Clear();
     }
 
@@ -127,7 +127,7 @@ internal sealed class SnapshotSender(
     public void OnDisconnected(PeerConnection connection)
     {
         if (transfers.ContainsKey(connection.VoterId))
-            Fail(connection.VoterId, "the connection broke");
+            Fail(connection.VoterId, "the connection was lost");
     }
 
     /// <summary>Ends all transfers, because this voter no longer leads.</summary>

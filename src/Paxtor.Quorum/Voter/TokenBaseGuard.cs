@@ -92,7 +92,8 @@ internal sealed class TokenBaseGuard(RaftNode raft, StoreStateMachine machine, R
         long least = compared == modified ? present : Math.Max(present, Admitted);
         return next >= least
             ? null
-            : $"The token base cannot go down from {least} to {next}: fencing tokens would repeat. Use 'paxtor tokens raise'.";
+            : $"The token base cannot decrease from {least} to {next}: fencing tokens would repeat. Use "
+                + "'paxtor tokens raise'.";
     }
 
     private static long? ComparedRevision(ReadOnlySpan<byte> transaction)

@@ -190,8 +190,8 @@ internal sealed class VoterStatusBroadcaster
             VoterLogMessages.QuorumLost(
                 logger,
                 before.Role == VoterRole.Leader
-                    ? "a majority of the voters does not answer."
-                    : $"the leader {before.Leader} is not heard."
+                    ? "a majority of the voters is not responding."
+                    : $"the leader {before.Leader} is unreachable."
             );
         else if (!before.HasQuorum && now.HasQuorum)
             VoterLogMessages.QuorumBack(logger, now.Leader, now.Term);

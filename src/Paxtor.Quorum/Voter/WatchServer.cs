@@ -50,14 +50,14 @@ internal sealed class WatchServer
 
         ConnectionWatches watches = connection.Watches;
         if (frame.Watch == 0 || watches.Has(frame.Watch))
-            throw new WireFormatException("the number of a watch is 0, or in use");
+            throw new WireFormatException("the id of a watch is 0 or already in use");
         if (refusing)
-            watches.End(frame.Watch, WatchEndReason.NoQuorum, "This voter does not hear a quorum.");
+            watches.End(frame.Watch, WatchEndReason.NoQuorum, "This voter has no quorum.");
         else if (watches.Count >= options.MaxWatchesPerConnection)
             watches.End(
                 frame.Watch,
                 WatchEndReason.Overloaded,
-                $"A connection has at most {options.MaxWatchesPerConnection} watches."
+                $"A connection may have at most {options.MaxWatchesPerConnection} watches."
             );
         else if (TryRead(frame.Target, out WatchRequest? request, out string refusal))
             watches.Open(frame.Watch, request!);
@@ -89,7 +89,7 @@ internal sealed class WatchServer
             return;
         refusing = true;
         foreach (PeerConnection connection in watching)
-            connection.Watches!.EndAll(WatchEndReason.NoQuorum, "This voter no longer hears a quorum.");
+            connection.Watches!.EndAll(WatchEndReason.NoQuorum, "This voter has lost the quorum.");
     }
 
     /// <summary>Accepts watches again, because this voter has a quorum.</summary>

@@ -117,9 +117,9 @@ internal static class RaftCodec
                 or > (int)RaftMessageType.CommitNotice
                 or (int)RaftMessageType.InstallSnapshot
         )
-            throw new WireFormatException("a Raft message has a type that does not come in a frame of its own");
+            throw new WireFormatException("a Raft message has a type that is not sent in a frame of its own");
         if (entries is not null && type != (int)RaftMessageType.Append)
-            throw new WireFormatException("a Raft message that is no append has entries");
+            throw new WireFormatException("a Raft message that is not an append has entries");
         return new RaftMessage
         {
             Type = (RaftMessageType)type,
@@ -176,13 +176,13 @@ internal static class RaftCodec
     )
     {
         if (logIndex > ulong.MaxValue - (ulong)entries.Count)
-            throw new WireFormatException("an append is at an impossible place in the log");
+            throw new WireFormatException("an append has an invalid log position");
         ulong last = logTerm;
         Span<RaftEntry> span = CollectionsMarshal.AsSpan(entries);
         for (int i = 0; i < span.Length; i++)
         {
             if (span[i].Term < last || span[i].Term > messageTerm)
-                throw new WireFormatException("the terms of an append go down, or beyond its sender's");
+                throw new WireFormatException("the terms of an append decrease, or exceed the sender's term");
             last = span[i].Term;
             span[i] = span[i] with { Index = logIndex + 1 + (ulong)i };
         }

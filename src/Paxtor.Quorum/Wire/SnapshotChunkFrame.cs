@@ -125,7 +125,7 @@ internal readonly ref struct SnapshotChunkFrame
         }
 
         if (index == 0 || length < 0 || offset < 0 || voters.Count > 64 || learners.Count > 64)
-            throw new WireFormatException("a part of a snapshot is out of range");
+            throw new WireFormatException("a snapshot chunk is out of range");
         return new SnapshotChunkFrame
         {
             Term = term,

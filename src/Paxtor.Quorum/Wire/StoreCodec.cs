@@ -116,7 +116,7 @@ internal static partial class StoreCodec
             || field
                 is not (StoreFields.RequestGrantLease or StoreFields.RequestRevokeLease or StoreFields.RequestKeepAlive)
         )
-            throw new WireFormatException("a request is not about a lease");
+            throw new WireFormatException("a request is not a lease request");
         ReadLease(reader.Bytes(), out long lease, out _, out _);
         return new LeaseId(lease);
     }
@@ -215,7 +215,7 @@ internal static partial class StoreCodec
     {
         ReadLease(Member(response, StoreFields.ResponseLease), out long seconds, out _, out _);
         if (seconds is < 0 or > StoreLimits.MaxTimeToLiveSeconds)
-            throw new WireFormatException("a time to live is out of range");
+            throw new WireFormatException("a TTL is out of range");
         return TimeSpan.FromSeconds(seconds);
     }
 
@@ -324,7 +324,7 @@ internal static partial class StoreCodec
         }
 
         if (kind is < OperationKind.Get or > OperationKind.Delete)
-            throw new WireFormatException("an answer to an operation is of an unknown kind");
+            throw new WireFormatException("the result of an operation is of an unknown kind");
         return new OperationResult(kind, items?.ToArray() ?? (first is null ? [] : [first]), count);
     }
 
@@ -341,7 +341,7 @@ internal static partial class StoreCodec
             reader.Skip();
         }
 
-        throw new WireFormatException("an answer is not that to the request made");
+        throw new WireFormatException("a response does not match its request");
     }
 
     private static StoreErrorCode CodeOf(StoreException error) =>
@@ -398,7 +398,7 @@ internal static partial class StoreCodec
             StoreErrorCode.LeaseExists => new LeaseExistsException(new LeaseId(lease)),
             StoreErrorCode.InvalidRequest => new InvalidStoreRequestException(message),
             // An error of a later version. The request may have been carried out.
-            _ => new OutcomeUnknownException($"The answer is an error of an unknown kind ({(int)code}): {message}"),
+            _ => new OutcomeUnknownException($"The response is an error of an unknown kind ({(int)code}): {message}"),
         };
     }
 
@@ -445,7 +445,7 @@ internal static partial class StoreCodec
         if (StoreRequestChecker.RefuseRange(range, limits.MaxKeyBytes) is { } refusal)
             throw new InvalidStoreRequestException(refusal);
         if (revision <= 0)
-            throw new InvalidStoreRequestException("A watch begins at a positive revision.");
+            throw new InvalidStoreRequestException("The start revision of a watch must be positive.");
         StoreKey first = StoreKey.Copy(start);
         if (WellKnownKeys.IsUnwatched(start))
             throw new InvalidStoreRequestException(WatchRequest.CannotWatch(first));

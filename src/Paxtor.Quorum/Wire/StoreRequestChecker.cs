@@ -36,7 +36,7 @@ internal ref struct StoreRequestChecker
             while (reader.Next(out int field))
             {
                 if (kind != default)
-                    return Refuse("A request holds more than one thing to do.");
+                    return Refuse("A request contains more than one command.");
                 if (field is < StoreFields.RequestTransaction or > StoreFields.RequestKeepAlive)
                     return Unsupported($"request {field}");
                 if (!CheckMember(field, reader.Bytes(), out kind))
@@ -89,12 +89,13 @@ internal ref struct StoreRequestChecker
     {
         StoreCodec.ReadLease(bytes, out long lease, out long seconds, out int unknown);
         if (unknown != 0 || (!isGrant && seconds != 0))
-            return Unsupported($"field {(unknown != 0 ? unknown : 2)} of a request about a lease");
+            return Unsupported($"field {(unknown != 0 ? unknown : 2)} of a lease request");
         if (lease <= 0)
             return Refuse("The id of a lease must be positive.");
         if (isGrant && seconds is <= 0 or > StoreLimits.MaxTimeToLiveSeconds)
             return Refuse(
-                $"A time to live of {seconds} s was asked for; it must be positive and at most {StoreLimits.MaxTimeToLiveSeconds} s."
+                $"The requested TTL is {seconds} s; it must be positive and at most "
+                    + $"{StoreLimits.MaxTimeToLiveSeconds} s."
             );
         return true;
     }
@@ -196,7 +197,7 @@ internal ref struct StoreRequestChecker
             if (view.SortBy is < SortTarget.Key or > SortTarget.Value)
                 return Unsupported($"sorting by {(int)view.SortBy}");
             if (view.Limit < 0 || view.MaxCreateRevision < 0)
-                return Refuse("A limit and a greatest create revision must not be negative.");
+                return Refuse("The limit and the maximum create revision must not be negative.");
             return true;
         }
 
@@ -288,6 +289,6 @@ internal ref struct StoreRequestChecker
     private bool Unsupported(string what)
     {
         IsUnsupported = true;
-        return Refuse($"This voter does not know {what}; it may be of an older version.");
+        return Refuse($"This voter does not support {what}; it may run an older version.");
     }
 }

@@ -7,5 +7,6 @@ namespace Paxtor.Quorum.Wire;
 /// <param name="what">The unknown part of the command.</param>
 internal sealed class UnsupportedCommandException(string what)
     : InvalidOperationException(
-        $"The log holds a command that this version cannot apply ({what}). Start this node with the version that the other voters run."
+        $"The log contains a command that this version cannot apply ({what}). Start this node with the version that "
+            + "the other voters run."
     );

@@ -59,12 +59,12 @@ public sealed class BackupCommandTests : IDisposable
         string backup = folder["backup"],
             voters = quorum.Address;
         await GoesWellAsync("backup", backup, "--quorum", voters);
-        await FailsAsync(74, "exists already", "backup", backup, "--quorum", voters);
+        await FailsAsync(74, "already exists", "backup", backup, "--quorum", voters);
         await FailsAsync(74, "in use", "backup", folder["b"], "--data", quorum.DataOf(0));
         await FailsAsync(74, "does not exist", "backup", folder["b"], "--data", folder["nowhere"]);
         await FailsAsync(
             74,
-            "it has no data",
+            "it contains no data",
             "backup",
             folder["b"],
             "--data",
@@ -77,7 +77,7 @@ public sealed class BackupCommandTests : IDisposable
 
         byte[] bytes = await File.ReadAllBytesAsync(backup);
         await File.WriteAllTextAsync(folder["text"], "This is no backup at all.");
-        await FailsAsync(74, "not a backup", "restore", folder["text"], "--quorum", voters, "--to", folder["r"]);
+        await FailsAsync(74, "not a Paxtor backup", "restore", folder["text"], "--quorum", voters, "--to", folder["r"]);
         await File.WriteAllBytesAsync(folder["short"], bytes[..^3]);
         await FailsAsync(74, "damaged", "restore", folder["short"], "--quorum", voters, "--to", folder["r"]);
         bytes[bytes.Length / 2] ^= 4;

@@ -20,7 +20,7 @@ public sealed class BackupFileTests
         string path = folder["backup"];
         File.WriteAllBytes(path, file);
         Assert.Contains(
-            "the time at which it was taken",
+            "its timestamp is out of range",
             Assert.Throws<StorageException>(() => BackupFile.Read(path)).Message,
             StringComparison.Ordinal
         );

@@ -98,7 +98,7 @@ public sealed class ClusterRecoveryTests
     [Theory]
     [InlineData("n4,n5", "are a majority")]
     [InlineData("n2,n4,n5", "several voters")]
-    [InlineData("n3", "names no voter")]
+    [InlineData("n3", "matches no voter")]
     [InlineData("n1,n4,n5", "n1@a is not lost")]
     [InlineData("", "are a majority")]
     public void LostVoters_MustBeNamedRightly(string lost, string problem)

@@ -33,7 +33,7 @@ public sealed class SecondClusterTests
         run.For(Long);
         Assert.Null(run.Leader);
         Assert.DoesNotContain(run.Cluster.Nodes, static n => n.QuorumStore is { HasQuorum: true });
-        Assert.All(Three[..kept], name => AssertProblem(name, "move their data directories away"));
+        Assert.All(Three[..kept], name => AssertProblem(name, "move their data directories aside"));
 
         foreach (string name in Three[1..kept])
             Empty(name);
@@ -173,7 +173,7 @@ public sealed class SecondClusterTests
         Configure("v1@sim", "v1@sim");
         First.Start();
         run.For(Long);
-        AssertProblem("v1@sim", "would found a second cluster");
+        AssertProblem("v1@sim", "would bootstrap a second cluster");
         Assert.True(First.Voter!.Status.HasQuorum);
     }
 

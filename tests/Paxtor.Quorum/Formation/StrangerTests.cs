@@ -26,7 +26,7 @@ public sealed class StrangerTests
         {
             Assert.Equal(VoterRole.Forming, voter.Voter!.Status.Role);
             Assert.Contains(
-                "here v1@sim, v2@sim, v3@sim, at v3@sim v1@sim, v3@sim, w@sim",
+                "this node lists v1@sim, v2@sim, v3@sim, but v3@sim lists v1@sim, v3@sim, w@sim",
                 voter.Voter.Status.Problem,
                 StringComparison.Ordinal
             );

@@ -28,17 +28,17 @@ public sealed class ClusterHistoryTests
         run.For(TimeSpan.FromSeconds(1));
         Assert.Equal(
             [
-                $"{former.Name} leads.",
+                $"{former.Name} was elected leader.",
                 "web1@h joined.",
                 "web2@h joined.",
-                "web1@h has crashed. It held or awaited 2 locks, and had 1 name.",
+                "web1@h has crashed. It held or awaited 2 locks, and hosted 1 actor.",
             ],
             Texts(former)
         );
         former.Kill();
         SimulatedNode next = run.WaitForLeader(former);
         run.Until(() => Texts(next).Any(static t => t.Contains("web2@h expired", StringComparison.Ordinal)), "the end");
-        Assert.Equal($"{next.Name} leads.", Texts(next)[4]);
+        Assert.Equal($"{next.Name} was elected leader.", Texts(next)[4]);
         SimulatedNode follower = run.Followers.Single();
         run.For(TimeSpan.FromSeconds(1));
         Assert.Equal(
@@ -57,7 +57,7 @@ public sealed class ClusterHistoryTests
         run.Cluster.Heal();
         run.WaitForLeader();
         run.For(TimeSpan.FromSeconds(1));
-        Assert.Matches(@"^v\d@sim leads, after (19|2\d) s without a leader\.$", Texts(run.Leader!)[^1]);
+        Assert.Matches(@"^v\d@sim was elected leader, after (19|2\d) s without a leader\.$", Texts(run.Leader!)[^1]);
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class ClusterHistoryTests
         }
 
         run.For(TimeSpan.FromSeconds(2));
-        Assert.Equal("20 names moved from web1@h to web2@h.", Texts(run.Leader!)[^1]);
+        Assert.Equal("20 actors moved from web1@h to web2@h.", Texts(run.Leader!)[^1]);
         Assert.Equal(4, Texts(run.Leader!).Length);
     }
 
@@ -134,7 +134,10 @@ public sealed class ClusterHistoryTests
         Begin(run, 1, "web1@h", [.. Enumerable.Range(0, 100).Select(static i => $"paxtor/locks/{i}")]);
         run.For(TimeSpan.FromSeconds(15));
         Assert.All(run.Voters, static v =>
-            Assert.Equal("The session of web1@h expired. It held or awaited 100 locks and names.", Texts(v)[^1])
+            Assert.Equal(
+                "The session of web1@h expired. It had 100 locks (held or awaited) and actors in total.",
+                Texts(v)[^1]
+            )
         );
     }
 
@@ -193,7 +196,7 @@ public sealed class ClusterHistoryTests
         run.WaitForLeader();
         string gone = run.Followers.First().Name;
         new Operator(run).SetVoters([.. run.Voters.Select(static v => v.Name).Where(n => n != gone)]);
-        Assert.Equal($"{gone} no longer votes.", Texts(run.Leader!)[^1]);
+        Assert.Equal($"{gone} is no longer a voter.", Texts(run.Leader!)[^1]);
     }
 
     /// <summary>The voter never applies the first change. It is in the snapshot that it gets.</summary>
@@ -228,7 +231,7 @@ public sealed class ClusterHistoryTests
         run.Until(() => late.Voter!.Raft!.Applied > changed, "the follower to catch up");
         changes.SetVoters([.. voters.Except(gone)]);
         run.For(TimeSpan.FromSeconds(3));
-        Assert.All(gone, n => Assert.Single(Texts(late), $"{n} no longer votes."));
+        Assert.All(gone, n => Assert.Single(Texts(late), $"{n} is no longer a voter."));
     }
 
     [Fact]

@@ -168,14 +168,14 @@ public sealed class ImpostorTests
     [Fact]
     public void Commands_AreTakenOnlyFromAVoter_AndOnce()
     {
-        const string refusal = "Only a voter may change the members";
+        const string refusal = "Only a voter may change the membership";
         ClusterRun run = ClusterRun.Started(options: new SimulatedClusterOptions { Spares = 2 });
         Operator operates = new(run);
         SimulatedNode removed = run.Cluster["v1@sim"];
         (ulong Id, MemberKey Key) former = (removed.Storage!.Identity.NodeId, removed.Storage.Key);
         MembershipCommand first = Signed(former.Id, former.Key);
         Assert.Equal(ResponseStatus.Ok, operates.Send(first).Status);
-        Refused("have changed since", first);
+        Refused("has changed since", first);
         operates.SetVoters("v2@sim", "v3@sim", "s1@sim");
 
         // A node that never gets its copy stays a learner.

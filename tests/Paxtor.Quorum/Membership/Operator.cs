@@ -37,7 +37,7 @@ internal sealed class Operator(ClusterRun run)
             );
             if (status == ResponseStatus.Ok)
                 return null;
-            if (status == ResponseStatus.Invalid && !message!.Contains("have changed since", StringComparison.Ordinal))
+            if (status == ResponseStatus.Invalid && !message!.Contains("has changed since", StringComparison.Ordinal))
                 return message;
             run.For(TimeSpan.FromMilliseconds(100));
         }

@@ -119,7 +119,7 @@ public sealed class StoreStateMachineTests
         {
             Assert.Throws<UnsupportedCommandException>(() => machine.Apply(command, MachineKit.Term, null));
             Assert.False(StoreCodec.Check(command, new StoreLimits(), out _, out string? refusal));
-            Assert.Contains("does not know", refusal, StringComparison.Ordinal);
+            Assert.Contains("does not support", refusal, StringComparison.Ordinal);
         }
 
         Assert.Equal(hash, machine.StateHash);

@@ -185,7 +185,11 @@ public sealed class IdentityTests
         StorageRun run = BitRotTests.Grown(41);
         run.Disk.Crash();
         IdentityStore.Save(run.Disk, Configured);
-        Assert.Contains("was used", Assert.Throws<StorageDamagedException>(run.Open).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "has been used",
+            Assert.Throws<StorageDamagedException>(run.Open).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

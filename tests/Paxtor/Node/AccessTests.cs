@@ -271,8 +271,8 @@ public sealed class AccessTests
         Assert.Single(cluster.Log.Lines, l => l.Contains("(operator, from ") && l.Contains(") raised the token base"));
 
         // Two voters are a quorum while the third one still writes its files.
-        await Wait.UntilAsync(() => cluster.Log.Lines.Count(l => l.Contains("formed the cluster")) >= 3);
-        Assert.Equal(3, cluster.Log.Lines.Count(l => l.Contains("formed the cluster")));
+        await Wait.UntilAsync(() => cluster.Log.Lines.Count(l => l.Contains("bootstrapped cluster")) >= 3);
+        Assert.Equal(3, cluster.Log.Lines.Count(l => l.Contains("bootstrapped cluster")));
 
         await cluster.StopAsync(2);
         using (PhysicalDisk disk = PhysicalDisk.OpenDirectory(cluster.DirectoryOf(2)))

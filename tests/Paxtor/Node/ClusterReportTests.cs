@@ -39,7 +39,7 @@ public sealed class ClusterReportTests : IDisposable
         ClusterEvent election = await EventAsync(viewer, e =>
             e.Kind == ClusterEventKind.Election && e.Node != leader && e.At > end.At
         );
-        Assert.Contains(" leads", election.Text, StringComparison.Ordinal);
+        Assert.Contains(" was elected leader", election.Text, StringComparison.Ordinal);
         Assert.Contains(end.Id, (await viewer.Admin.GetReportAsync(limit.Token)).Events.Select(static e => e.Id));
     }
 

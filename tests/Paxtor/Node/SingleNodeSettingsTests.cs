@@ -30,7 +30,7 @@ public sealed class SingleNodeSettingsTests
                 new HealthCheckContext { Registration = new HealthCheckRegistration("ready", check, null, null) }
             );
             Assert.Equal(HealthStatus.Unhealthy, health.Status);
-            Assert.Contains("move their data directories away", health.Description, StringComparison.Ordinal);
+            Assert.Contains("move their data directories aside", health.Description, StringComparison.Ordinal);
         }
 
         Assert.False(ClusterView.Of("c", await client.GetVotersAsync()).HasQuorum);

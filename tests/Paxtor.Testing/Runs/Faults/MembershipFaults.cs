@@ -207,7 +207,7 @@ internal sealed class MembershipFaults : INetworkHandler
         {
             if (
                 view.List.Find(node.Voter!.Raft!.Id) is not null
-                || !node.Voter.Status.Problem.Contains("move its data directory away", StringComparison.Ordinal)
+                || !node.Voter.Status.Problem.Contains("move its data directory aside", StringComparison.Ordinal)
             )
                 continue;
             run.Counts.Add("members: stranded");
