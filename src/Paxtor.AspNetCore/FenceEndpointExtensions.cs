@@ -50,7 +50,7 @@ public static class FenceEndpointExtensions
         {
             RequestDelegate next = endpoint.RequestDelegate
                 ?? throw new InvalidOperationException(
-                    $"{endpoint.DisplayName} runs no code that a fence could protect."
+                    $"{endpoint.DisplayName} has no request delegate for RequireFence() to protect."
                 );
             endpoint.RequestDelegate = new FenceMiddleware(next, check).InvokeAsync;
         });
@@ -64,13 +64,15 @@ public static class FenceEndpointExtensions
     {
         ILocks locks = context.RequestServices.GetService<ILocks>()
             ?? throw new InvalidOperationException(
-                "RequireFence() asks the cluster for the owner of a lock, but this application has no node. Call builder.AddPaxtor(), or check the fence in your own way: RequireFence((context, fence) => …)."
+                "RequireFence() queries the cluster for the lock's owner, but no Paxtor node is registered. "
+                    + "Call builder.AddPaxtor(), or pass your own check: RequireFence((context, fence) => …)."
             );
         if (needed is { } key)
         {
             if (!fence.Keys.Contains(key))
                 throw new BadHttpRequestException(
-                    $"The request needs the lock {key}, but was sent under the lock {fence.Key}. Acquire {key}, and send its fence.",
+                    $"The request requires the lock {key}, but was sent under the lock {fence.Key}. "
+                        + $"Acquire {key} and send its fencing token and key.",
                     StatusCodes.Status428PreconditionRequired
                 );
             fence = new LockFence(key, fence.Token);

@@ -20,16 +20,18 @@ internal sealed class FenceMiddleware(RequestDelegate next, Func<HttpContext, Lo
             return RefuseAsync(
                 context,
                 StatusCodes.Status428PreconditionRequired,
-                "The request needs a lock",
-                $"This endpoint accepts writes only under a lock. Send its token and key in the header {LockFence.HeaderName}, for example with client.PostAsync(uri, content, held)."
+                "Lock required",
+                "This endpoint accepts writes only under a lock. Send its fencing token and key in the "
+                    + $"{LockFence.HeaderName} header, for example with client.PostAsync(uri, content, held)."
             );
         return LockFence.TryParse(header, out LockFence fence)
             ? InvokeAsync(context, fence)
             : RefuseAsync(
                 context,
                 StatusCodes.Status400BadRequest,
-                "The fence cannot be read",
-                $"The header {LockFence.HeaderName} must be a token and a key, such as 812 (\"invoice\", 42). It is: {header}"
+                "Invalid fence header",
+                $"The {LockFence.HeaderName} header must contain a fencing token and a key, "
+                    + $"such as 812 (\"invoice\", 42). Received: {header}"
             );
     }
 
@@ -44,15 +46,15 @@ internal sealed class FenceMiddleware(RequestDelegate next, Func<HttpContext, Lo
         }
         catch (BadHttpRequestException e) when (!isChecked && e.StatusCode == StatusCodes.Status428PreconditionRequired)
         {
-            await RefuseAsync(context, e.StatusCode, "The request needs another lock", e.Message).ConfigureAwait(false);
+            await RefuseAsync(context, e.StatusCode, "Different lock required", e.Message).ConfigureAwait(false);
         }
         catch (QuorumUnavailableException e) when (!isChecked)
         {
             await RefuseAsync(
                     context,
                     StatusCodes.Status503ServiceUnavailable,
-                    "The owner of the lock is unknown",
-                    $"{e.Message} Nothing was written. Try again."
+                    "Lock owner cannot be verified",
+                    $"{e.Message} Nothing was written. Retry the request."
                 )
                 .ConfigureAwait(false);
         }
@@ -64,8 +66,8 @@ internal sealed class FenceMiddleware(RequestDelegate next, Func<HttpContext, Lo
             await RefuseAsync(
                     context,
                     StatusCodes.Status412PreconditionFailed,
-                    "The lock has another owner",
-                    $"{e.Message} Ask for the lock again, and repeat the work from its beginning.",
+                    "Stale fencing token",
+                    $"{e.Message} Acquire the lock again and redo the work from the start.",
                     new(StringComparer.Ordinal) { ["key"] = fence.Key.ToString(), ["token"] = fence.Token }
                 )
                 .ConfigureAwait(false);

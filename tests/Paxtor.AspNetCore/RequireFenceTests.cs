@@ -84,7 +84,7 @@ public sealed class RequireFenceTests : IAsyncLifetime
         JsonElement problem = await response.Content.ReadFromJsonAsync<JsonElement>();
         Assert.Equal("\"a\"", problem.GetProperty("key").GetString());
         Assert.Equal(7, problem.GetProperty("token").GetInt64());
-        Assert.Contains("Ask for the lock again", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains("Acquire the lock again", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Empty(written);
     }
 
@@ -118,7 +118,7 @@ public sealed class RequireFenceTests : IAsyncLifetime
         await using LockHandle other = await node.Locks.AcquireAsync(("invoice", "2"));
         using HttpResponseMessage refused = await client.PutAsync("/invoices/1", JsonContent.Create("wrong"), other);
         Assert.Equal(HttpStatusCode.PreconditionRequired, refused.StatusCode);
-        Assert.Contains("needs the lock (\"invoice\", \"1\")", await DetailAsync(refused), StringComparison.Ordinal);
+        Assert.Contains("requires the lock (\"invoice\", \"1\")", await DetailAsync(refused), StringComparison.Ordinal);
         await using LockHandle right = await node.Locks.AcquireAsync(("invoice", "1"));
         using HttpResponseMessage response = await client.PutAsync("/invoices/1", JsonContent.Create("right"), right);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);

@@ -100,7 +100,7 @@ public sealed class AccessibilityTests(Site site)
             await page.Keyboard.PressAsync("Enter");
             await PressToAsync(page, "Tab", "Release");
             await page.Keyboard.PressAsync("Enter");
-            await Assertions.Expect(page.GetByText("by-keyboard is released")).ToBeVisibleAsync();
+            await Assertions.Expect(page.GetByText("Released orders/by-keyboard")).ToBeVisibleAsync();
             await page.Keyboard.PressAsync("Escape");
             await Assertions.Expect(page.GetByRole(AriaRole.Complementary)).ToBeHiddenAsync();
         });
@@ -131,7 +131,7 @@ public sealed class AccessibilityTests(Site site)
             // The button that released the lock goes with it.
             await page.Keyboard.PressAsync("Enter");
             await ActionTests.DoAsync(page, "Release");
-            await Assertions.Expect(page.GetByText("It is free")).ToBeVisibleAsync();
+            await Assertions.Expect(page.GetByText("This lock is free")).ToBeVisibleAsync();
             await Assertions.Expect(focus).ToHaveTextAsync("focus/2");
             await page.Keyboard.PressAsync("Escape");
             await Assertions.Expect(focus).ToContainTextAsync("focus/3");
@@ -227,7 +227,7 @@ public sealed class AccessibilityTests(Site site)
         await Assertions
             .Expect(page.Locator("nav [aria-current]"))
             .ToHaveAttributeAsync("href", "#" + view.Split('?')[0]);
-        await Assertions.Expect(page.GetByText("is read …")).ToHaveCountAsync(0);
+        await Assertions.Expect(page.GetByText("Loading …")).ToHaveCountAsync(0);
         await Assertions.Expect(page.GetByText("Connecting …")).ToHaveCountAsync(0);
     }
 }

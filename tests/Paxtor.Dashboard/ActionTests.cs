@@ -18,7 +18,7 @@ public sealed class ActionTests(Site site)
             await DoAsync(page, "Release");
             await UntilAsync(handle.Lost);
             await Assertions
-                .Expect(page.GetByText("No lock is held").Or(page.GetByText("Nothing matches")))
+                .Expect(page.GetByText("No locks held").Or(page.GetByText("No matches")))
                 .ToBeVisibleAsync();
         });
     }
@@ -31,10 +31,10 @@ public sealed class ActionTests(Site site)
         await site.VisitAsync("names?search=hedy", async page =>
         {
             await page.GetByRole(AriaRole.Row).Filter(new() { HasText = "hedy" }).ClickAsync();
-            await DoAsync(page, "End", isConfirmed: false);
+            await DoAsync(page, "Stop", isConfirmed: false);
             Assert.Equal(3, await cart.AddAsync(1));
-            await DoAsync(page, "End");
-            await Assertions.Expect(page.GetByText("Nothing matches")).ToBeVisibleAsync();
+            await DoAsync(page, "Stop");
+            await Assertions.Expect(page.GetByText("No matches")).ToBeVisibleAsync();
             Assert.Equal(1, await cart.AddAsync(1));
         });
     }
@@ -48,13 +48,13 @@ public sealed class ActionTests(Site site)
             string node = await names.Get<IOrder>("moving-0").WhereAsync();
             ILocator row = page.GetByRole(AriaRole.Row).Filter(new() { HasText = node.Split('@')[0] });
             await row.GetByRole(AriaRole.Link).First.ClickAsync();
-            await DoAsync(page, "Move names off", isConfirmed: false);
+            await DoAsync(page, "Move actors off", isConfirmed: false);
             Assert.Equal(node, await names.Get<IOrder>("moving-0").WhereAsync());
-            await DoAsync(page, "Move names off");
+            await DoAsync(page, "Move actors off");
             for (int i = 0; i < 12; i++)
                 Assert.NotEqual(node, await names.Get<IOrder>($"moving-{i}").WhereAsync());
             await Assertions.Expect(row).ToContainTextAsync("maintenance");
-            await DoAsync(page, "Take names again");
+            await DoAsync(page, "Accept actors again");
             await Assertions.Expect(row).Not.ToContainTextAsync("maintenance");
         });
 

@@ -19,19 +19,21 @@ public sealed class EtcdTests(Site site)
             async page =>
             {
                 ILocator heading = page.GetByRole(AriaRole.Heading, new() { Level = 1 });
-                await Assertions.Expect(heading).ToHaveTextAsync("All 3 members of etcd work");
+                await Assertions.Expect(heading).ToHaveTextAsync("3 of 3 etcd members healthy");
                 ILocator member = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "m2" });
-                await Assertions.Expect(member).ToContainTextAsync("works");
+                await Assertions.Expect(member).ToContainTextAsync("Healthy");
                 etcd.Members[1].Kill();
-                await Assertions.Expect(member).ToContainTextAsync("not reached");
+                await Assertions.Expect(member).ToContainTextAsync("Unreachable");
                 Assert.True(await LiveTests.IsRedAsync(member));
-                await Assertions.Expect(heading).ToHaveTextAsync("2 of 3 members of etcd work");
-                await Assertions.Expect(page.GetByText("None may fail. Start or replace m2.")).ToBeVisibleAsync();
+                await Assertions.Expect(heading).ToHaveTextAsync("2 of 3 etcd members healthy");
+                await Assertions
+                    .Expect(page.GetByText("Any failure now loses the quorum. Start or replace m2."))
+                    .ToBeVisibleAsync();
 
                 ILocator node = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "web3" });
-                await Assertions.Expect(node).ToContainTextAsync("works");
+                await Assertions.Expect(node).ToContainTextAsync("Healthy");
                 await shop.KillAsync("web3");
-                await Assertions.Expect(node).ToContainTextAsync("lost");
+                await Assertions.Expect(node).ToContainTextAsync("Lost");
                 Assert.True(await LiveTests.IsRedAsync(node));
                 await Assertions.Expect(EventOf(page, "web3", "was lost.")).ToBeVisibleAsync();
                 await shop.StopAsync("web2");

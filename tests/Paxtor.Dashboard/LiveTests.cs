@@ -63,25 +63,25 @@ public sealed class LiveTests(Site site)
             async page =>
             {
                 ILocator row = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "web3" });
-                await Assertions.Expect(row).ToContainTextAsync("works");
+                await Assertions.Expect(row).ToContainTextAsync("Healthy");
                 Assert.False(await IsRedAsync(row));
                 await shop.KillAsync("web3");
-                await Assertions.Expect(row).ToContainTextAsync(new Regex("not reached|lost"));
+                await Assertions.Expect(row).ToContainTextAsync(new Regex("Unreachable|Lost"));
                 Assert.True(await IsRedAsync(row));
                 await Assertions
                     .Expect(page.GetByRole(AriaRole.Heading, new() { Level = 1 }))
-                    .ToHaveTextAsync("2 of 3 voters work");
+                    .ToHaveTextAsync("2 of 3 voters healthy");
 
                 await row.GetByRole(AriaRole.Link).First.ClickAsync();
                 await page.GetByRole(AriaRole.Button, new() { Name = "Replace voter" }).ClickAsync();
                 ILocator dialog = page.GetByRole(AriaRole.Dialog);
-                await Assertions.Expect(dialog).ToContainTextAsync("No node can take its place");
+                await Assertions.Expect(dialog).ToContainTextAsync("No node is eligible to replace it");
                 await shop.StartAsync("web4");
                 await Assertions.Expect(dialog).ToContainTextAsync("web4");
                 await dialog.GetByRole(AriaRole.Button, new() { Name = "Replace voter" }).ClickAsync();
                 await Assertions
                     .Expect(page.GetByRole(AriaRole.Heading, new() { Level = 1 }))
-                    .ToHaveTextAsync("All 3 voters work");
+                    .ToHaveTextAsync("3 of 3 voters healthy");
             },
             shop: shop
         );

@@ -130,7 +130,7 @@ public sealed class LongListTests(Site site)
             await page.EvaluateAsync("() => { location.hash = 'overview'; }");
             await page.ReloadAsync();
             // The feed ends, so a banner comes. If it came later, it would push the focused row out of view.
-            await Assertions.Expect(page.GetByText("There is no connection")).ToBeVisibleAsync();
+            await Assertions.Expect(page.GetByText("Disconnected from the server")).ToBeVisibleAsync();
             await page.GetByText("Show all 1,000 nodes").ClickAsync();
             // The overview has a row of n1 too, until the next frame.
             ILocator rows = page.GetByRole(AriaRole.Grid).GetByRole(AriaRole.Row);

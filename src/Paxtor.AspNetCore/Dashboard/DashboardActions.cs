@@ -19,7 +19,7 @@ internal sealed class DashboardActions(PaxtorNode node)
     {
         if (!DashboardAccess.IsFromPage(context.Request))
         {
-            await RefuseAsync(context, StatusCodes.Status403Forbidden, "Only the dashboard itself may send this.")
+            await RefuseAsync(context, StatusCodes.Status403Forbidden, "Only the dashboard page can send actions.")
                 .ConfigureAwait(false);
             return;
         }
@@ -30,7 +30,7 @@ internal sealed class DashboardActions(PaxtorNode node)
             string action = context.Request.RouteValues["action"] as string ?? "";
             if (RoleFor(action) is not { } needed)
             {
-                await RefuseAsync(context, StatusCodes.Status404NotFound, "The dashboard has no such action.")
+                await RefuseAsync(context, StatusCodes.Status404NotFound, "Unknown dashboard action.")
                     .ConfigureAwait(false);
                 return;
             }
@@ -40,7 +40,7 @@ internal sealed class DashboardActions(PaxtorNode node)
                 await RefuseAsync(
                         context,
                         StatusCodes.Status403Forbidden,
-                        $"This needs the role {needed}, and you are a {role}."
+                        $"This action requires the role {needed}, but your role is {role}."
                     )
                     .ConfigureAwait(false);
                 return;
@@ -49,10 +49,10 @@ internal sealed class DashboardActions(PaxtorNode node)
             ActionRequest request = await context
                 .Request.ReadFromJsonAsync<ActionRequest>(DashboardFeed.Format, context.RequestAborted)
                 .ConfigureAwait(false)
-                ?? throw new JsonException("The request is empty.");
+                ?? throw new JsonException("The request body is empty.");
             Step step = await PrepareAsync(action, request, end.Token).ConfigureAwait(false);
             // From here on, it does not matter whether the user closes the page. What is recorded is also done.
-            string user = context.User.Identity?.Name ?? "A user of the dashboard";
+            string user = context.User.Identity?.Name ?? "A dashboard user";
             await node.Admin.RecordAsync($"{user} {step.Change}", end.Token).ConfigureAwait(false);
             try
             {
@@ -60,7 +60,9 @@ internal sealed class DashboardActions(PaxtorNode node)
             }
             catch (Exception e) when (e is not OperationCanceledException)
             {
-                await node.Admin.RecordAsync($"{user} could not do that: {e.Message}", end.Token).ConfigureAwait(false);
+                await node
+                    .Admin.RecordAsync($"{user} could not complete the action: {e.Message}", end.Token)
+                    .ConfigureAwait(false);
                 throw;
             }
 
@@ -87,7 +89,7 @@ internal sealed class DashboardActions(PaxtorNode node)
             await RefuseAsync(
                     context,
                     StatusCodes.Status504GatewayTimeout,
-                    "It takes longer than a minute, and may go on. Look at the events."
+                    "The action did not complete within a minute and may still be running. Check the Events tab."
                 )
                 .ConfigureAwait(false);
         }
@@ -123,11 +125,11 @@ internal sealed class DashboardActions(PaxtorNode node)
                     .Locks.GetQueueAsync(released, cancellationToken)
                     .ConfigureAwait(false);
                 LockQueueEntry owner = queue.FirstOrDefault(e => e.IsHolder && e.Token == request.Token)
-                    ?? throw new InvalidOperationException("That process no longer has the lock.");
-                return new($"releases the lock {released} of {owner.Pid}.", async c =>
+                    ?? throw new InvalidOperationException("That owner no longer holds the lock.");
+                return new($"releases the lock {released} held by {owner.Pid}.", async c =>
                 {
                     if (!await node.Admin.ReleaseLockAsync(released, owner.Token, c).ConfigureAwait(false))
-                        throw new InvalidOperationException("That process no longer has the lock.");
+                        throw new InvalidOperationException("That owner no longer holds the lock.");
                 });
             case "end-process":
                 LockKey name = LockKey.Parse(Given(request.Key, "key"));
@@ -135,44 +137,44 @@ internal sealed class DashboardActions(PaxtorNode node)
                     .NameService.Public.HolderAsync(name, null, cancellationToken)
                     .ConfigureAwait(false);
                 if (pid is not { } running || running.ToString() != request.Pid)
-                    throw new InvalidOperationException("That process no longer has the name.");
+                    throw new InvalidOperationException("That activation of the actor is no longer current.");
                 // The request to exit has no reply. Without a connection to the node of the process, it would be lost.
                 if (!await node.Processes.IsAliveAsync(running, cancellationToken).ConfigureAwait(false))
-                    throw new InvalidOperationException("That process has ended.");
-                return new($"asks the process {name}, {running}, to exit.", _ =>
+                    throw new InvalidOperationException("That actor has already exited.");
+                return new($"asks the actor {name} ({running}) to exit.", _ =>
                 {
                     node.Processes.Exit(running, ExitReason.Shutdown);
                     return Task.CompletedTask;
                 });
             case "remove-name":
                 LockKey removed = LockKey.Parse(Given(request.Key, "key"));
-                return new($"removes the name {removed}.", async c =>
+                return new($"removes the permanent actor {removed}.", async c =>
                 {
                     if (!await node.Names.RemoveAsync(removed, c).ConfigureAwait(false))
-                        throw new InvalidOperationException($"There is no permanent name {removed}.");
+                        throw new InvalidOperationException($"There is no permanent actor {removed}.");
                 });
             case "move-names":
                 string left = Given(request.Node, "node");
-                return new($"moves all names off {left}.", c => node.Admin.MoveNamesAsync(left, c));
+                return new($"moves all actors off {left}.", c => node.Admin.MoveNamesAsync(left, c));
             case "take-names":
                 string back = Given(request.Node, "node");
-                return new($"lets {back} take names again.", c => node.Admin.TakeNamesAsync(back, c));
+                return new($"lets {back} accept actors again.", c => node.Admin.TakeNamesAsync(back, c));
             case "drain-worker":
                 string worker = Given(request.Node, "node");
                 IPoolView pool = RunningPools.All.FirstOrDefault(p => p.Read().Name == request.Pool)
-                    ?? throw new InvalidOperationException($"The pool {request.Pool} does not run any more.");
+                    ?? throw new InvalidOperationException($"The pool {request.Pool} is no longer running.");
                 return new($"drains the worker {worker} of the pool {request.Pool}.", c => pool.DrainAsync(worker, c));
             case "replace-voter":
                 string voter = Given(request.Voter, "voter");
                 string by = Given(request.By, "by");
-                return new($"replaces the voter {voter} by {by}.", c => node.Quorum.ReplaceAsync(voter, by, c));
+                return new($"replaces the voter {voter} with {by}.", c => node.Quorum.ReplaceAsync(voter, by, c));
             default:
-                throw new ArgumentException($"'{action}' is no action.");
+                throw new ArgumentException($"Unknown action '{action}'.");
         }
     }
 
     private static string Given(string? value, string name) =>
-        string.IsNullOrEmpty(value) ? throw new ArgumentException($"'{name}' is missing in the request.") : value;
+        string.IsNullOrEmpty(value) ? throw new ArgumentException($"'{name}' is missing from the request.") : value;
 
     /// <summary>What an action does.</summary>
     /// <param name="Change">What is recorded, after the name of the user.</param>

@@ -62,7 +62,7 @@ internal sealed class DashboardPage(
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             context.Response.ContentType = "text/plain; charset=utf-8";
             return context.Response.WriteAsync(
-                isFromOtherSite ? "Pages of other sites may not read the dashboard." : DashboardAccess.Remedy,
+                isFromOtherSite ? "Cross-site requests to the dashboard are not allowed." : DashboardAccess.Remedy,
                 context.RequestAborted
             );
         };

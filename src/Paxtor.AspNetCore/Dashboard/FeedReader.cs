@@ -65,7 +65,7 @@ internal sealed partial class FeedReader : IDisposable
         }
     }
 
-    [LoggerMessage(EventId = 580, Level = LogLevel.Warning, Message = "The dashboard cannot read its part '{Part}'")]
+    [LoggerMessage(EventId = 580, Level = LogLevel.Warning, Message = "The dashboard failed to read its '{Part}' data")]
     private static partial void LogFailure(ILogger log, Exception exception, string part);
 }
 

@@ -119,7 +119,7 @@ internal sealed class LocalDashboard : IAsyncDisposable
         // The page of another site can give its own name the address of this machine. It would then be of the same
         // origin as the dashboard.
         if (request.Host.Host is not ("localhost" or "127.0.0.1" or "[::1]"))
-            return RefuseAsync(context, StatusCodes.Status403Forbidden, "Use http://localhost, and no other name.");
+            return RefuseAsync(context, StatusCodes.Status403Forbidden, "Invalid host name. Use http://localhost.");
         if (request.Query["key"].ToString() is { Length: > 0 } given && (IsKey(given) || IsKeyForOnce(given)))
         {
             context.Response.Cookies.Append(
@@ -141,7 +141,7 @@ internal sealed class LocalDashboard : IAsyncDisposable
             return RefuseAsync(
                 context,
                 StatusCodes.Status401Unauthorized,
-                "The key is missing or old. Open the whole address that 'paxtor dashboard' has printed."
+                "The access key is missing or no longer valid. Open the full URL printed by 'paxtor dashboard'."
             );
         // The audit log names the user.
         context.User = new ClaimsPrincipal(

@@ -40,8 +40,10 @@ public static class PaxtorDashboardEndpointExtensions
         )
             ?? throw new InvalidOperationException(
                 options.Cluster.Length == 0
-                    ? "The dashboard shows the cluster of this application's node, but the application has none. Call builder.AddPaxtor()."
-                    : $"The application has no node of a cluster '{options.Cluster}'. Call builder.AddPaxtor(\"{options.Cluster}\")."
+                    ? "The dashboard requires a Paxtor node, but none is registered in this application. "
+                        + "Call builder.AddPaxtor()."
+                    : $"No node is registered for the cluster '{options.Cluster}'. "
+                        + $"Call builder.AddPaxtor(\"{options.Cluster}\")."
             );
         DashboardPage page = new(
             new DashboardAccess(options, node, services.GetService<IHostEnvironment>()),

@@ -96,7 +96,7 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
         await using LockHandle held = await node.Locks.AcquireAsync("a");
         using HttpResponseMessage answer = await ActAsync(client, "end-process", new { key = "\"a\"" });
         Assert.Equal(HttpStatusCode.Forbidden, answer.StatusCode);
-        Assert.Contains("needs the role Member", await MessageOf(answer), StringComparison.Ordinal);
+        Assert.Contains("requires the role Member", await MessageOf(answer), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -199,7 +199,7 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
         HttpClient client = await StartAsync("Development", static app => app.MapPaxtorDashboard());
         using HttpResponseMessage answer = await ActAsync(client, "remove-name", new { key = "\"gone\"" });
         Assert.Equal(HttpStatusCode.Conflict, answer.StatusCode);
-        Assert.Contains("no permanent name \"gone\"", await MessageOf(answer), StringComparison.Ordinal);
+        Assert.Contains("no permanent actor \"gone\"", await MessageOf(answer), StringComparison.Ordinal);
     }
 
     [Fact]

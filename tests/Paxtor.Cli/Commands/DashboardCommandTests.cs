@@ -48,7 +48,7 @@ public sealed class DashboardCommandTests
             using HttpResponseMessage refused = await stranger.GetAsync(new Uri(page, path));
             Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
             Assert.Contains(
-                "Open the whole address",
+                "Open the full URL",
                 await refused.Content.ReadAsStringAsync(),
                 StringComparison.Ordinal
             );

@@ -5,7 +5,7 @@ const state = {}; // now, you, cluster, members, nodes, keys, services, pools, e
 const views = {
   overview: ['Overview', drawOverview],
   locks: ['Locks', (query) => drawList(locks, query)],
-  names: ['Names', (query) => drawList(names, query)],
+  names: ['Actors', (query) => drawList(names, query)],
   nodes: ['Nodes', (query) => drawList(nodes, query)],
   services: ['Schedules', drawServices],
   pools: ['Pools', drawPools],
@@ -119,12 +119,12 @@ function badge(view) {
 
 function connectionProblem() {
   const { lost, refused, heard } = connection;
-  if (refused) return 'You may no longer see this page. Reload it to sign in.';
+  if (refused) return 'You no longer have access to this page. Reload it to sign in.';
   // A connection that is soon there again is not worth a word.
   if (!lost || Date.now() - lost < 2000) return null;
   return heard
-    ? `There is no connection to the server. What you see is from ${clock(heard)}. The page tries again.`
-    : 'The server cannot be reached. The page tries again.';
+    ? `Disconnected from the server. Showing data from ${clock(heard)}. Reconnecting …`
+    : 'The server is unreachable. Retrying …';
 }
 
 // ── Places: #view?query ─────────────────────────────────────────────────────────────────────────────────────────────
@@ -198,20 +198,20 @@ const either = (words) => new Intl.ListFormat('en', { type: 'disjunction' }).for
 const hidden = (text) => h('span', { class: 'hidden' }, text);
 const empty = (title, ...text) => h('p', { class: 'empty' }, h('b', null, title), text);
 /** Stands where something is not known yet. */
-const unknown = () => (state.cluster?.hasQuorum ? 'is read …' : 'not known without a quorum');
+const unknown = () => (state.cluster?.hasQuorum ? 'Loading …' : 'Unavailable without a quorum');
 
 // ── Overview ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 function health() {
   const { cluster, members } = state;
-  if (!cluster) return ['bad', 'Nothing is known of the cluster', ''];
+  if (!cluster) return ['bad', 'Cluster status unknown', ''];
   if (!cluster.hasVoters)
     return cluster.hasQuorum
-      ? ['', 'The cluster works', 'Its data is in another store, such as etcd.']
-      : ['bad', 'The store does not answer', cluster.problem ?? 'Nothing is granted until it does.'];
+      ? ['', 'Cluster healthy', 'Its data is kept in an external store, such as etcd.']
+      : ['bad', 'Store unreachable', cluster.problem ?? 'No locks can be acquired until the store responds.'];
   // The members of etcd have formed their cluster already, and do not say how many of them may fail.
   const voters = cluster.servers ?? cluster.voters;
-  const [one, many] = cluster.servers ? [`member of ${cluster.engine}`, `members of ${cluster.engine}`] : ['voter', 'voters'];
+  const [one, many] = cluster.servers ? [`${cluster.engine} member`, `${cluster.engine} members`] : ['voter', 'voters'];
   const isFormed = cluster.id || cluster.servers;
   const all = voters.length;
   const works = voters.filter((voter) => voter.works).length;
@@ -223,18 +223,25 @@ function health() {
   if (!cluster.hasQuorum) {
     const needed = isFormed ? majority : all;
     if (isFormed && works >= needed)
-      return ['bad', `${shortName(state.you.node)} has no quorum`, [cluster.problem ?? `The ${many} work, but this node has stopped, or is cut off.`, ' What you see below may be out of date.']];
+      return ['bad', `${shortName(state.you.node)} has no quorum`, [
+        cluster.problem ?? `The ${many} are healthy, but this node has stopped or is partitioned from them.`,
+        ' The data below may be stale.']];
     const start = away.length > 0 && `Start ${away.length > needed - all + away.length ? either(away) : list(away)}. `;
     return isFormed
-      ? ['bad', 'No quorum: nothing is granted', [`${needed} of ${all} ${many} are needed, and ${all - away.length} can be reached. `, start, 'What you see below may be out of date.']]
-      : ['warn', 'The cluster is being formed', ['For that, all ', all, ' voters must run. ', start]];
+      ? ['bad', 'No quorum: locks cannot be acquired', [
+        `${all - away.length} of ${all} ${many} reachable, ${needed} required. `,
+        start, 'The data below may be stale.']]
+      : ['warn', 'Bootstrapping the cluster', ['All ', all, ' voters must be running to bootstrap it. ', start]];
   }
   const broken = cluster.servers?.find((server) => server.works && server.problem);
   if (broken) return ['bad', `${broken.name} needs attention`, broken.problem];
   const spare = cluster.servers ? Math.max(0, works - majority) : members?.spare;
-  const may = spare === undefined ? '' : spare === 0 ? 'None may fail.' : `${spare} ${works < all ? 'more ' : ''}may fail.`;
-  if (works < all) return [spare === 0 ? 'bad' : 'warn', `${works} of ${all} ${many} work`, `${may} Start or replace ${list(namesOf(voters.filter((voter) => !voter.works)))}.`];
-  return ['', all === 1 ? `The only ${one} works` : `All ${all} ${many} work`, members?.waitsFor ?? may];
+  const may = spare === undefined ? ''
+    : spare === 0 ? 'Any failure now loses the quorum.' : `${spare} ${works < all ? 'more ' : ''}can fail.`;
+  if (works < all)
+    return [spare === 0 ? 'bad' : 'warn', `${works} of ${all} ${many} healthy`,
+      `${may} Start or replace ${list(namesOf(voters.filter((voter) => !voter.works)))}.`];
+  return ['', `${all} of ${all} ${all === 1 ? one : many} healthy`, members?.waitsFor ?? may];
 }
 
 function drawOverview() {
@@ -246,7 +253,7 @@ function drawOverview() {
     h('div', { class: 'state ' + level, role: 'status' }, h('h1', null, title), h('p', null, remedy)),
     h('div', { class: 'figures' },
       figure('locks', keys?.locks, 'locks', waiting > 0 && `${number(waiting)} with waiters`),
-      figure('names', keys?.names, 'names'),
+      figure('names', keys?.names, 'actors'),
       pools.length > 0 && h('a', { href: '#pools' }, h('b', null, number(jobs)), h('span', null, 'jobs running'))),
     deadlocks(3),
     state.cluster?.servers?.length > 0 && drawServers(state.cluster),
@@ -275,8 +282,8 @@ const table = (label, columns, rows) => h('table', { 'aria-label': label },
     cells.map((content, i) => h(i === 0 ? 'th' : 'td', { class: columns[i][1], scope: i === 0 && 'row' }, content))))));
 
 /** Shows the members of etcd. They are no nodes. */
-const drawServers = ({ engine, servers }) => h('section', { key: 'servers' }, h('h2', null, `Members of ${engine}`),
-  table(`Members of ${engine}`, [['Member'], ['Endpoint', 'wide'], ['Vote'], ['State']], servers.map((server) =>
+const drawServers = ({ engine, servers }) => h('section', { key: 'servers' }, h('h2', null, `${engine} members`),
+  table(`${engine} members`, [['Member'], ['Endpoint', 'wide'], ['Role'], ['State']], servers.map((server) =>
     [server.name, server.name, server.endpoint, vote({ name: server.name, voter: server }), nodeState({ voter: server })])));
 
 /** A table with more nodes than this has only those that vote or need attention. Otherwise these would not be seen. */
@@ -289,30 +296,33 @@ function drawNodes() {
   const shown = isLong ? all.filter((node) => node.voter || nodeState(node).props.class !== 'soft').slice(0, longTable) : all;
   const ifVoters = (cell) => (state.cluster?.servers ? [] : [cell]); // With etcd, no node votes.
   return [
-    table('Nodes', [['Node'], ...ifVoters(['Vote']), ['State'], ['Locks', 'number'], ['Names', 'number']], shown.map((node) =>
+    table('Nodes', [['Node'], ...ifVoters(['Role']), ['State'], ['Locks', 'number'],
+      ['Actors', 'number']], shown.map((node) =>
       [node.name, nodeLink(node.name), ...ifVoters(vote(node)), nodeState(node), node.locks > 0 && owned('locks', node), node.names > 0 && owned('names', node)])),
     isLong && h('p', { class: 'more' }, h('a', { href: '#nodes' }, `Show all ${number(all.length)} nodes`)),
   ];
 }
 
 /** A link to the locks or names of a node. */
-const owned = (what, node) =>
-  h('a', { href: link(what, { node: node.name }), 'aria-label': `${number(node[what] ?? 0)} ${what} of ${shortName(node.name)}` }, number(node[what] ?? 0));
+const owned = (what, node) => h('a', {
+  href: link(what, { node: node.name }),
+  'aria-label': `${count(node[what] ?? 0, what === 'names' ? 'actor' : 'lock')} on ${shortName(node.name)}`,
+}, number(node[what] ?? 0));
 
-const vote = ({ name, voter }) => (!voter ? '' : state.cluster.leader === name ? 'leads' : 'votes');
+const vote = ({ name, voter }) => (!voter ? '' : state.cluster.leader === name ? 'Leader' : 'Voter');
 
 /** Shows the state of a node, with the colour of the attention that it needs. */
 function nodeState(node) {
   const { voter } = node;
   const is = (level, ...text) => h('span', { class: level }, text);
-  if (node.lostAt) return is('bad', 'lost ', ago(node.lostAt), ' ago');
-  if (voter && !voter.isReached) return is('bad', 'not reached');
+  if (node.lostAt) return is('bad', 'Lost ', ago(node.lostAt), ' ago');
+  if (voter && !voter.isReached) return is('bad', 'Unreachable');
   if (voter?.problem) return is('bad', voter.problem);
-  if (voter && !voter.works) return is('warn', 'looks for a leader');
-  if (node.endsAt) return is('warn', 'silent, its session ends ', until(node.endsAt));
+  if (voter && !voter.works) return is('warn', 'No leader');
+  if (node.endsAt) return is('warn', 'Unresponsive, session expires ', until(node.endsAt));
   if (voter?.lag > 0) return is('warn', `${number(voter.lag)} entries behind`);
-  if (node.keepsOutNames) return is('warn', 'in maintenance: takes no names');
-  return is('soft', voter || state.cluster?.hasQuorum ? 'works' : 'not known');
+  if (node.keepsOutNames) return is('warn', 'In maintenance: not accepting actors');
+  return is('soft', voter || state.cluster?.hasQuorum ? 'Healthy' : 'Unknown');
 }
 
 /** Shows the deadlocks, one line each until it is opened. */
@@ -324,11 +334,12 @@ function deadlocks(most = Infinity) {
     all.slice(0, most).map((deadlock) =>
       h('details', { key: JSON.stringify(deadlock.members) },
         h('summary', null, deadlock.members.length === 1
-          ? ['A caller on ', shortName(deadlock.members[0].node), ' waits for itself']
-          : [list(deadlock.members.map((member) => shortName(member.node))), ' wait for each other']),
+          ? ['A caller on ', shortName(deadlock.members[0].node), ' is waiting for itself']
+          : [list(deadlock.members.map((member) => shortName(member.node))), ' are waiting for each other']),
         h('ul', null, deadlock.members.map((member) =>
-          h('li', null, nodeLink(member.node), ' has ', lockLink(member.has), ' and waits for ', lockLink(member.waitsFor), member.call && [' in ', h('code', null, member.call)]))),
-        h('p', null, 'It ends when one of these locks is released. ', deadlock.remedy))),
+          h('li', null, nodeLink(member.node), ' holds ', lockLink(member.has),
+            ' and is waiting for ', lockLink(member.waitsFor), member.call && [' in ', h('code', null, member.call)]))),
+        h('p', null, 'Releasing one of these locks breaks the deadlock. ', deadlock.remedy))),
     all.length > most && h('a', { href: '#locks' }, `${all.length - most} more`));
 }
 
@@ -348,7 +359,9 @@ const plainName = (name) => {
 
 function eventList(events, hasDays) {
   if (!events) return h('p', { class: 'soft' }, unknown());
-  if (events.length === 0) return empty('Nothing has happened yet', 'Elections, lost sessions, moved names, changes of voters and actions of operators appear here.');
+  if (events.length === 0)
+    return empty('No events yet',
+      'Elections, lost sessions, actor migrations, voter changes and operator actions appear here.');
   const rows = [];
   let day;
   for (const event of [...events].reverse()) {
@@ -370,39 +383,47 @@ function drawServices() {
     h('h1', null, 'Schedules'),
     unreadable((state.services?.length ?? 0) - (services?.length ?? 0), 'state'),
     !services ? h('p', { class: 'soft' }, unknown()) : services.length === 0
-      ? empty('No service has a schedule',
-        'Add one with ', h('code', null, 'AddClusterSingleton<T>(key, Schedule.Cron(…))'), '. It then runs at each due time, on exactly one node.')
+      ? empty('No scheduled jobs',
+        'Add one with ', h('code', null, 'AddClusterSingleton<T>(key, Schedule.Cron(…))'),
+        '. It runs on exactly one node each time it is due.')
       : table('Schedules', [['Service'], ['Schedule', 'wide'], ['Last run'], ['Next run'], ['Node']], services.map((service) => [
         service.key, lockLink(service.key), service.schedule, lastRun(service),
-        service.next ? (new Date(service.next) > now() ? until(service.next) : 'is due') : 'none',
-        nodeLink(service.node) ?? h('span', { class: 'warn' }, 'none')])),
+        service.next ? (new Date(service.next) > now() ? until(service.next) : 'Due') : 'None',
+        nodeLink(service.node) ?? h('span', { class: 'warn' }, 'None')])),
   ];
 }
 
 function unreadable(records, command) {
   return records > 0 && h('p', { key: 'unreadable', class: 'bad' },
-    `The list lacks ${count(records, 'record')} that cannot be read. For details, run `,
+    `The list omits ${count(records, 'unreadable record')}. For details, run `,
     h('code', null, `paxtor ${command}`), '.');
 }
 
 function lastRun({ begun, ended }) {
-  if (!begun) return h('span', { class: 'soft' }, 'never');
-  return ended ? [ago(begun), ' ago, took ', span(new Date(ended) - new Date(begun))] : ['began ', ago(begun), ' ago'];
+  if (!begun) return h('span', { class: 'soft' }, 'Never');
+  return ended
+    ? [ago(begun), ' ago, took ', span(new Date(ended) - new Date(begun))]
+    : ['Started ', ago(begun), ' ago'];
 }
 
 function drawPools() {
   const { pools = [] } = state;
-  if (pools.length === 0) return [h('h1', null, 'Pools'), empty('No pool runs in this program', 'The dashboard shows the pools of the program that serves it.')];
+  if (pools.length === 0)
+    return [h('h1', null, 'Pools'),
+      empty('No worker pools', 'The dashboard shows only the pools of the application that hosts it.')];
   return pools.map((pool) => h('section', { key: pool.name },
     h('div', { class: 'head' }, h('h1', null, pool.name),
-      h('p', { class: 'soft' }, `${count(pool.succeeded, 'job')} done, `, h('span', { class: pool.failed > 0 && 'bad' }, `${number(pool.failed)} failed`))),
+      h('p', { class: 'soft' }, `${count(pool.succeeded, 'job')} succeeded, `,
+        h('span', { class: pool.failed > 0 && 'bad' }, `${number(pool.failed)} failed`))),
     table(`Members of ${pool.name}`, [['Member'], ['Load', 'wide'], ['Running', 'number'], ['Waiting', 'number'], [hidden('Actions'), 'number']], pool.members.map((member) => [
       member.node,
-      [member.node, member.kind !== 'worker' && h('span', { class: 'soft' }, ` ${member.kind}`), member.isDraining && h('span', { class: 'warn' }, ' finishes its jobs')],
+      [member.node, member.kind !== 'worker' && h('span', { class: 'soft' }, ` ${member.kind}`),
+        member.isDraining && h('span', { class: 'warn' }, ' draining')],
       load(member), [member.running ?? '–', member.slots && h('span', { class: 'soft' }, ` of ${member.slots}`)], member.load ?? '–',
       member.kind !== 'master' && member.kind !== 'standby' && !member.isDraining && button('member', 'Drain', drain(pool, member))])),
     pool.failures.length > 0 && h('section', null, h('h2', null, 'Failed jobs'),
-      table(`Failed jobs of ${pool.name}`, [['When'], ['Job'], ['Member', 'wide'], ['Why', 'why']], pool.failures.map((job) =>
+      table(`Failed jobs of ${pool.name}`, [['When'], ['Job'], ['Member', 'wide'],
+        ['Error', 'why']], pool.failures.map((job) =>
         [undefined, at(job.at), h('code', null, job.job.split(/(?<=\.)/).map((part) => [h('wbr'), part])), job.node, `${job.error}: ${job.message}`])))));
 }
 
@@ -460,13 +481,13 @@ class Rows {
       const answer = await fetch(`api/${this.path}?offset=${from}&count=100&${filter}`);
       if (filter !== this.filter) return;
       if (!answer.ok) {
-        this.problem = (await answer.json().catch(() => null))?.message ?? `The server answered ${answer.status}.`;
+        this.problem = (await answer.json().catch(() => null))?.message ?? `The server returned HTTP ${answer.status}.`;
         return;
       }
       const { total, offset, rows } = await answer.json();
       if (filter === this.filter) this.take(total, offset, rows);
     } catch {
-      this.problem = 'The server cannot be reached.';
+      this.problem = 'The server is unreachable.';
     } finally {
       this.fetching = false;
       this.retryAt = Date.now() + 2000;
@@ -591,14 +612,14 @@ const locks = new Rows('locks', ['Lock', 'Owner', 'Since', 'Waiting', 'Token'], 
   cell(lock.waiterCount > 0 ? number(lock.waiterCount) : '', { class: lock.isDeadlocked ? 'bad' : 'warn' }),
   cell(lock.holders[0]?.token, { class: 'wide soft' }),
 ]);
-const names = new Rows('names', ['Name', 'Node', 'Class', 'Since', 'Restarts'], (name) => [
+const names = new Rows('names', ['Actor', 'Node', 'Class', 'Since', 'Restarts'], (name) => [
   cell(plainName(name), { class: 'key', role: 'rowheader' }),
-  cell(name.node ? shortName(name.node) : 'is restarted', { class: !name.node && 'warn' }),
+  cell(name.node ? shortName(name.node) : 'Restarting', { class: !name.node && 'warn' }),
   cell(name.class, { class: 'soft wide' }),
   cell(ago(name.since)),
   cell(name.restarts > 0 && number(name.restarts), { class: 'wide' }),
 ]);
-const nodes = new NodeRows('nodes', ['Node', 'Vote', 'State', 'Locks', 'Names'], (node) => [
+const nodes = new NodeRows('nodes', ['Node', 'Role', 'State', 'Locks', 'Actors'], (node) => [
   cell(shortName(node.name), { role: 'rowheader' }),
   cell(vote(node)),
   cell(nodeState(node)),
@@ -618,7 +639,8 @@ function drawList(list, query) {
     isLocks && deadlocks(),
     h('div', { class: 'filter' },
       h('input', {
-        key: 'search', type: 'search', placeholder: list === nodes ? 'Search nodes' : `Search ${list.path} and nodes`, 'aria-label': `Search ${list.path}`,
+        key: 'search', type: 'search', 'aria-label': `Search ${title.toLowerCase()}`,
+        placeholder: list === nodes ? 'Search nodes' : `Search ${title.toLowerCase()} and nodes`,
         value: query.get('search') ?? '',
         oninput: (event) => { history.replaceState(null, '', here({ search: event.target.value })); draw(); },
       }),
@@ -629,7 +651,7 @@ function drawList(list, query) {
       query.get('node') && h('span', { class: 'chip' }, `on ${shortName(query.get('node'))}`,
         h('button', { class: 'plain', 'aria-label': 'Show all nodes', onclick: () => { location.hash = here({ node: '' }); } }, '×'))),
     list.problem ? h('p', { class: 'empty' }, h('b', { class: 'bad' }, list.problem),
-      !state.cluster?.hasQuorum && ['The ', h('a', { href: '#overview' }, 'overview'), ' says what to do.'])
+      !state.cluster?.hasQuorum && ['See the ', h('a', { href: '#overview' }, 'overview'), ' for what to do.'])
       : list.total === 0 && list.loaded && isKnown(index) ? nothing(isLocks, filter)
       : h('div', { key: 'grid', class: 'full', role: 'grid', 'aria-label': title, 'aria-rowcount': list.total + 1 },
         h('div', { class: 'row heading', role: 'row' }, list.columns.map((title) => h('span', { role: 'columnheader' }, title))),
@@ -639,18 +661,20 @@ function drawList(list, query) {
 function summary(list, index, filter) {
   if (!isKnown(index)) return unknown();
   const found = filter ? `${number(list.total)} of ${number(index.total)}` : number(index.total);
-  if (index.read !== undefined) return `${found}, ${Math.floor(index.read * 100)} % read`;
-  return index.isDelayed ? `${found} as of ${clock(index.asOf)}, since they change fast` : found;
+  if (index.read !== undefined) return `${found}, ${Math.floor(index.read * 100)} % loaded`;
+  return index.isDelayed ? `${found} as of ${clock(index.asOf)} (delayed: the list changes rapidly)` : found;
 }
 
 /** Whether a part of the list was read. */
 const isKnown = (index) => !!index && index.read !== 0;
 
 function nothing(isLocks, filter) {
-  if (filter) return empty('Nothing matches', 'Search for a part of the key, or of the name of a node.');
+  if (filter) return empty('No matches', 'Search for part of a key or node name.');
   return isLocks
-    ? empty('No lock is held', 'Locks appear here while a process has them: ', h('code', null, 'await locks.AcquireAsync("orders")'))
-    : empty('No process has a name', 'Named processes appear here from their first use: ', h('code', null, 'names.Get<ICart>("ada")'));
+    ? empty('No locks held', 'Locks appear here while they are held: ',
+      h('code', null, 'await locks.AcquireAsync("orders")'))
+    : empty('No active actors', 'Virtual actors appear here when they are first called: ',
+      h('code', null, 'names.Get<ICart>("ada")'));
 }
 
 // ── Details ─────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -694,7 +718,7 @@ async function fetchDetail(version) {
   const { kind, key } = detail;
   const turn = ++detailTurns;
   const answer = await fetch(`api/${kind === 'lock_' ? 'lock' : 'name'}?key=${encodeURIComponent(key)}`).catch(() => null);
-  const value = await answer?.json().catch(() => ({ message: `The server answered ${answer.status}.` }));
+  const value = await answer?.json().catch(() => ({ message: `The server returned HTTP ${answer.status}.` }));
   if (detail.kind !== kind || detail.key !== key || turn < detail.shown) return;
   detail.shown = turn;
   if (!answer?.ok) setTimeout(() => { detail.version = null; }, 2000); // The next drawing asks again.
@@ -712,51 +736,53 @@ function nodeDetail(name) {
   return [
     facts(
       ['State', nodeState(node)],
-      ['Vote', vote(node)],
+      ['Role', vote(node)],
       ['Endpoint', voter?.endpoint ?? node.endpoint],
       ['Zone', state.members?.members.find((one) => one.name === name)?.zone],
-      ['Certificate', voter?.certificateExpires && ['ends ', until(voter.certificateExpires)]],
-      ['Session', node.timeToLive && `ends ${span(node.timeToLive * 1000)} after its last sign of life`],
+      ['Certificate', voter?.certificateExpires && ['Expires ', until(voter.certificateExpires)]],
+      ['Session', node.timeToLive && `Expires ${span(node.timeToLive * 1000)} after the last renewal`],
       ['Locks', owned('locks', node)],
-      ['Names', owned('names', node)]),
+      ['Actors', owned('names', node)]),
     h('div', { class: 'buttons' },
-      node.classes > 0 && !node.keepsOutNames && button('operator', 'Move names off', moveNames(name)),
-      node.keepsOutNames && button('operator', 'Take names again', takeNames(name)),
+      node.classes > 0 && !node.keepsOutNames && button('operator', 'Move actors off', moveNames(name)),
+      node.keepsOutNames && button('operator', 'Accept actors again', takeNames(name)),
       voter && state.cluster.changesVoters && button('operator', 'Replace voter', replaceVoter(name))),
   ];
 }
 
 function lockDetail(key, lock) {
-  if (lock === undefined) return h('p', { class: 'soft' }, 'is read …');
-  if (lock === null) return empty('It is free', 'No process holds this lock now.');
+  if (lock === undefined) return h('p', { class: 'soft' }, 'Loading …');
+  if (lock === null) return empty('This lock is free', 'It currently has no owner.');
   return [
-    lock.isDeadlocked && h('p', { class: 'bad' }, 'A request for it is in a deadlock, or waits for one.'),
+    lock.isDeadlocked && h('p', { class: 'bad' }, 'A request for this lock is deadlocked, or blocked by a deadlock.'),
     h('section', null, h('h3', null, lock.holderCount === 1 ? 'Owner' : count(lock.holderCount, 'owner')),
       h('ol', { class: 'queue' }, lock.holders.map((owner) => h('li', { key: owner.pid },
-        nodeLink(owner.node), owner.isUpgrading && h('span', { class: 'warn' }, ' waits to hold it exclusively'),
-        facts(['Process', h('code', null, owner.pid)], ['Since', ago(owner.since)], ['Token', owner.token], ['Mode', owner.mode !== 'exclusive' && owner.mode]),
+        nodeLink(owner.node), owner.isUpgrading && h('span', { class: 'warn' }, ' is waiting to upgrade to exclusive'),
+        facts(['Pid', h('code', null, owner.pid)], ['Since', ago(owner.since)], ['Fencing token', owner.token],
+          ['Mode', owner.mode !== 'exclusive' && owner.mode]),
         buttons(button('operator', 'Release', release(key, owner))))))),
     lock.waiterCount > 0 && h('section', null, h('h3', null, `${number(lock.waiterCount)} waiting`),
       h('ol', { class: 'queue' }, lock.waiters.map((waiter) => h('li', { key: waiter.pid },
         nodeLink(waiter.node), ' for ', ago(waiter.askedAt), waiter.call && [' in ', h('code', null, waiter.call)],
-        waiter.holds.length > 0 && h('p', null, 'Its caller has ', waiter.holds.map((held, i) => [i > 0 && ', ', lockLink(held)])))))),
+        waiter.holds.length > 0 && h('p', null, 'The caller holds ',
+          waiter.holds.map((held, i) => [i > 0 && ', ', lockLink(held)])))))),
   ];
 }
 
 function nameDetail(key, name) {
-  if (name === undefined) return h('p', { class: 'soft' }, 'is read …');
-  if (name === null) return empty('No process has this name', 'Its first use starts one.');
+  if (name === undefined) return h('p', { class: 'soft' }, 'Loading …');
+  if (name === null) return empty('This actor is not active', 'The next call activates it.');
   return [
     facts(
-      ['State', name.node ? 'runs' : h('span', { class: 'warn' }, 'is restarted')],
+      ['State', name.node ? 'Running' : h('span', { class: 'warn' }, 'Restarting')],
       ['Node', nodeLink(name.node)],
-      ['Process', name.pid && h('code', null, name.pid)],
+      ['Pid', name.pid && h('code', null, name.pid)],
       ['Class', h('code', null, name.class)],
       ['Since', ago(name.since)],
       ['Restarts', name.isPermanent && number(name.restarts)],
-      ['Token', name.token > 0 && name.token]),
+      ['Fencing token', name.token > 0 && name.token]),
     buttons(
-      name.pid && button('member', name.isPermanent ? 'Restart' : 'End', endProcess(key, name)),
+      name.pid && button('member', name.isPermanent ? 'Restart' : 'Stop', endProcess(key, name)),
       name.isPermanent && button('member', 'Remove', removeName(key))),
   ];
 }
@@ -772,35 +798,44 @@ const button = (role, text, action) =>
 
 const release = (key, owner) => ({
   action: 'release-lock', body: { key, token: owner.token }, question: `Release the lock ${plain(key)}?`,
-  text: `Its owner on ${owner.node} is told that it has lost the lock. Then the next in the queue gets it.`, done: `${plain(key)} is released.`,
+  text: `The owner on ${owner.node} is notified that it has lost the lock, and the next waiter acquires it.`,
+  done: `Released ${plain(key)}.`,
 });
 const endProcess = (key, name) => ({
-  action: 'end-process', body: { key, pid: name.pid }, question: `${name.isPermanent ? 'Restart' : 'End'} the process ${key}?`,
-  text: name.isPermanent ? 'The process is asked to exit, and starts again.' : 'The process is asked to exit. The next use of the name starts another one.',
+  action: 'end-process', body: { key, pid: name.pid },
+  question: `${name.isPermanent ? 'Restart' : 'Stop'} the actor ${key}?`,
+  text: name.isPermanent
+    ? 'The actor is asked to exit, and is then restarted.'
+    : 'The actor is asked to exit. The next call activates it again.',
   done: `${key} was asked to exit.`,
 });
 const removeName = (key) => ({
-  action: 'remove-name', body: { key }, question: `Remove the name ${key}?`,
-  text: 'Its process ends and is not restarted. Its state stays, for the next use of the name.', done: `${key} is removed.`,
+  action: 'remove-name', body: { key }, question: `Remove the permanent actor ${key}?`,
+  text: 'The actor stops and is not restarted. Its state is kept for its next activation.', done: `Removed ${key}.`,
 });
 const moveNames = (node) => ({
-  action: 'move-names', body: { node }, question: `Move all names off ${node}?`,
-  text: 'Its named processes go on at other nodes, with their states. It takes no names until you allow it again, or it restarts.', done: `The names of ${node} have moved.`,
+  action: 'move-names', body: { node }, question: `Move all actors off ${node}?`,
+  text: 'Its virtual actors migrate to other nodes with their state. '
+    + 'The node accepts no actors until you allow it again or it restarts.',
+  done: `Moved all actors off ${node}.`,
 });
 const takeNames = (node) => ({
-  action: 'take-names', body: { node }, question: `May ${node} take names again?`, text: 'New names start there as on other nodes.', done: `${node} takes names again.`,
+  action: 'take-names', body: { node }, question: `Let ${node} accept actors again?`,
+  text: 'New activations are placed on this node as on any other.', done: `${node} can accept actors again.`,
 });
 const drain = (pool, member) => ({
   action: 'drain-worker', body: { pool: pool.name, node: member.node }, question: `Drain ${member.node}?`,
-  text: 'It gets no new jobs, finishes those that it has, and then leaves the pool.', done: `${member.node} is drained.`,
+  text: 'The worker receives no new jobs, completes those it already has, and then leaves the pool.',
+  done: `Drained ${member.node}.`,
 });
 const replaceVoter = (voter) => () => {
   const willing = state.members?.willing ?? [];
   return {
     action: 'replace-voter', body: { voter }, question: `Replace the voter ${voter}?`,
     text: willing.length > 0
-      ? 'The other node gets a copy of the data first, then votes in its place.'
-      : 'No node can take its place. Start one with an empty data directory, and with these voters in its setting Quorum.',
+      ? 'The replacement first receives a copy of the data, then takes over as a voter.'
+      : 'No node is eligible to replace it. '
+        + 'Start one with an empty data directory and the current voters in its Quorum setting.',
     choices: willing.map((node) => node.name), needsChoice: true, done: `${voter} is being replaced.`,
   };
 };
@@ -818,7 +853,7 @@ function ask(verb, wanted) {
     patch(dialog, [
       h('h2', { id: 'question' }, question),
       h('p', null, text),
-      choices.length > 0 && h('label', { key: 'by' }, 'By ',
+      choices.length > 0 && h('label', { key: 'by' }, 'Replace with ',
         h('select', { onchange: (event) => { chosen = event.target.value; drawQuestion(); } }, choices.map((name) => h('option', { key: name, selected: name === by }, name)))),
       problem && h('p', { key: 'problem', class: 'bad', role: 'alert' }, problem),
       h('div', { key: 'buttons', class: 'buttons' },
@@ -851,9 +886,10 @@ async function send(action, body) {
     const answer = await fetch(`api/actions/${action}`, {
       method: 'POST', headers: { 'Content-Type': 'application/json', 'Paxtor-Action': action }, body: JSON.stringify(body),
     });
-    return answer.ok ? null : ((await answer.json().catch(() => null))?.message ?? `The server answered ${answer.status}.`);
+    return answer.ok ? null
+      : ((await answer.json().catch(() => null))?.message ?? `The server returned HTTP ${answer.status}.`);
   } catch {
-    return 'The server cannot be reached. It is unknown whether this was done.';
+    return 'The server is unreachable. The outcome of the action is unknown.';
   }
 }
 
