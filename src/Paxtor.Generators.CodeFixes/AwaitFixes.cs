@@ -49,7 +49,7 @@ public sealed class AwaitFixes : CodeFixProvider
             ExpressionSyntax? replacement = diagnostic.Id == "PAX021" ? Receiver(node) : Awaited(node, model);
             if (replacement is null)
                 continue;
-            string title = diagnostic.Id == "PAX021" ? "Leave out ConfigureAwait" : "Await it";
+            string title = diagnostic.Id == "PAX021" ? "Remove ConfigureAwait" : "Add await";
             context.RegisterCodeFix(
                 CodeAction.Create(
                     title,

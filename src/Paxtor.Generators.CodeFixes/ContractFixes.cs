@@ -58,7 +58,7 @@ public sealed class ContractFixes : CodeFixProvider
             return null;
         SyntaxTokenList left = SyntaxFactory.TokenList(parameter.Modifiers.Where(static m => !IsByReference(m)));
         return (
-            "Pass a value",
+            "Pass by value",
             parameter,
             parameter.WithModifiers(left).WithLeadingTrivia(parameter.GetLeadingTrivia())
         );
@@ -124,7 +124,7 @@ public sealed class ContractFixes : CodeFixProvider
         );
         MethodDeclarationSyntax bare = method.WithLeadingTrivia();
         return (
-            $"Name it \"{name}\" between nodes",
+            $"Set the wire name to \"{name}\"",
             method,
             bare.WithAttributeLists(bare.AttributeLists.Insert(0, list.WithTrailingTrivia(SyntaxFactory.Space)))
                 .WithLeadingTrivia(method.GetLeadingTrivia())

@@ -90,7 +90,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
             string remedy =
                 type.TypeKind == TypeKind.Interface ? "mark it with [ProcessContract]"
                 : KnownTypes.ContractsOf(type).FirstOrDefault() is { } meant ? $"use {meant.Name}"
-                : "use an interface marked with [ProcessContract], which the process class implements";
+                : "use an interface marked with [ProcessContract], which the actor class implements";
             context.ReportDiagnostic(
                 Diagnostic.Create(Rules.NoContract, context.Operation.Syntax.GetLocation(), TypeNames.Of(type), remedy)
             );

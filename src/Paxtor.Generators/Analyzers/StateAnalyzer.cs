@@ -43,7 +43,7 @@ public sealed class StateAnalyzer : DiagnosticAnalyzer
                     Rules.NamelessState,
                     type,
                     type.Name,
-                    state is null ? "reminders" : "a durable state"
+                    state is null ? "reminders" : "durable state"
                 ).ToDiagnostic(type)
             );
         if (

@@ -31,7 +31,7 @@ internal static class ContractRules
         for (INamedTypeSymbol? type = contract; type is not null; type = type.ContainingType)
         {
             if (type.IsFileLocal)
-                return "seen in its file only";
+                return "file-local";
             if (
                 type.DeclaredAccessibility
                 is Accessibility.Private

@@ -54,10 +54,10 @@ internal static class JsonMembers
         member switch
         {
             IFieldSymbol { IsReadOnly: true } => "remove readonly and mark it with [JsonInclude]",
-            IPropertySymbol { SetMethod: null } => "give it init and mark it with [JsonInclude]",
+            IPropertySymbol { SetMethod: null } => "add an init accessor and mark it with [JsonInclude]",
             { DeclaredAccessibility: Accessibility.Public } => "make its getter public or mark it with [JsonInclude]",
             _ => "mark it with [JsonInclude]",
-        } + ", or mark it with [JsonIgnore] if it need not survive";
+        } + ", or mark it with [JsonIgnore] if it need not be preserved";
 
     /// <summary>
     /// Returns the member that a getter returns as it is, or as a read-only view or copy. The serializer restores it

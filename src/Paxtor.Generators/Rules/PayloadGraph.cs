@@ -183,7 +183,7 @@ internal sealed class PayloadGraph
             AddHidden(
                 member,
                 "is not stored, because only the elements of a collection are",
-                "use a class that has it and the collection as properties, or mark it with [JsonIgnore]",
+                "use a class with this member and the collection as properties, or mark it with [JsonIgnore]",
                 root
             );
         }

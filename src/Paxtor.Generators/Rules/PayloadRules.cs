@@ -57,8 +57,9 @@ internal static class PayloadRules
         {
             return derived.Length > 0
                 ? null
-                : $"{path}: it is {(named.TypeKind == TypeKind.Interface ? "an interface" : "abstract")}, and what stands behind it is open; "
-                    + "name what may by [JsonPolymorphic] and [JsonDerivedType], or send a class";
+                : $"{path}: it is {(named.TypeKind == TypeKind.Interface ? "an interface" : "abstract")}, "
+                    + "so its concrete type is unknown; declare the derived types with [JsonPolymorphic] and "
+                    + "[JsonDerivedType], or send a concrete class";
         }
 
         return Members(named, path, enter);
@@ -85,7 +86,8 @@ internal static class PayloadRules
                 && !Has(member, "JsonObjectCreationHandlingAttribute")
                 && !Has(member, "JsonExtensionDataAttribute")
             )
-                return $"{where}: it would be written but not read back; give it init or set, make it a parameter of the constructor, or mark it with [JsonIgnore]";
+                return $"{where}: it would be written but not read back; add an init or set accessor, make it a "
+                    + "constructor parameter, or mark it with [JsonIgnore]";
             if (!HasConverter(member) && Walk(inner, where, enter) is { } bad)
                 return bad;
         }
@@ -98,8 +100,8 @@ internal static class PayloadRules
     {
         if (Constructor(type) is not { } constructor)
         {
-            return "it has no public constructor that could be used; give it one without parameters, "
-                + "a single one with parameters named as its properties, or mark one with [JsonConstructor]";
+            return "it has no usable public constructor; add a parameterless one, "
+                + "keep a single one whose parameters match its properties, or mark one with [JsonConstructor]";
         }
 
         // A parameter also binds to an ignored member, and then gets its default value.
@@ -109,7 +111,7 @@ internal static class PayloadRules
                 .Where(static m => m.DeclaredAccessibility == Accessibility.Public || Has(m, "JsonIncludeAttribute")),
         ];
         return constructor.Parameters.FirstOrDefault(p => !members.Any(m => Binds(p, m))) is { } loose
-            ? $"the parameter '{loose.Name}' of its constructor has no property of the same name and type, "
+            ? $"its constructor parameter '{loose.Name}' has no property of the same name and type, "
                 + "so it could not be read back"
             : null;
     }
@@ -227,12 +229,12 @@ internal static class PayloadRules
 internal static class UnsendableSymbols
 {
     private const string Local =
-        "it lives on this node only; send the value itself, and a CancellationToken only as a parameter of its own";
+        "it is local to this node; send the value itself, and pass a CancellationToken only as a separate parameter";
     private const string Code = "code cannot be sent; send the data that it would need";
     private const string OnMachine =
-        "a stream belongs to this machine; send bytes, or write a method that returns IAsyncEnumerable<T>";
-    private const string Program = "types of the program are not sent; send a name that both sides know";
-    private const string Ours = "it belongs to this node; send what names it instead";
+        "a stream is local to this machine; send bytes, or write a method that returns IAsyncEnumerable<T>";
+    private const string Program = "reflection objects cannot be sent; send a name that both sides know";
+    private const string Ours = "it belongs to this node; send an identifier instead";
 
     private static readonly Dictionary<string, string> ByName = new(StringComparer.Ordinal)
     {
@@ -250,7 +252,7 @@ internal static class UnsendableSymbols
         ["System.Lazy<T>"] = Local,
         ["System.Threading.CancellationToken"] = Local,
         ["System.Threading.CancellationTokenSource"] = Local,
-        ["System.Exception"] = "an exception is not sent as a value; send a FaultInfo, or ExitReason.Error",
+        ["System.Exception"] = "an exception cannot be sent as a value; send a FaultInfo, or ExitReason.Error",
         ["System.Threading.WaitHandle"] = Ours,
         ["System.IServiceProvider"] = Ours,
         ["Paxtor.ILocks"] = Ours,
@@ -261,19 +263,19 @@ internal static class UnsendableSymbols
     public static string? Reason(ITypeSymbol type)
     {
         if (type is IDynamicTypeSymbol || type.SpecialType == SpecialType.System_Object)
-            return "any object may stand there; declare what is sent";
+            return "it can hold any type; declare a specific type";
         if (
             type is IPointerTypeSymbol or IFunctionPointerTypeSymbol
             || type.IsRefLikeType
             || type.SpecialType is SpecialType.System_IntPtr or SpecialType.System_UIntPtr
         )
-            return "it is an address in memory; send the value";
+            return "it is a memory address; send the value";
         if (type is IArrayTypeSymbol { Rank: > 1 })
-            return "an array of several dimensions cannot be carried; use an array of arrays";
+            return "multidimensional arrays are not supported; use a jagged array";
         if (type.TypeKind == TypeKind.Delegate)
             return Code;
         if (type is INamedTypeSymbol named && KnownTypes.IsContract(named))
-            return "a proxy is not sent; send the Pid or ProcessRef, and get the proxy there";
+            return "a proxy cannot be sent; send the Pid or ProcessRef, and get the proxy on the receiving side";
         for (ITypeSymbol? t = type; t is not null; t = t.BaseType)
         {
             if (ByName.TryGetValue(TypeNames.Of(t.OriginalDefinition), out string reason))

@@ -15,78 +15,80 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor ByReference = Error(
         "PAX001",
-        "A parameter of a contract is passed by reference",
+        "Contract parameter is passed by reference",
         "The parameter '{0}' of {1} is passed by reference, which cannot cross nodes: pass a value",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor Result = Error(
         "PAX002",
-        "A method of a contract returns what cannot be awaited",
-        "{0} returns {1}: return Task, ValueTask, one of these with a result, IAsyncEnumerable<T>, or void for a method that is only sent",
+        "Contract method has an unsupported return type",
+        "{0} returns {1}: return Task, ValueTask, one of these with a result, IAsyncEnumerable<T>, or void for a "
+            + "one-way method",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor Member = Error(
         "PAX003",
-        "A contract has a member that is no method",
-        "{0} is {1}, and a contract has only methods: write a method instead",
+        "Contract has an unsupported member",
+        "{0} is {1}, but a contract can only have public or internal instance methods: declare such a method instead",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor GenericMethod = Error(
         "PAX004",
-        "A method of a contract is generic",
+        "Contract method is generic",
         "{0} is generic: make the contract generic, or write one method for each type",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor Inaccessible = Error(
         "PAX005",
-        "A contract cannot be seen by generated code",
-        "{0} is {1}: make it and the types around it public or internal",
+        "Contract is inaccessible to generated code",
+        "{0} is {1}: make it and its containing types public or internal",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor OneWayResult = Error(
         "PAX006",
-        "A one-way method has a result",
+        "One-way method returns a result",
         "{0} is marked with [OneWay] and has a result, which is never sent: remove the attribute or the result",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor Tokens = Error(
         "PAX007",
-        "A method of a contract takes several cancellation tokens",
-        "{0} takes several cancellation tokens: leave one",
+        "Contract method takes multiple cancellation tokens",
+        "{0} takes multiple cancellation tokens: keep only one",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor Payload = Warning(
         "PAX008",
-        "A type cannot be sent",
+        "Type cannot be sent between nodes",
         "{0} → {1}",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor Overloads = Info(
         "PAX009",
-        "Overloads have no names of their own",
-        "{0} is an overload: give each of them a name between nodes by [ContractMethod], otherwise its name changes with the parameters of the overloads",
+        "Overloads have no explicit wire names",
+        "{0} is an overload: give each overload a wire name with [ContractMethod], otherwise its wire name changes "
+            + "with the parameters of the overloads",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor SameMethodName = Error(
         "PAX010",
-        "Two methods of a contract have one name between nodes",
-        "{0} and {1} have one name between nodes, '{2}': give one of them another by [ContractMethod]",
+        "Two contract methods have the same wire name",
+        "{0} and {1} have the same wire name '{2}': rename one of them with [ContractMethod]",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor SameContractName = new(
         "PAX011",
-        "Two contracts have one name between nodes",
-        "{0} and {1} have one name between nodes, '{2}': give one of them another by [ProcessContract]",
+        "Two contracts have the same wire name",
+        "{0} and {1} have the same wire name '{2}': rename one of them with [ProcessContract]",
         Contracts,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
@@ -96,91 +98,94 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor NoContract = Error(
         "PAX012",
-        "A type is used as a contract and is none",
+        "Type is not a contract",
         "{0} is not a contract: {1}",
         Contracts
     );
 
     public static readonly DiagnosticDescriptor Blocking = Warning(
         "PAX020",
-        "A process blocks its thread",
+        "Actor blocks its thread",
         "{0} blocks a thread while {1} handles a message: await instead",
         Processes
     );
 
     public static readonly DiagnosticDescriptor LeavesProcess = Warning(
         "PAX021",
-        "An iterator of a process goes on outside of the process",
-        "ConfigureAwait(false) in the stream {0}: it would run beside other messages of the process; remove it",
+        "Async iterator resumes outside its actor",
+        "ConfigureAwait(false) in the stream {0} lets it run concurrently with the actor's other messages: remove it",
         Processes
     );
 
     public static readonly DiagnosticDescriptor Constructors = Warning(
         "PAX022",
-        "A process class has several public constructors",
-        "{0} has {1} public constructors: leave one, or mark one with [ActivatorUtilitiesConstructor]",
+        "Actor class has multiple public constructors",
+        "{0} has {1} public constructors: keep only one, or mark one with [ActivatorUtilitiesConstructor]",
         Processes
     );
 
     public static readonly DiagnosticDescriptor StartArgument = Warning(
         "PAX023",
-        "A start argument cannot be sent",
+        "Start argument cannot be sent between nodes",
         "The start argument '{0}' of {1} → {2}",
         Processes
     );
 
     public static readonly DiagnosticDescriptor BodyAndContract = Error(
         "PAX024",
-        "A process body implements a contract",
-        "{0} is an IProcessBody, which reads no messages, and implements the contract {1}: remove one of them",
+        "IProcessBody class implements a contract",
+        "{0} is an IProcessBody, which receives no messages, but implements the contract {1}: remove one of them",
         Processes
     );
 
     public static readonly DiagnosticDescriptor OwnProxy = Warning(
         "PAX025",
-        "A process calls itself",
-        "{0} gets a proxy of itself: a call through it waits behind the message that makes it, until its time-out; call the method",
+        "Actor calls itself through a proxy",
+        "{0} gets a proxy to itself: a call through it queues behind the current message until it times out; "
+            + "call the method directly",
         Processes
     );
 
     public static readonly DiagnosticDescriptor NeverReleased = Warning(
         "PAX030",
-        "A lock is never released",
-        "Nothing disposes of the handle that {0} returns, so the lock is never released: 'await using LockHandle held = …'",
+        "Lock is never released",
+        "The handle returned by {0} is never disposed, so the lock is never released: "
+            + "use 'await using LockHandle held = …'",
         Locks
     );
 
     public static readonly DiagnosticDescriptor UnusedToken = Info(
         "PAX031",
-        "A lock guards a write, and its token is not used",
-        "{0} does not get the fencing token of the lock, so a former owner can overwrite later data: use {1}, see docs/fences.md",
+        "Write under a lock does not use the fencing token",
+        "{0} does not receive the lock's fencing token, so a former owner can overwrite newer data: "
+            + "use {1}, see docs/fences.md",
         Locks
     );
 
     public static readonly DiagnosticDescriptor ChangeableState = Warning(
         "PAX040",
-        "A durable state can be changed in place",
-        "The state of {0} can be changed without a save, because {1}: use records and immutable collections",
+        "Durable state is mutable",
+        "The state of {0} can be modified without being saved, because {1}: use records and immutable collections",
         State
     );
 
     public static readonly DiagnosticDescriptor ForgottenSave = Warning(
         "PAX041",
-        "A save is not awaited",
-        "Nothing awaits {0}: await it, or return it, because it is not saved before it has completed",
+        "State save is not awaited",
+        "{0} is not awaited: await or return it, because the change is not durable until the call completes",
         State
     );
 
     public static readonly DiagnosticDescriptor NamelessState = Warning(
         "PAX042",
-        "A process with a durable state has no name",
-        "{0} has {1}, which must be found again when the class is renamed: give it a name, [Process(\"…\")]",
+        "Actor class with durable state has no stable name",
+        "{0} has {1}, which would be orphaned if the class were renamed: give it a stable name with [Process(\"…\")]",
         State
     );
 
     public static readonly DiagnosticDescriptor LostData = new(
         "PAX043",
-        "A state or message holds data that the serializer does not restore",
+        "State or message holds data that the serializer does not restore",
         "{0}, so {1}: {2}",
         State,
         DiagnosticSeverity.Warning,
@@ -191,7 +196,7 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor StateType = new(
         "PAX044",
-        "The type of a durable state cannot be stored",
+        "Durable state type cannot be stored",
         "The state of {0} → {1}",
         State,
         DiagnosticSeverity.Warning,

@@ -22,27 +22,27 @@ public sealed class ContractAnalyzerTests
             { "Task F<T>(T x);", "PAX004", "make the contract generic" },
             { "[OneWay] Task<int> F();", "PAX006", "has a result" },
             { "[OneWay] IAsyncEnumerable<int> F();", "PAX006", "has a result" },
-            { "Task F(CancellationToken a, CancellationToken b);", "PAX007", "leave one" },
+            { "Task F(CancellationToken a, CancellationToken b);", "PAX007", "keep only one" },
             { "Task F(Action x);", "PAX008", "IC.F parameter 'x' → Action: code cannot be sent" },
             { "Task F(Bad item);", "PAX008", "IC.F parameter 'item' → Bad.Callback: Action?: code cannot be sent" },
             { "Task F(List<Bad[]> items);", "PAX008", "Bad.Callback" },
-            { "Task<object> F();", "PAX008", "IC.F result → object: any object may stand there" },
-            { "Task F(System.IO.Stream x);", "PAX008", "a stream belongs to this machine" },
-            { "Task F(Type x);", "PAX008", "types of the program are not sent" },
-            { "Task F(nint x);", "PAX008", "an address in memory" },
-            { "Task F((int, CancellationToken) x);", "PAX008", "lives on this node only" },
+            { "Task<object> F();", "PAX008", "IC.F result → object: it can hold any type" },
+            { "Task F(System.IO.Stream x);", "PAX008", "a stream is local to this machine" },
+            { "Task F(Type x);", "PAX008", "reflection objects cannot be sent" },
+            { "Task F(nint x);", "PAX008", "a memory address" },
+            { "Task F((int, CancellationToken) x);", "PAX008", "is local to this node" },
             { "Task F(IOpen x);", "PAX008", "it is an interface" },
             { "Task F(Abstract x);", "PAX008", "it is abstract" },
-            { "Task F(Hidden x);", "PAX008", "no public constructor" },
+            { "Task F(Hidden x);", "PAX008", "no usable public constructor" },
             { "Task F(Lost x);", "PAX008", "Lost.Value: int: it would be written but not read back" },
-            { "Task F(int[,] x);", "PAX008", "several dimensions" },
+            { "Task F(int[,] x);", "PAX008", "multidimensional" },
             { "Task F(Exception x);", "PAX008", "FaultInfo" },
-            { "Task F(IC x);", "PAX008", "a proxy is not sent" },
+            { "Task F(IC x);", "PAX008", "a proxy cannot be sent" },
             { "Task F(int x); Task F(string x);", "PAX009", "is an overload" },
             {
                 "[ContractMethod(\"H\")] Task F(int x); [ContractMethod(\"H\")] Task G();",
                 "PAX010",
-                "IC.F and IC.G have one name between nodes, 'H'"
+                "IC.F and IC.G have the same wire name 'H'"
             },
         };
 
@@ -73,7 +73,7 @@ public sealed class ContractAnalyzerTests
             "[ProcessContract(\"a\")] public interface IA { } [ProcessContract(\"a\")] public interface IB { }"
         );
         Assert.Equal(
-            "PAX011: IA and IB have one name between nodes, 'a': give one of them another by [ProcessContract]",
+            "PAX011: IA and IB have the same wire name 'a': rename one of them with [ProcessContract]",
             $"{Assert.Single(found).Id}: {found[0].GetMessage()}"
         );
     }
@@ -86,7 +86,8 @@ public sealed class ContractAnalyzerTests
     )]
     [InlineData(
         "processes.Get<string>(pid)",
-        "System.String is not a contract: use an interface marked with [ProcessContract], which the process class implements"
+        "System.String is not a contract: use an interface marked with [ProcessContract], "
+            + "which the actor class implements"
     )]
     [InlineData("options.AddClient<Cart>(\"cart\")", "Cart is not a contract: use ICart")]
     [InlineData("names.Get<ICart>(1)", null)]

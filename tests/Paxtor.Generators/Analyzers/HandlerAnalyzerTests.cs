@@ -17,7 +17,7 @@ public sealed class HandlerAnalyzerTests
     [InlineData("Thread.Sleep(1);", "PAX020", "Sleep()")]
     [InlineData("new SemaphoreSlim(1).Wait();", "PAX020", "Wait()")]
     [InlineData("Action a = () => Thread.Sleep(1);", "PAX020", "Sleep()")]
-    [InlineData("IC c = context.Processes.Get<IC>(context.Self);", "PAX025", "P gets a proxy of itself")]
+    [InlineData("IC c = context.Processes.Get<IC>(context.Self);", "PAX025", "P gets a proxy to itself")]
     public async Task Handler_ThatBlocks_IsReported(string statement, string id, string message)
     {
         Diagnostic found = Assert.Single(
@@ -71,7 +71,7 @@ public sealed class HandlerAnalyzerTests
     [InlineData(
         "public class P : IC, IProcessBody { public Task F() => Task.CompletedTask; public IAsyncEnumerable<int> S() => null!; public Task RunAsync(CancellationToken t) => Task.CompletedTask; }",
         "PAX024",
-        "reads no messages"
+        "receives no messages"
     )]
     public async Task Class_ThatCannotBeAProcess_IsReported(string source, string id, string message)
     {

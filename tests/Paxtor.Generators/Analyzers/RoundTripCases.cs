@@ -11,7 +11,7 @@ internal static class RoundTripCases
         (
             "record S { ImmutableList<int> x = []; public int N => x.Count; S F() => this with { x = x.Add(1) }; }",
             "S.x holds data that the serializer does not restore, so saving the state of P fails: "
-                + "mark it with [JsonInclude], or mark it with [JsonIgnore] if it need not survive"
+                + "mark it with [JsonInclude], or mark it with [JsonIgnore] if it need not be preserved"
         ),
         ("record S(int A) { int x; S F(int i) => A > 0 ? this : this with { x = i }; }", "S.x holds"),
         ("class S { int x; void F(int i) => x = i; }", "S.x holds"),
@@ -27,7 +27,7 @@ internal static class RoundTripCases
         ("class S { List<int> x = []; public int[] X => [.. x]; void F(int i) => x.Add(i); }", "S.x holds"),
         ("class S { int x; public S() { } public S(int i) { x = i; } }", "S.x holds"),
         ("struct S { int x; public S(int i) { x = i; } }", "S.x holds"),
-        ("class S { int X { get; } public S() { } public S(int i) { X = i; } }", "give it init and mark it"),
+        ("class S { int X { get; } public S() { } public S(int i) { X = i; } }", "add an init accessor and mark it"),
         ("record S { internal int X { get; init; } } class U { S F(S s) => s with { X = 1 }; }", "S.X holds"),
         ("class S { public int X { private get; set; } } class U { S F() => new() { X = 1 }; }", "make its getter"),
         ("class S : B<int>; class B<T> { T? x; void F(T i) => x = i; }", "B.x holds"),
@@ -68,7 +68,7 @@ internal static class RoundTripCases
         ("record S(Action X);", "S.X: Action: code cannot be sent"),
         ("record S(Box<object> X); record Box<T>(T Value);", "Box<object>.Value: object"),
         ("abstract class S;", "it is abstract"),
-        ("class S(int y) { public int X => y; }", "the parameter 'y'"),
+        ("class S(int y) { public int X => y; }", "constructor parameter 'y'"),
         ("record S(Xunit.ITestOutputHelper X);", "it is an interface"),
         ("[StateFrom(typeof(B))] record S; [StateFrom(typeof(A))] record B; record A(object X);", "A.X: object"),
     ];
