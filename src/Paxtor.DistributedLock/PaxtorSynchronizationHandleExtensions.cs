@@ -20,7 +20,8 @@ public static class PaxtorSynchronizationHandleExtensions
         return handle is SynchronizationHandle paxtor
             ? paxtor.Held
             : throw new ArgumentException(
-                $"A {handle.GetType()} is no handle of Paxtor. Register Paxtor's locks with AddPaxtorDistributedLock, and acquire one lock at a time.",
+                $"{handle.GetType()} is not a Paxtor lock handle. "
+                    + "Register Paxtor's locks with AddPaxtorDistributedLock, and acquire one lock at a time.",
                 nameof(handle)
             );
     }

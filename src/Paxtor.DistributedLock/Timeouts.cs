@@ -18,7 +18,8 @@ internal static class Timeouts
             : throw new ArgumentOutOfRangeException(
                 nameof(timeout),
                 given,
-                $"Use a time-out from zero to {TimeSpan.FromMilliseconds(int.MaxValue)}, or Timeout.InfiniteTimeSpan."
+                $"The timeout must be between zero and {TimeSpan.FromMilliseconds(int.MaxValue)}, or "
+                    + "Timeout.InfiniteTimeSpan."
             );
     }
 

@@ -46,7 +46,7 @@ internal sealed class UpgradeableHandle(LockHandle held)
         LockHandle now = Held;
         return now.Mode == LockMode.Upgradeable || isNested
             ? now.UpgradeAsync(limit, cancellationToken)
-            : throw new InvalidOperationException($"The lock {now.Key} is a write lock already. Upgrade it only once.");
+            : throw new InvalidOperationException($"The lock {now.Key} is already a write lock. Upgrade it only once.");
     }
 
     private static bool IsUpgraded(Task ended)

@@ -39,7 +39,9 @@ internal static class EntityTokens
             EntityEntry entry = token.EntityEntry;
             if (scope is null)
                 throw new InvalidOperationException(
-                    $"{entry.Metadata.DisplayName()} has a fence, but is saved without a lock. Call SaveChangesAsync(held) with the handle of the lock that guards it, or UseFence(held) before."
+                    $"{entry.Metadata.DisplayName()} has a fence, but is being saved without a lock. Call "
+                        + "SaveChangesAsync(held) with the handle of the lock that guards it, or call UseFence(held) "
+                        + "first."
                 );
             if (entry.State != EntityState.Added)
                 ThrowIfStale(token, scope, entry.OriginalValues, null);
@@ -76,7 +78,9 @@ internal static class EntityTokens
                 byKey ??= ByKey(tracked);
                 root = byKey.GetValueOrDefault(KeyOf(root, guard.PrincipalKey, guard.Properties))
                     ?? throw new InvalidOperationException(
-                        $"{root.Metadata.DisplayName()} is guarded by the fence of its {guard.PrincipalEntityType.DisplayName()}, which this context has not read. Read both under the lock, for example with Include."
+                        $"{root.Metadata.DisplayName()} is guarded by the fence of its "
+                            + $"{guard.PrincipalEntityType.DisplayName()}, which this context has not loaded. "
+                            + "Load both under the lock, for example with Include."
                     );
             }
 
@@ -90,7 +94,8 @@ internal static class EntityTokens
     {
         if (row?.GetValue<long>(token.Metadata) is { } seen && seen > scope.Token)
             throw new StaleTokenException(
-                $"{token.EntityEntry.Metadata.DisplayName()} was written with the fencing token {seen}, so {scope.Token} is refused: another owner has got the lock since.",
+                $"{token.EntityEntry.Metadata.DisplayName()} was written with the fencing token {seen}, so the stale "
+                    + $"token {scope.Token} is rejected: another owner has since acquired the lock.",
                 scope.Token,
                 cause
             );

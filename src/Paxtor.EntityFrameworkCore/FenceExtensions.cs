@@ -127,7 +127,8 @@ public static class FenceExtensions
         ArgumentNullException.ThrowIfNull(held);
         if (held.Mode != LockMode.Exclusive)
             throw new ArgumentException(
-                $"The mode of the lock {held.Key} is {held.Mode}, so others may use the data too. Acquire it exclusively, or upgrade it.",
+                $"The lock {held.Key} is held in {held.Mode} mode, so other owners can access the data too. "
+                    + "Acquire it exclusively, or upgrade it.",
                 nameof(held)
             );
         return Use(context, held.Token, held);
@@ -160,15 +161,19 @@ public static class FenceExtensions
             ?.Interceptors;
         if (interceptors?.Contains(FenceInterceptor.Instance) != true)
             throw new InvalidOperationException(
-                $"{context.GetType().Name} does not check fences. Call UseFences() on its options, beside UseNpgsql() or the like."
+                $"{context.GetType().Name} does not check fences. "
+                    + "Call UseFences() on its options, next to the provider call such as UseNpgsql()."
             );
         if (!context.Model.GetEntityTypes().Any(static e => EntityTokens.FindToken(e) is not null))
             throw new InvalidOperationException(
-                $"No entity of {context.GetType().Name} has a fence, so the lock would guard nothing. Call HasFence() in OnModelCreating for those that the lock guards."
+                $"No entity of {context.GetType().Name} has a fence, so the lock would guard nothing. "
+                    + "Call HasFence() in OnModelCreating for the entities that the lock guards."
             );
         if (CanChangeUnseen(context, interceptors))
             throw new InvalidOperationException(
-                $"{context.GetType().Name} has its own service provider or ICommandBatchPreparer, so fences cannot see what changes late in a save. Call UseFences() after AddInterceptors(), and do not use CascadeTiming.OnSaveChanges."
+                $"{context.GetType().Name} has its own service provider or ICommandBatchPreparer, so fences cannot "
+                    + "detect changes made late in SaveChanges. "
+                    + "Call UseFences() after AddInterceptors(), and do not use CascadeTiming.OnSaveChanges."
             );
         return new FenceScope(context, token, held);
     }

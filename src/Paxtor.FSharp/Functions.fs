@@ -163,7 +163,7 @@ type internal PartWriter(used: ResizeArray<FieldInfo>) =
 
     let cannotSend (name: string) reason remedy cause =
         let name = name.Split('@')[0]
-        raise (JobCaptureException($"The function uses '{name}', which cannot be sent: {reason} {remedy}", cause))
+        raise (JobCaptureException($"The function captures '{name}', which cannot be sent: {reason} {remedy}", cause))
 
     member this.Write(name: string, declared: Type, value: obj) =
         if isNull value then
@@ -177,7 +177,7 @@ type internal PartWriter(used: ResizeArray<FieldInfo>) =
                 writer.Write 2uy
                 writer.Write index
         elif declared.IsGenericType && declared.GetGenericTypeDefinition() = typedefof<_ ref> then
-            cannotSend name "a change of it on a worker would be lost." "Return the value instead." null
+            cannotSend name "changes made to it on a worker would be lost." "Return the value instead." null
         else
             let bytes =
                 try
@@ -185,7 +185,7 @@ type internal PartWriter(used: ResizeArray<FieldInfo>) =
                     codec.Check()
                     codec.Write value
                 with e ->
-                    cannotSend name e.Message "Copy what the function needs of it into a value of its own." e
+                    cannotSend name e.Message "Copy the data that the function needs into a separate value." e
 
             writer.Write 3uy
             writer.Write bytes.Length
@@ -195,12 +195,12 @@ type internal PartWriter(used: ResizeArray<FieldInfo>) =
         let made = work.GetType()
 
         if made.Assembly.IsDynamic then
-            let remedy = "Put it into a project, or into a library that the script refers to."
-            raise (JobCaptureException $"A function of F# Interactive has no file that workers could load. {remedy}")
+            let remedy = "Move it to a project, or to a library that the script references."
+            raise (JobCaptureException $"Workers cannot load a function defined in F# Interactive. {remedy}")
 
         if depth >= maxDepth || not (RuntimeHelpers.TryEnsureSufficientExecutionStack()) then
             let remedy = "Loop over a list of values instead of composing a function for each."
-            raise (JobCaptureException $"The function holds functions more than {depth} levels deep. {remedy}")
+            raise (JobCaptureException $"The function nests functions more than {depth} levels deep. {remedy}")
 
         depth <- depth + 1
         written.Add work
@@ -234,7 +234,7 @@ type internal PartReader(bytes: byte[]) =
 
         if found.Module.ModuleVersionId <> Guid(reader.ReadBytes 16) then
             let name = found.Assembly.GetName().Name
-            raise (JobCodeException $"{name} was built again after the program had started: start the program again.")
+            raise (JobCodeException $"{name} was rebuilt after the program started. Restart the program.")
 
         let work = RuntimeHelpers.GetUninitializedObject found
         made.Add work

@@ -87,7 +87,7 @@ module Key =
             box (UnionKey(named.Name, case.Name, parts))
         | _ ->
             let remedy = "Declare a stable name for it: [<PaxtorKey(\"name\")>] on the type."
-            invalidArg "value" $"A value of the union {declaring} cannot be a key. {remedy}"
+            invalidArg "value" $"A value of the union {declaring} cannot be used as a key. {remedy}"
 
     /// <summary>
     /// Makes a key from a value. Strings, numbers, GUIDs, dates, bytes, tuples, lists and arrays make the same keys as

@@ -42,7 +42,7 @@ module Pool =
         with e ->
             let remedy =
                 if typeof<Task>.IsAssignableFrom typeof<'Value> then
-                    " For a function that returns a task there are Pool.runTask, Pool.mapTask and Pool.mapTaskWith."
+                    " For a function that returns a task, use Pool.runTask, Pool.mapTask or Pool.mapTaskWith."
                 else
                     ""
 

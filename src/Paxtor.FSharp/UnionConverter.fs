@@ -23,7 +23,7 @@ type internal UnionConverter<'Union>() =
 
     let expect expected actual =
         if expected <> actual then
-            raise (JsonException $"A case of {typeof<'Union>} was expected, and {actual} came instead of {expected}.")
+            raise (JsonException $"Invalid JSON for a case of {typeof<'Union>}: expected {expected}, found {actual}.")
 
     override _.HandleNull = true
 
@@ -48,7 +48,7 @@ type internal UnionConverter<'Union>() =
             let tag = find (reader.GetString())
 
             if types[tag].Length > 0 then
-                raise (JsonException $"{cases[tag].Name} of {typeof<'Union>} came without its fields.")
+                raise (JsonException $"{cases[tag].Name} of {typeof<'Union>} is missing its fields.")
 
             make[tag] [||] :?> 'Union
         else
@@ -73,7 +73,7 @@ type internal UnionConverter<'Union>() =
 
             if count < fields.Length then
                 let name = $"{cases[tag].Name} of {typeof<'Union>}"
-                raise (JsonException $"{name} has {fields.Length} fields, and {count} came.")
+                raise (JsonException $"{name} has {fields.Length} fields, but the JSON has {count}.")
 
             reader.Read() |> ignore
             expect JsonTokenType.EndObject reader.TokenType

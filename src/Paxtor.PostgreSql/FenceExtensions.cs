@@ -68,7 +68,7 @@ public static class FenceExtensions
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(token);
         if (transaction is not NpgsqlTransaction ours)
             throw new ArgumentException(
-                $"A {transaction.GetType()} is not a transaction of Npgsql.",
+                $"{transaction.GetType()} is not an Npgsql transaction.",
                 nameof(transaction)
             );
         if (await new FenceTable(table).RaiseAsync(ours, keys, token, cancellationToken).ConfigureAwait(false))
@@ -87,7 +87,7 @@ public static class FenceExtensions
             await Statements
                 .RunAsync(
                     connection,
-                    "DO $$ BEGIN RAISE EXCEPTION 'Paxtor refuses this transaction: its lock has another owner'; END $$"
+                    "DO $$ BEGIN RAISE EXCEPTION 'Paxtor rejected this transaction: its lock has another owner'; END $$"
                 )
                 .ConfigureAwait(false);
         }
@@ -134,7 +134,8 @@ public static class FenceExtensions
         ArgumentNullException.ThrowIfNull(held);
         if (held.Mode != LockMode.Exclusive)
             throw new ArgumentException(
-                $"The mode of the lock {held.Key} is {held.Mode}, so others may use the data too. Acquire it exclusively, or upgrade it.",
+                $"The lock {held.Key} is held in {held.Mode} mode, so other owners can access the data too. "
+                    + "Acquire it exclusively, or upgrade it.",
                 nameof(held)
             );
         held.ThrowIfLost();
@@ -142,7 +143,8 @@ public static class FenceExtensions
 
     private static StaleTokenException Stale(string key, long token) =>
         new(
-            $"PostgreSQL has seen a greater token of the lock {key} than {token}: another owner has got it since.",
+            $"PostgreSQL has seen a higher fencing token than {token} for the lock {key}: "
+                + "another owner has since acquired it.",
             token
         );
 }

@@ -37,7 +37,9 @@ internal sealed class GuardedCommand
         GuardedSql sql = new(command.CommandText);
         if (!sql.UsesToken)
             throw new ArgumentException(
-                "The statement does not use @token, so no old token would be refused. In a DO block, a string or a comment, it is not a parameter. Write it as: UPDATE … SET …, token = @token WHERE … AND token <= @token",
+                "The statement does not use @token, so a stale token would not be rejected. Inside a DO block, a "
+                    + "string or a comment, @token is not a parameter. Write the statement as: "
+                    + "UPDATE … SET …, token = @token WHERE … AND token <= @token",
                 nameof(command)
             );
         if (sql.ControlsTransaction)
@@ -60,7 +62,8 @@ internal sealed class GuardedCommand
             long position = stream.CanSeek
                 ? stream.Position
                 : throw new ArgumentException(
-                    $"The parameter {parameter.ParameterName} is a stream that cannot seek, but a guarded statement may run twice. Pass its bytes, or guard a transaction with GuardAsync.",
+                    $"The parameter {parameter.ParameterName} is a non-seekable stream, but a guarded statement may "
+                        + "run twice. Pass its bytes, or guard a transaction with GuardAsync.",
                     nameof(command)
                 );
             resetParameters += () => stream.Position = position;
@@ -86,7 +89,9 @@ internal sealed class GuardedCommand
 
     private static ArgumentException EndsTransaction(NpgsqlCommand command, Exception? cause) =>
         new(
-            $"A guarded statement must not begin or end a transaction, since a refused write could not be undone. Remove that, or guard a transaction with GuardAsync: {command.CommandText}",
+            "A guarded statement must not begin or end a transaction, because a rejected write could not be rolled "
+                + "back. Remove the transaction control, or guard a transaction with GuardAsync: "
+                + $"{command.CommandText}",
             nameof(command),
             cause
         );
@@ -200,7 +205,8 @@ internal sealed class GuardedCommand
                     string table =
                         reader.GetValue(0) as string
                         ?? throw new InvalidOperationException(
-                            "PostgreSQL has track_counts = off, so a refusal of this statement would go unnoticed. Turn it on, or guard a transaction with GuardAsync."
+                            "PostgreSQL has track_counts = off, so a rejection of this statement would go "
+                                + "undetected. Turn it on, or guard a transaction with GuardAsync."
                         );
                     counts[table] = reader.GetInt64(1);
                 }

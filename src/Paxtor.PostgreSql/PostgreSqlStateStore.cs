@@ -110,7 +110,8 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
 
         return row.Commit is "off" or "local"
             ? throw new StateStoreException(
-                $"PostgreSQL has synchronous_commit = {row.Commit} for this user, so it would report saves that a crash can undo. Run ALTER ROLE … SET synchronous_commit = on, and restart the node."
+                $"PostgreSQL has synchronous_commit = {row.Commit} for this user, so it would acknowledge saves that "
+                    + "can be lost in a crash. Run ALTER ROLE … SET synchronous_commit = on, and restart the node."
             )
             : $"PostgreSQL table {Convert.ToHexStringLower(row.Id)}";
     }
@@ -174,7 +175,10 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
                 }
                 catch (PostgresException e) when (IsRefusal(e))
                 {
-                    throw new StateStoreException($"PostgreSQL refuses it: {e.MessageText} ({e.SqlState}).", e);
+                    throw new StateStoreException(
+                        $"PostgreSQL rejected the request: {e.MessageText} ({e.SqlState}).",
+                        e
+                    );
                 }
 
                 replicas.ThrowIfCancelled();
@@ -198,8 +202,9 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
         {
             throw new StateStoreException(
                 timeout.IsCancellationRequested
-                    ? $"There was no connection to PostgreSQL within {ConnectTimeout.TotalSeconds} s: it does not answer, or all connections of the pool are in use (Maximum Pool Size)."
-                    : $"There is no connection to PostgreSQL: {e.Message}",
+                    ? $"Could not connect to PostgreSQL within {ConnectTimeout.TotalSeconds} s: "
+                        + "the server is not responding, or all pooled connections are in use (Maximum Pool Size)."
+                    : $"Could not connect to PostgreSQL: {e.Message}",
                 e
             );
         }

@@ -29,7 +29,8 @@ internal sealed class ReplicaWait : IDisposable
     {
         if (warning is not null)
             throw new NpgsqlException(
-                $"PostgreSQL has committed the write, but a failover can undo it: {warning}. Check its synchronous replicas."
+                $"PostgreSQL committed the write, but it can be lost in a failover: {warning}. "
+                    + "Check its synchronous replicas."
             );
     }
 

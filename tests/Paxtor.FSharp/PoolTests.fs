@@ -160,8 +160,8 @@ type PoolTests(fixture: PoolFixture) =
                     Assert.Contains(text, e.Message)
                 }
 
-            do! refused (fun () -> Pool.run pool (fun () -> file.Length)) "uses 'file'"
-            do! refused (fun () -> Pool.run pool (fun () -> counter.Value <- 1)) "uses 'counter'"
+            do! refused (fun () -> Pool.run pool (fun () -> file.Length)) "captures 'file'"
+            do! refused (fun () -> Pool.run pool (fun () -> counter.Value <- 1)) "captures 'counter'"
             do! refused (fun () -> Pool.run pool (fun () -> Task.FromResult 1)) "Pool.runTask"
             do! refused (fun () -> Pool.run pool (fun () -> new MemoryStream())) "The result of the function"
             let composed = List.replicate 100_000 ((+) 1) |> List.reduce (>>)

@@ -75,6 +75,6 @@ public sealed class PostgreSqlFaultTests(PostgreSqlServer server) : IClassFixtur
         StateStoreException error = await Assert.ThrowsAsync<StateStoreException>(async () =>
             await store.SaveAsync(Ada, 1, 1, new byte[] { 1 })
         );
-        Assert.Contains("There is no connection to PostgreSQL", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Could not connect to PostgreSQL:", error.Message, StringComparison.Ordinal);
     }
 }
