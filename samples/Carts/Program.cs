@@ -42,7 +42,7 @@ app.Use(
         {
             await Results
                 .Problem(
-                    $"It may have been done, or not: look first. {e.Message}",
+                    $"The outcome is unknown: check the cart before retrying. {e.Message}",
                     statusCode: StatusCodes.Status504GatewayTimeout
                 )
                 .ExecuteAsync(context);

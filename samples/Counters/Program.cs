@@ -23,7 +23,7 @@ PaxtorOptions options = new()
 };
 options.Processes.Add<Counter>();
 await using PaxtorNode node = await PaxtorNode.StartAsync(options);
-Console.WriteLine($"{node.Name} takes keys.");
+Console.WriteLine($"{node.Name} is ready. Type a key and press Enter.");
 
 while (await Console.In.ReadLineAsync() is { } key)
 {
@@ -53,7 +53,7 @@ async Task CountAsync(string key)
         }
         catch (Exception e) when (e is CallInterruptedException or CallFaultedException or TimeoutException)
         {
-            Console.WriteLine($"{key}: perhaps counted, perhaps not. {e.Message}");
+            Console.WriteLine($"{key}: outcome unknown, it may have been counted. {e.Message}");
             return;
         }
     }

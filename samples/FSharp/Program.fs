@@ -79,15 +79,15 @@ let main =
             match! Paxtor.attempt (fun () -> account.Handle command) with
             | Ok(Balance balance) -> printfn $"{command}: {balance}"
             | Ok(Refused reason) -> printfn $"{command}: refused, {reason}"
-            | Error(CallError.NotHandled e) -> printfn $"{command}: surely not done: {e.Message}"
-            | Error(CallError.Unknown e) -> printfn $"{command}: perhaps done: {e.Message}"
+            | Error(CallError.NotHandled e) -> printfn $"{command}: not handled: {e.Message}"
+            | Error(CallError.Unknown e) -> printfn $"{command}: outcome unknown: {e.Message}"
             | Error(CallError.Faulted fault) -> printfn $"{command}: {fault.Message}"
 
         // A worker process on this machine runs functions, with the values that they use.
         use! pool = WorkerPool.StartAsync(PoolOptions(Hosts = [| PoolHost "localhost" |]))
         let debt = 1000m
         let! months = [ 50m; 100m; 200m ] |> Pool.map pool (fun payment -> payments rates["Ada"] payment debt)
-        printfn $"{debt} is paid back after %A{months} months"
+        printfn $"{debt} is paid off after %A{months} months"
     }
 
 main.GetAwaiter().GetResult()

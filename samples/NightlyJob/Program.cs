@@ -20,6 +20,6 @@ internal sealed class NightlyJob(SingletonTenure tenure, ILogger<NightlyJob> log
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(200), stoppingToken);
-        log.LogInformation("The report of {Night:O} is sent, under token {Token}", tenure.Due, tenure.Token);
+        log.LogInformation("The report of {Night:O} was sent with fencing token {Token}", tenure.Due, tenure.Token);
     }
 }

@@ -20,7 +20,7 @@ PoolOptions options = new()
 };
 await using WorkerPool pool = await WorkerPool.StartAsync(options);
 foreach (PoolStartFailure failure in pool.Report.Failures)
-    Console.WriteLine($"{failure.Host} does not take part: {failure.Reason}");
+    Console.WriteLine($"{failure.Host} did not join the pool: {failure.Reason}");
 
 Picture picture = new(width, height);
 Tile[] tiles = [.. Tile.Of(width, height, size: Math.Max(width / 16, 16))];
@@ -36,4 +36,4 @@ Console.WriteLine();
 picture.Save("landscape.png");
 foreach ((string node, int count) in rendered.OrderBy(r => r.Key, StringComparer.Ordinal))
     Console.WriteLine($"{node} rendered {count} tiles");
-Console.WriteLine($"{tiles.Length} tiles by {rendered.Count} nodes: {Path.GetFullPath("landscape.png")}");
+Console.WriteLine($"{tiles.Length} tiles rendered on {rendered.Count} nodes: {Path.GetFullPath("landscape.png")}");

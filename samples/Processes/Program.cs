@@ -26,7 +26,7 @@ try
 }
 catch (CallFaultedException e) when (e.Is<InvalidOperationException>())
 {
-    Console.WriteLine($"refused: {e.Fault.Message}");
+    Console.WriteLine($"rejected: {e.Fault.Message}");
 }
 
 // One way, by the name it has on this node; then a stream of answers.
@@ -37,7 +37,7 @@ await foreach (string line in account.HistoryAsync())
 // Its end is told to whoever asked: links and monitors for processes, a task for other code.
 Task<ExitReason> end = processes.WaitForExitAsync(pid);
 processes.Exit(pid, ExitReason.Shutdown);
-Console.WriteLine($"{pid} has ended: {await end}");
+Console.WriteLine($"{pid} exited: {await end}");
 
 [ProcessContract("account.v1")]
 public interface IAccount

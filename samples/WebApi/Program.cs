@@ -32,7 +32,7 @@ app.MapPost(
             return Results.Conflict(taken);
         return store.TrySell(seat, buyer, held.Token, out Sale sale)
             ? Results.Ok(sale)
-            : Results.Problem($"Seat {seat} was lost on the way.", statusCode: 503);
+            : Results.Problem($"The lock on seat {seat} was lost before the sale completed.", statusCode: 503);
     }
 );
 

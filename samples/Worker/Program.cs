@@ -18,7 +18,7 @@ internal sealed class Invoicing(ILocks locks, ILogger<Invoicing> log) : Backgrou
         while (true)
         {
             await using LockHandle held = await locks.AcquireAsync("invoicing", cancellationToken: stoppingToken);
-            log.LogInformation("{Pid} sends invoices, with token {Token}", held.Pid, held.Token);
+            log.LogInformation("{Pid} is sending invoices with fencing token {Token}", held.Pid, held.Token);
             using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(
                 stoppingToken,
                 held.Lost
@@ -30,7 +30,7 @@ internal sealed class Invoicing(ILocks locks, ILogger<Invoicing> log) : Backgrou
             catch (OperationCanceledException)
                 when (held.Lost.IsCancellationRequested && !stoppingToken.IsCancellationRequested)
             {
-                log.LogWarning("The lock was lost; another may send invoices now. Queueing again");
+                log.LogWarning("The lock was lost; another instance may take over. Waiting to reacquire it");
             }
         }
     }
@@ -43,6 +43,6 @@ internal sealed class Invoicing(ILocks locks, ILogger<Invoicing> log) : Backgrou
     {
         using PeriodicTimer due = new(TimeSpan.FromSeconds(2));
         for (int invoice = 1; await due.WaitForNextTickAsync(cancellationToken); invoice++)
-            log.LogInformation("Invoice {Invoice} sent under token {Token}", invoice, token);
+            log.LogInformation("Invoice {Invoice} sent with fencing token {Token}", invoice, token);
     }
 }

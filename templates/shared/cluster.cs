@@ -20,7 +20,7 @@ using (Process build = Process.Start("dotnet", ["build", "App.1", "--output", "b
         return build.ExitCode;
 }
 
-Console.WriteLine("Ctrl+C stops all instances. To kill one, type its number and Enter.");
+Console.WriteLine("Ctrl+C stops all instances. To kill one, type its number and press Enter.");
 Process[] instances = [.. Enumerable.Range(0, instanceCount).Select(Start)];
 
 // Ctrl+C reaches the instances too. This program waits until they have stopped.

@@ -10,12 +10,12 @@ public sealed class WorkerTests
     {
         await using TestCluster cluster = new();
         await using WebApplicationFactory<Invoicing> worker1 = Workers.Start<Invoicing>(cluster, "worker1");
-        await worker1.LogsAsync("sends invoices");
+        await worker1.LogsAsync("is sending invoices");
         await using WebApplicationFactory<Invoicing> worker2 = Workers.Start<Invoicing>(cluster, "worker2");
 
         cluster.CutOff("worker1");
 
         await worker1.LogsAsync("The lock was lost");
-        await worker2.LogsAsync("sends invoices");
+        await worker2.LogsAsync("is sending invoices");
     }
 }

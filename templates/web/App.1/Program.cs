@@ -34,7 +34,7 @@ app.MapPost("/report", async (ILocks locks, CancellationToken cancellationToken)
 {
     await using LockHandle? held = await locks.TryAcquireAsync("report", cancellationToken: cancellationToken);
     if (held is null)
-        return Results.Problem("Another instance writes the report.", statusCode: 409);
+        return Results.Problem("Another instance is writing the report.", statusCode: 409);
 
     // Your work stands here. It stops when the lock is lost, and passes the token along with each write.
     using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, held.Lost);

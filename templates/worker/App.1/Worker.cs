@@ -12,7 +12,7 @@ public sealed class Worker(SingletonTenure tenure, ILogger<Worker> logger) : Bac
         {
             // Your work stands here. Pass the token along with each write, and let the database refuse a smaller one
             // than it has seen.
-            logger.LogInformation("Working, with token {Token}", tenure.Token);
+            logger.LogInformation("Working with fencing token {Token}", tenure.Token);
         } while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 }

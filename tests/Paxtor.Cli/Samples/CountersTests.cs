@@ -56,7 +56,7 @@ public sealed partial class CountersTests
                 await node.Input.WriteLineAsync(key);
                 await node.Input.FlushAsync();
                 string answer = await Sample.ReadAsync(node, line =>
-                    Told().IsMatch(line) || line.Contains("perhaps counted", StringComparison.Ordinal)
+                    Told().IsMatch(line) || line.Contains("outcome unknown", StringComparison.Ordinal)
                 );
                 return Told().Match(answer);
             },

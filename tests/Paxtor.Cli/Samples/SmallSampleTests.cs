@@ -10,7 +10,7 @@ public sealed class SmallSampleTests
 {
     [Theory]
     [InlineData("QuickStart", "Only this program owns \"nightly-report\", token ")]
-    [InlineData("Processes", "has 200", "refused: Ada has only 200.", "statement printed", "has ended: shutdown")]
+    [InlineData("Processes", "has 200", "rejected: Ada has only 200.", "statement printed", "exited: shutdown")]
     [InlineData(
         "FSharp",
         "owns (\"invoice\", 42) with token",
@@ -19,7 +19,7 @@ public sealed class SmallSampleTests
         "refused, Ada has only 70",
         "Close: 70",
         "Deposit 5M: 75",
-        "1000 is paid back after [|23; 11; 6|] months"
+        "1000 is paid off after [|23; 11; 6|] months"
     )]
     public async Task Sample_RunsToItsEnd_AndSaysWhatItShall(string name, params string[] said)
     {
@@ -37,7 +37,7 @@ public sealed class SmallSampleTests
         await using ChildProcess program = sample.Start("Pool", ["64"]);
         (int code, string output, string errors) = await program.EndAsync();
         Assert.True(code == 0, output + errors);
-        Assert.Contains("12 tiles by ", output, StringComparison.Ordinal);
+        Assert.Contains("12 tiles rendered on ", output, StringComparison.Ordinal);
         byte[] picture = await File.ReadAllBytesAsync(Path.Combine(sample.Folder, "landscape.png"));
         Assert.Equal("PNG", System.Text.Encoding.ASCII.GetString(picture, 1, 3));
     }
