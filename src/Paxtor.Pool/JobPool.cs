@@ -338,7 +338,7 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
         }
         catch (Exception e) when (e is ProcessException or TimeoutException)
         {
-            throw new PoolException($"The master {Master} of the pool {Name} does not answer: {e.Message}", e);
+            throw new PoolException($"The master {Master} of pool {Name} is not responding: {e.Message}", e);
         }
     }
 

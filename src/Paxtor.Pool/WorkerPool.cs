@@ -183,31 +183,31 @@ internal static class PoolOptionsValidator
             NodeName.IsValid(options.Name + "@host") && options.Name.Length <= MaxNameChars,
             "Name",
             options.Name,
-            $"1 to {MaxNameChars} ASCII letters, digits, '-', '_' and '.' are expected"
+            $"expected 1 to {MaxNameChars} ASCII letters, digits, '-', '_' or '.'"
         );
         Require(
             options.Host is null || NodeName.IsValid("x@" + options.Host),
             "Host",
             options.Host,
-            "a host name or an address is expected"
+            "expected a host name or an address"
         );
         Require(
             !string.IsNullOrWhiteSpace(options.RemoteShell),
             "RemoteShell",
             options.RemoteShell,
-            "a program is expected"
+            "expected the name or path of a program"
         );
         Require(
             options.ReportInterval >= TimeSpan.FromMilliseconds(10) && options.ReportInterval <= TimeSpan.FromHours(1),
             "ReportInterval",
             options.ReportInterval,
-            "10 ms to an hour are expected"
+            "it must be between 10 ms and 1 hour"
         );
         Require(
             options.MasterGrace >= TimeSpan.FromSeconds(1) && options.MasterGrace <= TimeSpan.FromHours(1),
             "MasterGrace",
             options.MasterGrace,
-            "1 s to an hour are expected"
+            "it must be between 1 s and 1 hour"
         );
         Require(
             !options.MasterFailover || options.MasterGrace >= TimeSpan.FromSeconds(10),
@@ -219,13 +219,13 @@ internal static class PoolOptionsValidator
             options.StartTimeout > TimeSpan.Zero && options.StartTimeout <= TimeSpan.FromDays(1),
             "StartTimeout",
             options.StartTimeout,
-            "more than zero and at most a day are expected"
+            "it must be greater than zero and at most 1 day"
         );
         Require(
             options.JobExitTimeout >= TimeSpan.Zero && options.JobExitTimeout <= TimeSpan.FromDays(1),
             "JobExitTimeout",
             options.JobExitTimeout,
-            "zero to a day are expected"
+            "it must be between zero and 1 day"
         );
         Require(
             options.Arguments.All(static a => a is not null && !a.Contains('\0', StringComparison.Ordinal)),
@@ -237,20 +237,21 @@ internal static class PoolOptionsValidator
             options.WorkingDirectory is null || options.WorkingDirectory.StartsWith('/'),
             "WorkingDirectory",
             options.WorkingDirectory,
-            "an absolute path is expected"
+            "expected an absolute path"
         );
         foreach ((string name, string value) in options.Environment)
             Require(
                 WorkerEnvironment.IsName(name) && value?.Contains('\0', StringComparison.Ordinal) == false,
                 $"Environment[\"{name}\"]",
                 "invalid",
-                "ASCII letters, digits and '_' are expected in the name, and no null character in the value"
+                "the name must consist of ASCII letters, digits and '_', and the value must not be null "
+                    + "or contain a null character"
             );
         Require(
             options.FilesDirectory is null || Directory.Exists(options.FilesDirectory),
             "FilesDirectory",
             options.FilesDirectory,
-            "a directory that exists is expected"
+            "expected an existing directory"
         );
         Require(options.FileBytesMax >= 0, "FileBytesMax", options.FileBytesMax, "it cannot be negative");
         Require(

@@ -63,7 +63,7 @@ internal sealed class ApplicationFiles
     public string PathOf(string hash) =>
         paths.TryGetValue(hash, out string? path)
             ? path
-            : throw new PoolException("The master's application has no file of this content.");
+            : throw new PoolException("The master's application has no file with this content hash.");
 
     /// <summary>
     /// The operating system and processor of this process, as a runtime identifier. Native files are chosen by it.

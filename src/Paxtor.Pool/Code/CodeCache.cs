@@ -134,7 +134,7 @@ internal sealed class CodeCache
     }
 
     private static JobCodeException Changed(CodeFile file) =>
-        new($"The master's file {file.Path} has changed since its program started: start the pool again.");
+        new($"The master's file {file.Path} has changed since the master started. Restart the pool.");
 
     private string Link(string app, CodeFile file, string kept)
     {

@@ -95,7 +95,7 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
         }
 
         if (runtime is null || platform is null || entry is null)
-            throw new WireFormatException("a manifest without the version of its runtime, its platform or its program");
+            throw new WireFormatException("a manifest is missing its runtime version, platform or program");
         return new CodeManifest
         {
             Runtime = runtime,
@@ -115,6 +115,6 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
             && Enum.IsDefined(file.Kind)
             && file.Path.Split('/')
                 .All(static p => p.Length > 0 && p is not ("." or "..") && p.IndexOfAny(['\\', ':', '\0']) < 0);
-        return isSound ? file : throw new WireFormatException("a file in a manifest is not sound");
+        return isSound ? file : throw new WireFormatException("a file entry in a manifest is invalid");
     }
 }

@@ -32,7 +32,9 @@ internal sealed class LocalCode(string node) : CodeSource
         ?? throw new JobCodeException(
             other is null
                 ? $"{node} has no assembly {name}, and does not accept code from the master. Add the assembly to its program, or start the node with AddPaxtorPoolMember(acceptCode: true)."
-                : $"{node} has another build of {name} (module {other.ManifestModule.ModuleVersionId:N} instead of {version:N}), and does not accept code from the master. Run the same build on both, or start the node with AddPaxtorPoolMember(acceptCode: true)."
+                : $"{node} has a different build of {name} (module {other.ManifestModule.ModuleVersionId:N} instead of "
+                    + $"{version:N}), and does not accept code from the master. Run the same build on both, or start "
+                    + "the node with AddPaxtorPoolMember(acceptCode: true)."
         );
 
     private static Assembly? Search(string name, Guid version, out Assembly? other)

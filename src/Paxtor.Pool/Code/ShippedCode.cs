@@ -24,7 +24,7 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
     public override Assembly? Entry => entry.Length == 0 ? null : Context.LoadFromAssemblyName(new AssemblyName(entry));
 
     private CodeContext Context =>
-        context ?? throw new InvalidOperationException("The code of the master was asked for before it had come.");
+        context ?? throw new InvalidOperationException("The master's code was requested before it had arrived.");
 
     public override async ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         return version == default || found.ManifestModule.ModuleVersionId == version
             ? found
             : throw new JobCodeException(
-                $"The master runs another build of {name} than the one in its directory: start the pool again."
+                $"The master runs a different build of {name} than the one in its directory. Restart the pool."
             );
     }
 
@@ -56,14 +56,16 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
     public static string? Misfit(CodeManifest manifest, Version runtime, string platform)
     {
         if (manifest.Runtime.Major != runtime.Major)
-            return $"The master runs on .NET {manifest.Runtime}, and this member on .NET {runtime}: both need the same major version.";
+            return $"The master runs on .NET {manifest.Runtime}, but this member runs on .NET {runtime}: both "
+                + "need the same major version.";
         if (manifest.Platform == platform)
             return null;
         CodeFile? assembly = manifest.Files.FirstOrDefault(f =>
             f.Kind == CodeFileKind.Assembly && f.Platform.Length > 0 && !Fits(f.Platform, platform)
         );
         if (assembly is not null)
-            return $"{assembly.Path} is for {assembly.Platform}, the master's platform ({manifest.Platform}), and this member runs on {platform}.";
+            return $"{assembly.Path} targets {assembly.Platform}, which matches the master's platform "
+                + $"({manifest.Platform}), but this member runs on {platform}.";
         CodeFile? native = manifest.Files.FirstOrDefault(f =>
             f.Kind == CodeFileKind.Native
             && Fits(f.Platform, manifest.Platform)
@@ -73,7 +75,8 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         );
         return native is null
             ? null
-            : $"The application's native file {native.Path} is for {native.Platform}, and there is none for {platform}, on which this member runs. Add it to the application for both platforms.";
+            : $"The application's native file {native.Path} targets {native.Platform}, and there is none for this "
+                + $"member's platform, {platform}. Add it to the application for both platforms.";
     }
 
     // linux-x64 accepts files for linux-x64, linux and unix.
@@ -113,12 +116,12 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
             }
             catch (CallFaultedException e)
             {
-                throw new JobCodeException($"The code of the master could not be fetched: {e.Fault.Message}", e);
+                throw new JobCodeException($"The master's code could not be fetched: {e.Fault.Message}", e);
             }
             catch (Exception e)
                 when (e is ProcessException or TimeoutException or IOException or UnauthorizedAccessException)
             {
-                throw new JobCodeException($"The code of the master could not be fetched: {e.Message}", e);
+                throw new JobCodeException($"The master's code could not be fetched: {e.Message}", e);
             }
         }
     }

@@ -29,7 +29,8 @@ internal sealed class FileRoot
         ArgumentNullException.ThrowIfNull(path);
         if (root is null)
             throw new UnauthorizedAccessException(
-                $"'{path}' was refused: the master shares no files with jobs. Set PoolOptions.FilesDirectory to the directory that they may use."
+                $"Access to '{path}' is denied: the master shares no files with jobs. Set PoolOptions.FilesDirectory "
+                    + "to the directory that they may use."
             );
         if (path.Contains('\0', StringComparison.Ordinal))
             throw new UnauthorizedAccessException("The path contains a null character.");

@@ -60,7 +60,8 @@ internal sealed class MasterFileWriterProcess(
     {
         if (file!.Length + bytes.Length > root.FileBytesMax)
             throw new IOException(
-                $"'{path}' would be larger than {root.FileBytesMax} bytes, the most that a job may write on the master (PoolOptions.FileBytesMax)."
+                $"'{path}' would exceed {root.FileBytesMax} bytes, the maximum size of a file that a job may write on "
+                    + "the master (PoolOptions.FileBytesMax)."
             );
         await file.WriteAsync(bytes).ConfigureAwait(false);
     }
@@ -82,7 +83,7 @@ internal sealed class MasterFileWriterProcess(
 
     public ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason)
     {
-        context.Exit(ExitReason.ShutdownWith("its job has ended"));
+        context.Exit(ExitReason.ShutdownWith("its job has finished"));
         return default;
     }
 

@@ -41,7 +41,7 @@ internal sealed class MasterFilesProcess(FileRoot root) : IMasterFiles
             || pattern.Contains(Path.DirectorySeparatorChar, StringComparison.Ordinal)
         )
             throw new ArgumentException(
-                $"'{pattern}' is not a pattern for file names: it contains a directory separator.",
+                $"'{pattern}' is not a valid file name pattern: it contains a directory separator.",
                 nameof(pattern)
             );
         foreach (string file in Directory.EnumerateFiles(full, pattern))

@@ -40,7 +40,7 @@ public sealed class PoolFileWriter : Stream
     public override long Position
     {
         get => length;
-        set => throw new NotSupportedException("A file of the master is written from its beginning to its end.");
+        set => throw new NotSupportedException("A file on the master can only be written sequentially.");
     }
 
     /// <summary>Moves the complete file to its name.</summary>
@@ -114,26 +114,26 @@ public sealed class PoolFileWriter : Stream
     /// <param name="count">Not used.</param>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("The file is being written.");
+        throw new NotSupportedException("The file was opened for writing.");
 
     /// <summary>Not supported.</summary>
     /// <param name="offset">Not used.</param>
     /// <param name="origin">Not used.</param>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override long Seek(long offset, SeekOrigin origin) =>
-        throw new NotSupportedException("A file of the master is written from its beginning to its end.");
+        throw new NotSupportedException("A file on the master can only be written sequentially.");
 
     /// <summary>Not supported.</summary>
     /// <param name="value">Not used.</param>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override void SetLength(long value) =>
-        throw new NotSupportedException("A file of the master is written from its beginning to its end.");
+        throw new NotSupportedException("A file on the master can only be written sequentially.");
 
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)
     {
         if (!disposed && !complete)
-            processes.Exit(pid, ExitReason.ShutdownWith("the file was given up"));
+            processes.Exit(pid, ExitReason.ShutdownWith("the file was abandoned"));
         disposed = true;
         base.Dispose(disposing);
     }

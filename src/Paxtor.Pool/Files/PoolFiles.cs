@@ -40,7 +40,7 @@ public sealed class PoolFiles
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>
     public async Task<long> GetLengthAsync(string path, CancellationToken cancellationToken = default) =>
         await LengthAsync(path, cancellationToken).ConfigureAwait(false)
-        ?? throw new FileNotFoundException($"The master has no file '{path}'.", path);
+        ?? throw new FileNotFoundException($"The file '{path}' does not exist on the master.", path);
 
     /// <summary>
     /// Opens a file for reading. Some megabytes are read ahead. A change of the position begins a new request.

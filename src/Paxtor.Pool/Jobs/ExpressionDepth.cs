@@ -39,9 +39,8 @@ internal sealed class ExpressionDepth : ExpressionVisitor
     {
         if (++depth > Max || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
             throw new JobCaptureException(
-                $"The lambda of a job is nested {depth} levels deep or more. "
-                    + $"The limit is {Max} levels, or fewer on a small stack. "
-                    + "Compute the arguments first, and pass them as variables."
+                $"The job's lambda is nested at least {depth} levels deep. The limit is {Max} levels, or fewer on a "
+                    + "small stack. Compute the arguments first, and pass them as variables."
             );
     }
 }

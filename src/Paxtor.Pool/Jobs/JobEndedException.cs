@@ -7,7 +7,7 @@ namespace Paxtor;
 /// <param name="pid">The job's process.</param>
 /// <param name="job">The method.</param>
 public sealed class JobEndedException(ExitReason reason, Pid pid, string job)
-    : PoolException($"The job {job} ended without a result, because its exit was requested ({reason}).")
+    : PoolException($"The job {job} stopped without a result, because it was asked to exit ({reason}).")
 {
     /// <summary>The reason of the exit.</summary>
     public ExitReason Reason { get; } = reason;

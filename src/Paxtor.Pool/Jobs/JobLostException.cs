@@ -10,7 +10,8 @@ namespace Paxtor;
 /// <param name="why">The reason of the loss, as far as it is known.</param>
 public sealed class JobLostException(string node, Pid? pid, string job, string why)
     : PoolException(
-        $"{node} was lost while it may have been running the job {job} ({why}): how far the job came is unknown. With {nameof(JobOptions)}.{nameof(JobOptions.RunAgainWhenLost)}, such a job runs again."
+        $"{node} was lost while it may have been running the job {job} ({why}), so the job's progress is unknown. Set "
+            + $"{nameof(JobOptions)}.{nameof(JobOptions.RunAgainWhenLost)} to retry such jobs."
     )
 {
     /// <summary>The job's number on the node that asked for it.</summary>
@@ -34,11 +35,11 @@ public sealed class JobLostException(string node, Pid? pid, string job, string w
         get
         {
             string text = WasAlone
-                ? $"The job {job} seems to have ended its worker {Node}, where no other job ran: {why}."
+                ? $"The job {job} appears to have crashed its worker {Node}, where no other job was running: {why}."
                 : base.Message;
             return LastLines.Count == 0
                 ? text
-                : $"{text} The worker's last lines:{Environment.NewLine}{string.Join(Environment.NewLine, LastLines)}";
+                : $"{text} The worker's last output:{Environment.NewLine}{string.Join(Environment.NewLine, LastLines)}";
         }
     }
 

@@ -125,7 +125,7 @@ internal sealed class JobMethod
         }
 
         if (Result.Type is { } result)
-            Check(serializer, result, $"The result of {Name} could not be sent back: ", "");
+            Check(serializer, result, $"The result of {Name} cannot be sent back: ", "");
         passed = new Passed(serializer, services);
     }
 
@@ -203,7 +203,7 @@ internal sealed class JobMethod
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public object? ReadReceiver(ReceivedValue value, IPayloadSerializer serializer) =>
         receiverCodec is null
-            ? throw new WireFormatException("a job has an object for a method that is not called on one")
+            ? throw new WireFormatException("a job has a target object, but its method takes none")
             : value.Read(receiverCodec, serializer, ReadOnlyTypes.Contains(ReceiverType!));
 
     /// <summary>Reads an argument that was fetched.</summary>
@@ -212,7 +212,7 @@ internal sealed class JobMethod
     {
         int i = value.Field - 1;
         if ((uint)i >= (uint)arguments.Length || arguments[i] is not { } codec)
-            throw new WireFormatException("a job has an argument for which its method has no parameter");
+            throw new WireFormatException("a job has an argument that matches no parameter of its method");
         readOnly ??= [.. Parameters.Select(ReadOnlyTypes.Contains)];
         values[i] = value.Read(codec, serializer, readOnly[i]);
     }
@@ -250,7 +250,7 @@ internal sealed class JobMethod
         }
         catch (OutOfMemoryException)
         {
-            throw ValueMemory.Exhausted($"The job {Name} ran, and its result of {bytes.Length} bytes");
+            throw ValueMemory.Exhausted($"The job {Name} ran, but its result of {bytes.Length} bytes");
         }
     }
 
@@ -298,7 +298,10 @@ internal sealed class JobMethod
         }
         catch (Exception e)
         {
-            throw new JobCaptureException($"The job {Name} was not sent: {what} could not be written: {e.Message}", e);
+            throw new JobCaptureException(
+                $"The job {Name} was not sent: {what} could not be serialized: {e.Message}",
+                e
+            );
         }
     }
 

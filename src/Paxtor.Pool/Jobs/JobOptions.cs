@@ -76,7 +76,7 @@ public record JobOptions
         ArgumentOutOfRangeException.ThrowIfNegative(MemoryBytes);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxAttempts, 1);
         if (Labels.Any(static l => string.IsNullOrEmpty(l) || l.Contains(',', StringComparison.Ordinal)))
-            throw new ArgumentOutOfRangeException(nameof(Labels), "A label is one word without a comma.");
+            throw new ArgumentOutOfRangeException(nameof(Labels), "A label must be a single word without commas.");
         ArgumentOutOfRangeException.ThrowIfLessThan(RetryDelay, TimeSpan.Zero);
         if (Timeout is { } limit)
             ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(limit, TimeSpan.Zero, nameof(Timeout));

@@ -147,9 +147,9 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
         }
 
         if (string.IsNullOrEmpty(origin) || string.IsNullOrEmpty(outputNode))
-            throw new WireFormatException("a job does not say where it comes from");
+            throw new WireFormatException("a job is missing its origin");
         if (processors < 1 || memory < 0)
-            throw new WireFormatException("a job needs less than nothing");
+            throw new WireFormatException("a job has a negative resource requirement");
         return new JobRequest
         {
             Origin = origin,

@@ -7,7 +7,8 @@ namespace Paxtor;
 /// <param name="done">What was done to end the job, as a sentence.</param>
 public sealed class JobTimeoutException(TimeSpan timeout, Pid pid, string job, string done)
     : PoolException(
-        $"The job {job} did not end within {timeout.TotalSeconds} s ({nameof(JobOptions)}.{nameof(JobOptions.Timeout)}). {done}"
+        $"The job {job} did not complete within {timeout.TotalSeconds} s "
+            + $"({nameof(JobOptions)}.{nameof(JobOptions.Timeout)}). {done}"
     )
 {
     /// <summary>The time-out.</summary>

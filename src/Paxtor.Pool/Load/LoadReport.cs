@@ -142,6 +142,6 @@ internal sealed record LoadReport(
             && double.IsFinite(heldSeconds);
         return isSound
             ? new LoadReport(id, number, ready, running, cores, arrived, rate, held, heldSeconds)
-            : throw new WireFormatException("a report of load is not sound");
+            : throw new WireFormatException("a load report is invalid");
     }
 }

@@ -88,7 +88,7 @@ internal sealed partial class LoadService : IAsyncDisposable
     public string Choose() =>
         Balancer.Choose()
         ?? throw new PoolException(
-            $"No member of the pool {pool.PoolName} takes jobs: it has no worker, and its master takes none."
+            $"No member of pool {pool.PoolName} accepts jobs: it has no workers, and its master does not accept jobs."
         );
 
     /// <summary>Returns all members with their known loads, in the order of joining.</summary>
@@ -252,7 +252,7 @@ internal sealed partial class LoadService : IAsyncDisposable
     [LoggerMessage(
         EventId = 570,
         Level = LogLevel.Debug,
-        Message = "Loads could not be sent to {Node}; newer ones follow."
+        Message = "Load reports could not be sent to {Node}; newer ones will follow."
     )]
     private static partial void LogNotTold(ILogger log, Exception error, string node);
 }

@@ -23,37 +23,37 @@ internal static class PoolMetrics
             "paxtor.pool.members",
             static () => Measure(static (_, p) => p.Members.Count),
             "{node}",
-            "Members of the pool, as this member knows them."
+            "Pool members known to this member."
         );
         Meter.CreateObservableCounter(
             "paxtor.pool.workers.lost",
             static () => Measure(static (_, p) => p.Control?.LostCount ?? 0),
             "{node}",
-            "Workers that were lost, and that this master started again."
+            "Workers that were lost and restarted by this master."
         );
         Meter.CreateObservableUpDownCounter(
             "paxtor.pool.jobs.ready",
             static () => Measure(static (l, _) => l.Queue.Ready),
             "{job}",
-            "The run queue of this member: work of jobs that is ready to run and not running."
+            "Run queue length of this member: job work items that are ready but not running."
         );
         Meter.CreateObservableUpDownCounter(
             "paxtor.pool.jobs.running",
             static () => Measure(static (l, _) => l.Queue.Running),
             "{job}",
-            "Work of jobs that is running on this member."
+            "Job work items running on this member."
         );
         Meter.CreateObservableCounter(
             "paxtor.pool.jobs.placed",
             static () => Measure(static (l, _) => l.Balancer.Placed),
             "{job}",
-            "Jobs for which this member has chosen a node."
+            "Jobs that this member has placed on a node."
         );
         Meter.CreateObservableCounter(
             "paxtor.pool.jobs.arrived",
             static () => Measure(static (l, _) => l.Queue.ArrivedCount),
             "{job}",
-            "Jobs that have come to this member."
+            "Jobs received by this member."
         );
     }
 

@@ -53,7 +53,8 @@ internal class AttachedMember([StartArgument] string settings, ProcessContext co
                 == node.MasterLost
             )
                 throw new PoolException(
-                    $"{context.Self.Node} cannot be a member of the pool {given.Credentials.Pool}: {await node.MasterLost.ConfigureAwait(false)}"
+                    $"{context.Self.Node} cannot join pool {given.Credentials.Pool}: "
+                        + $"{await node.MasterLost.ConfigureAwait(false)}"
                 );
             await node.BecomeMemberAsync(cancellationToken).ConfigureAwait(false);
             // Another member in this process may show the same pool.

@@ -113,7 +113,7 @@ internal sealed partial class LostWorkers(
     [LoggerMessage(
         EventId = 523,
         Level = LogLevel.Warning,
-        Message = "The worker {Node} on {Host} was lost, and is started again in {Seconds} s: {Reason}"
+        Message = "The worker {Node} on {Host} was lost and will be restarted in {Seconds} s: {Reason}"
     )]
     private static partial void LogLost(ILogger log, string node, string host, double seconds, string reason);
 

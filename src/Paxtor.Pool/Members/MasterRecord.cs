@@ -105,7 +105,7 @@ internal sealed record MasterRecord
                         or ArgumentException
             )
         {
-            throw new PoolException($"The record of the pool's master cannot be read: {e.Message}", e);
+            throw new PoolException($"The pool's master record cannot be read: {e.Message}", e);
         }
     }
 

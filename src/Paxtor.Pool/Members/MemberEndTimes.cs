@@ -145,7 +145,8 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
             if (goingOn.Contains(node))
                 return Task.FromException(
                     new PoolException(
-                        $"{node} was attached, and goes on without the pool: it is not known when its jobs end."
+                        $"{node} was an attached node and keeps running without the pool, so it is "
+                            + "unknown when its jobs finish."
                     )
                 );
             return Task.WhenAll(
@@ -168,7 +169,7 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
                 known.Ended.SetException(
                     new ObjectDisposedException(
                         nameof(PoolNode),
-                        "The pool's node was stopped before it was known that the other had ended."
+                        "The pool's node was stopped before the other member's exit was confirmed."
                     )
                 );
             }

@@ -177,7 +177,7 @@ internal static class MemberListFormat
                 )
                 || (parts.Length == 5 && !IsWorkerId(parts[4]))
             )
-                throw new FormatException($"'{lines[i]}' names no member of a pool.");
+                throw new FormatException($"'{lines[i]}' is not a valid pool member entry.");
             members[i] = new PoolMemberInfo(
                 parts[2],
                 (PoolRole)role,

@@ -22,12 +22,13 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
     {
         if (version != PoolNode.Version)
             throw new PoolException(
-                $"The node {node} runs version {version} of Paxtor, and the master of the pool {pool.PoolName} runs {PoolNode.Version}. All nodes of a pool must run the same version."
+                $"The node {node} runs Paxtor {version}, but the master of pool {pool.PoolName} runs "
+                    + $"{PoolNode.Version}. All nodes of a pool must run the same version."
             );
         if (role == PoolRole.Master)
             throw new PoolException($"The node {node} cannot be a second master.");
         if (workerId.Length > 0 && !MemberListFormat.IsWorkerId(workerId))
-            throw new PoolException($"The node {node} has sent no valid id of a worker.");
+            throw new PoolException($"The node {node} did not send a valid worker id.");
 
         // At its awaits, a stream takes turns with the other messages of its process. So it must go on in the context
         // of the process.
@@ -78,6 +79,6 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
     {
         if (pool.Control is { } control)
             return control.Admit(member);
-        return pool.Roster.Add(member) ? null : $"The pool {pool.PoolName} has a member called {member.Node} already.";
+        return pool.Roster.Add(member) ? null : $"The pool {pool.PoolName} already has a member named {member.Node}.";
     }
 }

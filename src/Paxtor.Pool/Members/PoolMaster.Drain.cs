@@ -34,7 +34,7 @@ internal sealed partial class PoolMaster
             PoolMemberInfo? found = Find(node);
             if (found is { IsDraining: true } || (asked != 0 && found?.Incarnation != asked))
                 return;
-            member = found ?? throw new PoolException($"The pool {options.Name} has no member called {node} now.");
+            member = found ?? throw new PoolException($"The pool {options.Name} currently has no member named {node}.");
             if (ReasonToKeep(member) is { } reason)
                 throw new PoolException($"{node} cannot be drained: {reason}");
             drained.Add((node, member.Incarnation));
@@ -48,7 +48,7 @@ internal sealed partial class PoolMaster
     private string? ReasonToKeep(PoolMemberInfo member)
     {
         if (member.Node == Node.Name)
-            return "it is the master, and the pool ends with it. Stop the pool instead.";
+            return "it is the master, and the pool cannot run without it. Stop the pool instead.";
         if (member.Role == PoolRole.Standby)
             return "it is a standby, and has no jobs.";
         // Members that run marked jobs only are no replacement for a worker.
@@ -108,7 +108,8 @@ internal sealed partial class PoolMaster
     [LoggerMessage(
         EventId = 526,
         Level = LogLevel.Information,
-        Message = "{Node} is being drained: it gets no new jobs, and leaves the pool when it has finished its own."
+        Message = "{Node} is being drained: it receives no new jobs, and will leave the pool "
+            + "when its jobs have finished."
     )]
     private static partial void LogDrains(ILogger log, string node);
 }

@@ -179,7 +179,7 @@ internal sealed partial class PoolMaster
     /// </summary>
     private async Task PublishAsync(MasterSeat taken)
     {
-        string reason = "another member has taken its place.";
+        string reason = "another member has taken over.";
         try
         {
             while (true)
@@ -335,21 +335,22 @@ internal sealed partial class PoolMaster
     [LoggerMessage(
         EventId = 530,
         Level = LogLevel.Warning,
-        Message = "The master of the pool {Pool} is lost, and {Node} takes its place."
+        Message = "The master of pool {Pool} was lost; {Node} is taking over."
     )]
     private static partial void LogTakesOver(ILogger log, string node, string pool);
 
     [LoggerMessage(
         EventId = 531,
         Level = LogLevel.Warning,
-        Message = "{Node} is not the master of the pool {Pool} any more: {Reason} The workers go on with the next master."
+        Message = "{Node} is no longer the master of pool {Pool}: {Reason} The workers continue with the next master."
     )]
     private static partial void LogAbdicates(ILogger log, string node, string pool, string reason);
 
     [LoggerMessage(
         EventId = 532,
         Level = LogLevel.Information,
-        Message = "The pool {Pool} stops: its first master is lost, no job runs, and no node is attached."
+        Message = "The pool {Pool} is stopping: its original master is lost, no job is running, "
+            + "and no node is attached."
     )]
     private static partial void LogIdle(ILogger log, string pool);
 }

@@ -219,7 +219,7 @@ internal sealed partial class PoolMaster
                 return $"The master does not expect {member.Node}: its start was abandoned.";
             return Node.Roster.Add(member)
                 ? null
-                : $"The pool {options.Name} has a member called {member.Node} already.";
+                : $"The pool {options.Name} already has a member named {member.Node}.";
         }
     }
 
@@ -310,7 +310,7 @@ internal sealed partial class PoolMaster
                     location.Node,
                     stopping.IsCancellationRequested
                         ? "The pool is stopping."
-                        : "A node with its name is being attached.",
+                        : "A node with the same name is being attached.",
                     null,
                     []
                 )
@@ -485,7 +485,7 @@ internal sealed partial class PoolMaster
                     : $"{node} cannot be attached: the pool {options.Name} was started without a node of the application's cluster (PoolOptions.Node)."
             );
         if (!Pid.IsNodeName(node))
-            throw new PoolException($"'{node}' is not the name of a node, name@host.");
+            throw new PoolException($"'{node}' is not a valid node name: expected name@host.");
         // If two callers attach one node at once, the second one gets this error.
         if (Expect(node) is not { } incarnation)
             throw new PoolException(
@@ -562,7 +562,7 @@ internal sealed partial class PoolMaster
         {
             return new WorkerStart(
                 0,
-                new PoolStartFailure(location.Host, location.Node, $"It runs there already. {e.Message}", null, [])
+                new PoolStartFailure(location.Host, location.Node, $"It is already running. {e.Message}", null, [])
             );
         }
     }
@@ -649,7 +649,7 @@ internal sealed partial class PoolMaster
         }
     }
 
-    [LoggerMessage(EventId = 520, Level = LogLevel.Information, Message = "The worker {Node} runs on {Host}.")]
+    [LoggerMessage(EventId = 520, Level = LogLevel.Information, Message = "The worker {Node} is running on {Host}.")]
     private static partial void LogStarted(ILogger log, string node, string host);
 
     [LoggerMessage(
@@ -659,17 +659,14 @@ internal sealed partial class PoolMaster
     )]
     private static partial void LogFailed(ILogger log, string node, string host, string reason);
 
-    [LoggerMessage(
-        EventId = 525,
-        Level = LogLevel.Debug,
-        Message = "The end of the worker {Node} cannot be watched: {Reason}"
-    )]
+    [LoggerMessage(EventId = 525, Level = LogLevel.Debug, Message = "Cannot watch worker {Node} for exit: {Reason}")]
     private static partial void LogUnwatched(ILogger log, string node, string reason);
 
     [LoggerMessage(
         EventId = 522,
         Level = LogLevel.Warning,
-        Message = "Not all workers of the pool {Pool} have ended within {Limit}; those here are killed, others end when their lifeline is closed."
+        Message = "Not all workers of pool {Pool} exited within {Limit}. Local workers are being killed; the others "
+            + "exit when their lifeline is closed."
     )]
     private static partial void LogSlow(ILogger log, string pool, TimeSpan limit);
 }

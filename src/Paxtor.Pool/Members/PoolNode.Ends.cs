@@ -144,7 +144,7 @@ internal sealed partial class PoolNode
     [LoggerMessage(
         EventId = 501,
         Level = LogLevel.Debug,
-        Message = "The master did not report the end of {Node}: {Reason}"
+        Message = "The master did not report the exit of {Node}: {Reason}"
     )]
     private static partial void LogNoEnd(ILogger log, string node, string reason);
 }

@@ -84,7 +84,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
     public string Master => Volatile.Read(ref followed);
 
     /// <summary>Says why a member that is drained refuses a job.</summary>
-    public static string RefusalOfDrained(string node) => $"{node} takes no new jobs, because it is being drained.";
+    public static string RefusalOfDrained(string node) => $"{node} accepts no new jobs, because it is being drained.";
 
     /// <summary>Whether this node is the master.</summary>
     public bool IsMaster => string.Equals(Master, Node.Name, StringComparison.Ordinal);
@@ -280,7 +280,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
         options.StopTimeout = StopTimeout;
         options.Processes.Add<MembersProcess>().Add<MasterProcess>();
         declare(options.Processes);
-        options.OnFatal = error => masterLost.TrySetResult($"The node of the pool cannot go on: {error.Message}");
+        options.OnFatal = error => masterLost.TrySetResult($"The pool's node has failed: {error.Message}");
         Node = new PaxtorNode(NodeSettings.Read(options), Loggers, Services);
         await Node.StartAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -311,7 +311,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
             long began = Time.GetTimestamp();
             while (!await TryFollowAsync(joined, began).ConfigureAwait(false))
                 await Task.Delay(JoinAgain, Time, leaving.Token).ConfigureAwait(false);
-            end = $"The master {Master} of the pool {PoolName} has ended it.";
+            end = $"The master {Master} has removed this node from the pool {PoolName}.";
         }
         catch (OperationCanceledException) when (leaving.IsCancellationRequested)
         {
@@ -539,7 +539,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
     [LoggerMessage(
         EventId = 500,
         Level = LogLevel.Information,
-        Message = "{Node} is no member of the pool any more: {Reason}"
+        Message = "{Node} is no longer a member of the pool: {Reason}"
     )]
     private static partial void LogLeft(ILogger log, string node, string reason);
 }

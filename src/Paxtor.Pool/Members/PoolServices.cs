@@ -25,7 +25,7 @@ internal sealed class PoolServices : IKeyedServiceProvider, IServiceScopeFactory
         where T : class
     {
         if (!services.TryAdd(typeof(T), service))
-            throw new InvalidOperationException($"{typeof(T).Name} is there already.");
+            throw new InvalidOperationException($"{typeof(T).Name} is already registered.");
     }
 
     public object? GetService(Type serviceType) => services.GetValueOrDefault(serviceType);
@@ -33,7 +33,7 @@ internal sealed class PoolServices : IKeyedServiceProvider, IServiceScopeFactory
     public object? GetKeyedService(Type serviceType, object? serviceKey) => null;
 
     public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
-        throw new InvalidOperationException($"There is no {serviceType.Name} with a key.");
+        throw new InvalidOperationException($"No keyed service of type {serviceType.Name} is registered.");
 
     public IServiceScope CreateScope() => this;
 

@@ -81,7 +81,7 @@ internal sealed partial class Standby : IDisposable
         {
             if (!node.MasterLost.IsCompleted)
                 LogFailed(log, e, node.Name);
-            end = $"The standby cannot go on: {e.Message}";
+            end = $"The standby has failed: {e.Message}";
         }
 
         node.LoseMaster(end);
@@ -109,6 +109,6 @@ internal sealed partial class Standby : IDisposable
         }
     }
 
-    [LoggerMessage(EventId = 533, Level = LogLevel.Error, Message = "The standby {Node} cannot go on.")]
+    [LoggerMessage(EventId = 533, Level = LogLevel.Error, Message = "The standby {Node} has failed.")]
     private static partial void LogFailed(ILogger log, Exception error, string node);
 }

@@ -43,7 +43,8 @@ internal sealed class Standbys(
         catch (TimeoutException)
         {
             string reason =
-                $"The standbys did not get ready within {options.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout). Until they are, the pool ends with its master.";
+                $"The standbys were not ready within {options.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout). "
+                    + "Until they are, the pool cannot survive the loss of its master.";
             return [new PoolStartFailure(here, $"{options.Name}-standby", reason, null, [])];
         }
     }

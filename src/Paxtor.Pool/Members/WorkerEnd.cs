@@ -24,7 +24,7 @@ internal sealed record WorkerEnd(string Reason, IReadOnlyList<string> LastLines)
             int at = line.IndexOf(EndsItself, StringComparison.Ordinal);
             if (at >= 0)
                 return new WorkerEnd(
-                    $"ended itself: {line[(at + EndsItself.Length)..].TrimEnd('.')}",
+                    $"terminated itself: {line[(at + EndsItself.Length)..].TrimEnd('.')}",
                     [.. lines.Where(l => l != line)]
                 );
         }
@@ -32,11 +32,11 @@ internal sealed record WorkerEnd(string Reason, IReadOnlyList<string> LastLines)
         string reason = code switch
         {
             Signals + 6 =>
-                $"ended with code {code} (abort: often a stack overflow, or an exception that no code caught)",
-            Signals + 9 => "killed by signal 9, perhaps by the system because memory ran out",
-            Signals + 11 => "killed by signal 11 (an invalid access to memory, often in native code)",
+                $"exited with code {code} (abort: often a stack overflow or an unhandled exception)",
+            Signals + 9 => "killed by signal 9, possibly by the system's out-of-memory killer",
+            Signals + 11 => "killed by signal 11 (segmentation fault, often in native code)",
             > Signals and < Signals + 65 => $"killed by signal {code - Signals}",
-            _ => $"ended with code {code}",
+            _ => $"exited with code {code}",
         };
         return new WorkerEnd(reason, lines);
     }
@@ -54,5 +54,5 @@ internal sealed record WorkerEnd(string Reason, IReadOnlyList<string> LastLines)
     public override string ToString() =>
         LastLines.Count == 0
             ? Reason
-            : $"{Reason}. Its last lines:{Environment.NewLine}{string.Join(Environment.NewLine, LastLines)}";
+            : $"{Reason}. Its last output:{Environment.NewLine}{string.Join(Environment.NewLine, LastLines)}";
 }

@@ -102,7 +102,7 @@ internal sealed partial class JobOutputs
     [LoggerMessage(
         EventId = 561,
         Level = LogLevel.Warning,
-        Message = "The writer for the output of a job threw; {Count} characters are lost."
+        Message = "A job's output writer threw an exception; {Count} characters were lost."
     )]
     private static partial void LogWriterThrew(ILogger log, Exception error, int count);
 }

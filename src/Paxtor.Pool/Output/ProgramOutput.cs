@@ -60,7 +60,7 @@ internal sealed class ProgramOutput
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or PoolException)
         {
-            Posix.WriteError($"What the programs of jobs print stays in this file: {e.Message}\n");
+            Posix.WriteError($"The output of programs started by jobs stays in this file: {e.Message}\n");
         }
     }
 

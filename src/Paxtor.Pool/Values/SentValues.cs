@@ -42,7 +42,7 @@ internal sealed class SentValues
         {
             return values.TryGetValue(hash, out (ReadOnlyMemory<byte> Bytes, int) found)
                 ? found.Bytes
-                : throw new PoolException("The node that asked for the job does not have this argument any more.");
+                : throw new PoolException("The node that submitted the job no longer has this argument.");
         }
     }
 

@@ -9,9 +9,8 @@ internal static class ValueMemory
     /// <param name="what">The value, as the subject of a sentence.</param>
     public static LimitReachedException Exhausted(string what) =>
         new(
-            $"{what} does not fit into the memory of its process, which may use "
-                + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes} bytes. "
-                + "A value needs room for itself and for its serialized form. "
-                + "Split it among several jobs, pass it as a file, or raise the memory limit."
+            $"{what} does not fit in the memory of its process, which is limited to "
+                + $"{GC.GetGCMemoryInfo().TotalAvailableMemoryBytes} bytes. Both the value and its serialized form "
+                + "must fit. Split it among several jobs, pass it as a file, or raise the memory limit."
         );
 }

@@ -49,7 +49,9 @@ internal static class HostsFile
         set
         ?? Search(directories)
         ?? throw new PoolException(
-            $"There is no hosts file: {string.Join(" or ", Names)} is looked for in {string.Join(", then in ", directories)}. Write the hosts there, one a line, or set PoolOptions.Hosts or HostsFile."
+            $"No hosts file found: looked for {string.Join(" or ", Names)} in "
+                + $"{string.Join(", then in ", directories)}. List the hosts there, one per line, or set "
+                + "PoolOptions.Hosts or HostsFile."
         );
 
     /// <summary>Searches for the file in some directories. Null if there is none.</summary>
@@ -79,7 +81,7 @@ internal static class HostsFile
         return hosts.Count > 0
             ? hosts
             : throw new PoolException(
-                $"{path} names no host: write them there, one a line, such as 'localhost' or 'worker1.example 4' for four slots."
+                $"{path} lists no hosts. Add one per line, such as 'localhost', or 'worker1.example 4' for four slots."
             );
     }
 
@@ -126,7 +128,9 @@ internal static class HostsFile
             int end = rest.IndexOf('\'', 1);
             if (end < 0 || rest[(end + 1)..].Trim() != ".")
             {
-                error = $"'{rest}' looks like a line of Erlang's file, where a dot follows the host in quotes: 'host'.";
+                error =
+                    $"'{rest}' looks like a line of an Erlang hosts file, which requires a quoted host "
+                    + "followed by a dot: 'host'.";
                 return null;
             }
 
@@ -154,13 +158,14 @@ internal static class HostsFile
         if (parts.Length != 2 || text.Count(static c => c == '*') > 1)
         {
             error =
-                $"'{text}' is no host: a name is expected, and perhaps a number of slots, as in 'worker1.example 4' or 'worker1.example*4'.";
+                $"'{text}' is not a valid host: expected a name and an optional slot count, as in 'worker1.example "
+                    + "4' or 'worker1.example*4'.";
             return null;
         }
 
         if (int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int slots))
             return new PoolHost(parts[0], slots);
-        error = $"'{parts[1]}' is no number of slots.";
+        error = $"'{parts[1]}' is not a valid slot count.";
         return null;
     }
 
@@ -178,7 +183,7 @@ internal static class HostsFile
             case "labels" when value.Length > 0:
                 return host with { Labels = value.Split(',') };
             default:
-                error = $"'{setting}' is no setting of a host: workers=2, memory=64G or labels=gpu,ssd are expected.";
+                error = $"'{setting}' is not a valid host setting, such as workers=2, memory=64G or labels=gpu,ssd.";
                 return null;
         }
     }
@@ -210,18 +215,18 @@ internal static class HostsFile
         int at = host.Name.IndexOf('@', StringComparison.Ordinal);
         string name = host.Name[(at + 1)..];
         if (name.Length > NodeName.MaxHostChars || !IsWord(name) || (at >= 0 && !IsWord(host.Name[..at])))
-            return $"'{host.Name}' is no name or address of a host.";
+            return $"'{host.Name}' is not a valid host name or address.";
         if (host.Slots is < 1 or > MaxSlots)
-            return $"{host.Slots} slots on {host.Name}: 1 to {MaxSlots} are expected.";
+            return $"{host.Slots} slots on {host.Name}: expected 1 to {MaxSlots}.";
         if (host.Workers is < 1 or > MaxWorkers)
-            return $"{host.Workers} workers on {host.Name}: 1 to {MaxWorkers} are expected.";
+            return $"{host.Workers} workers on {host.Name}: expected 1 to {MaxWorkers}.";
         if (host.Slots < host.Workers)
-            return $"{host.Workers} workers cannot divide {host.Slots} slots on {host.Name}: each needs one.";
+            return $"{host.Workers} workers cannot share {host.Slots} slots on {host.Name}: each needs at least one.";
         if (host.MemoryBytes < 0)
             return $"{host.MemoryBytes} bytes of memory on {host.Name}: the number cannot be negative.";
         return host.Labels.All(IsWord)
             ? null
-            : $"A label of {host.Name} is no word of letters, digits, '-', '_' and '.'.";
+            : $"A label of {host.Name} is invalid: use only letters, digits, '-', '_' and '.'.";
     }
 
     private static bool IsWord(string text) =>

@@ -54,7 +54,7 @@ internal sealed partial class KernelKillTimer : IDisposable
         lock (gate)
         {
             if (!disposed && SetTime(timer, ByAbsoluteTime, ref settings, 0) != 0)
-                throw new InvalidOperationException("The deadline of this process cannot be set.");
+                throw new InvalidOperationException("The kill timer of this process cannot be set.");
         }
     }
 

@@ -26,7 +26,7 @@ internal static class LifelineFormat
         BinaryPrimitives.WriteInt64LittleEndian(number, incarnation);
         return text.Length <= MaxName
             ? [(byte)text.Length, .. text, .. number]
-            : throw new InvalidOperationException($"The name of a node takes at most {MaxName} bytes.");
+            : throw new InvalidOperationException($"A node name can have at most {MaxName} bytes.");
     }
 
     /// <summary>Reads a name and an incarnation. Null if the other end is closed.</summary>

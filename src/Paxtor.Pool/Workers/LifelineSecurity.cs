@@ -71,7 +71,7 @@ internal sealed class LifelineSecurity(TransportSecurity security, string name, 
             tls.AuthenticateAsServerAsync(
                     (_, hello, _, _) =>
                         begin(identity.Value.Token?.TryUse(hello.ServerName) == true) is { } limit
-                            ? throw new IOException($"a limit for handshakes is reached: {limit}")
+                            ? throw new IOException($"a handshake limit was reached: {limit}")
                             : ValueTask.FromResult(identity.Value.ServerOptions()),
                     state: null,
                     CancellationToken.None

@@ -153,7 +153,7 @@ internal sealed partial class LifelineServer : IDisposable
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            LogEnded(log, name ?? "a stranger", e.Message);
+            LogEnded(log, name ?? "an unknown peer", e.Message);
         }
         finally
         {
@@ -166,7 +166,7 @@ internal sealed partial class LifelineServer : IDisposable
         }
     }
 
-    [LoggerMessage(EventId = 510, Level = LogLevel.Debug, Message = "The lifeline of {Node} has ended: {Reason}")]
+    [LoggerMessage(EventId = 510, Level = LogLevel.Debug, Message = "The lifeline of {Node} was closed: {Reason}")]
     private static partial void LogEnded(ILogger log, string node, string reason);
 }
 
@@ -220,7 +220,7 @@ internal sealed class LifelineStream(Socket socket, TimeProvider time) : Network
             return;
         double left = (all - time.GetElapsedTime(begunAt)).TotalMilliseconds;
         if (left < 1)
-            throw new IOException($"the handshake did not end within {all.TotalSeconds} s");
+            throw new IOException($"the handshake did not complete within {all.TotalSeconds} s");
         Socket.ReceiveTimeout = Socket.SendTimeout = (int)left;
     }
 }
@@ -278,14 +278,14 @@ internal sealed partial class AcceptLoop(Func<Socket> accept, Action<Socket> tak
     [LoggerMessage(
         EventId = 511,
         Level = LogLevel.Error,
-        Message = "Lifelines cannot be accepted now. The master tries again: {Reason}"
+        Message = "The master cannot accept lifeline connections and will retry: {Reason}"
     )]
     private static partial void LogFailing(ILogger log, string reason);
 
     [LoggerMessage(
         EventId = 512,
         Level = LogLevel.Debug,
-        Message = "A lifeline was gone before it was accepted: {Reason}"
+        Message = "A lifeline connection was closed before it was accepted: {Reason}"
     )]
     private static partial void LogGone(ILogger log, string reason);
 }

@@ -287,7 +287,7 @@ internal sealed class MasterWatchdog : IDisposable
                     continue;
             }
 
-            EndOnce("it did not leave in time.");
+            EndOnce("it did not shut down in time.");
         }
     }
 
@@ -342,7 +342,7 @@ internal sealed class MasterWatchdog : IDisposable
         for (TimeSpan waited = default; waited < RetryPause && !leaving.WaitOne(ParentCheck); waited += ParentCheck)
         {
             if (parent.HasEnded)
-                EndOnce($"the process of the master {credentials.Master} has ended.");
+                EndOnce($"the process of the master {credentials.Master} has exited.");
         }
     }
 

@@ -59,7 +59,7 @@ internal static partial class Posix
     {
         int old = Duplicate(1);
         if (old < 0 || DuplicateTo(2, 1) < 0)
-            throw new IOException("Standard output cannot be moved.");
+            throw new IOException("Standard output cannot be redirected.");
         return old;
     }
 
@@ -68,7 +68,7 @@ internal static partial class Posix
     public static void OutputTo(SafeFileHandle file)
     {
         if (DuplicateTo((int)file.DangerousGetHandle(), 1) < 0)
-            throw new IOException("Standard output cannot be moved.");
+            throw new IOException("Standard output cannot be redirected.");
     }
 
     /// <summary>

@@ -31,7 +31,7 @@ internal static class ProgramCache
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new PoolException($"The worker's program cannot be put into {cache}: {e.Message}", e);
+            throw new PoolException($"The worker program cannot be copied to {cache}: {e.Message}", e);
         }
     }
 

@@ -51,7 +51,8 @@ internal sealed class WorkerFiles
         string trusted = AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") as string ?? "";
         if (typeof(WorkerFiles).Assembly.Location.Length == 0 || trusted.Length == 0)
             throw new PoolException(
-                "This program is published as a single file or compiled ahead of time: it has no assemblies to send to workers. Publish it as files to start a pool from it."
+                "This program is published as a single file or compiled ahead of time, so it has no assemblies to send "
+                    + "to workers. To start a pool from it, publish it as separate files."
             );
         return trusted.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
     }
@@ -72,7 +73,8 @@ internal sealed class WorkerFiles
                 // A reference may also be missing here, if only code needs it that this program never runs.
                 if (name is Launcher or "Paxtor.Pool")
                     throw new PoolException(
-                        $"{name}.dll is not beside this program: reference the package Paxtor.Pool from the program itself."
+                        $"{name}.dll is missing from this program's directory. Reference the Paxtor.Pool "
+                            + "package from the program itself."
                     );
                 continue;
             }

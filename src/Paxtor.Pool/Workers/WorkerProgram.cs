@@ -33,7 +33,7 @@ internal static class WorkerProgram
             if (settings.IsStandby)
                 end = MasterWatchdog.EndThisProcess;
             if (!Posix.BecomeLeader())
-                throw new PoolException("The worker cannot lead a process group.");
+                throw new PoolException("The worker cannot become a process group leader.");
             ThreadPool.GetMinThreads(out _, out int completion);
             ThreadPool.SetMinThreads(Math.Max(LeastThreads, Environment.ProcessorCount), completion);
             watchdog = new(
@@ -200,13 +200,15 @@ internal static class SettingsInput
         {
             int read = stream.Read(bytes, count, bytes.Length - count);
             if (read == 0)
-                throw new PoolException("The settings did not come: the connection to the master was lost.");
+                throw new PoolException("The worker's settings did not arrive: the connection to the master was lost.");
             int end = Array.IndexOf(bytes, (byte)'\n', count, read);
             if (end >= 0)
                 return Encoding.UTF8.GetString(bytes, 0, end);
             count += read;
         }
 
-        throw new PoolException($"The standard input has no settings of a worker: it is longer than {MaxBytes} bytes.");
+        throw new PoolException(
+            $"Standard input does not contain worker settings: it is longer than {MaxBytes} bytes."
+        );
     }
 }

@@ -93,7 +93,7 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
         catch (Exception e)
             when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            throw new PoolException("The standard input has no settings of a worker.");
+            throw new PoolException("Standard input does not contain worker settings.");
         }
     }
 

@@ -115,15 +115,15 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         IReadOnlyList<string> lines = shell.LastLines;
         string reason = verdict switch
         {
-            ShellScript.Missing => "The worker's program is not in the cache, where it was put.",
-            null when location.IsHere => $"sh ended with code {shell.ExitCode}.",
-            null when lines.Count > 0 => $"{options.RemoteShell} ended with code {shell.ExitCode}: {lines[^1]}",
-            null => $"{options.RemoteShell} ended with code {shell.ExitCode} before the worker had started.",
+            ShellScript.Missing => "The worker program is missing from the cache that it was copied to.",
+            null when location.IsHere => $"sh exited with code {shell.ExitCode}.",
+            null when lines.Count > 0 => $"{options.RemoteShell} exited with code {shell.ExitCode}: {lines[^1]}",
+            null => $"{options.RemoteShell} exited with code {shell.ExitCode} before the worker had started.",
             _ when verdict.StartsWith(ShellScript.Error + " ", StringComparison.Ordinal) => verdict[
                 (ShellScript.Error.Length + 1)..
             ],
             _ when verdict.StartsWith(ShellScript.Ended + " ", StringComparison.Ordinal) =>
-                $"The worker ended with code {verdict[(ShellScript.Ended.Length + 1)..]}.",
+                $"The worker exited with code {verdict[(ShellScript.Ended.Length + 1)..]}.",
             _ => verdict,
         };
         await shell.DisposeAsync().ConfigureAwait(false);
@@ -221,7 +221,8 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
             await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(false);
             if (shell.ExitCode != 0)
                 throw new PoolException(
-                    $"The worker's program could not be put into the cache there (code {shell.ExitCode}): {string.Join(' ', shell.LastLines)}"
+                    $"The worker program could not be copied to the host's cache (exit code {shell.ExitCode}): "
+                        + $"{string.Join(' ', shell.LastLines)}"
                 );
         }
     }

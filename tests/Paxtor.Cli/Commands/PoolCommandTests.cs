@@ -149,7 +149,7 @@ public sealed class PoolCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData(78, "There is no hosts file", "pool", "start")]
+    [InlineData(78, "No hosts file found", "pool", "start")]
     [InlineData(78, "is not a valid name of a pool", "pool", "start", "../x", "--host", "localhost")]
     [InlineData(78, "a number of slots must follow the colon", "pool", "start", "--host", "localhost:none")]
     [InlineData(66, "no pool 'pool' runs here", "pool", "stop")]

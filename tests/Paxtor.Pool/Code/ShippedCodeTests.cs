@@ -35,13 +35,14 @@ public sealed class ShippedCodeTests
 
     [Theory]
     [InlineData("10.0.3", "linux-x64", null)]
-    [InlineData("11.0.0", "linux-x64", "The master runs on .NET 10.0.1, and this member on .NET 11.0.0")]
+    [InlineData("11.0.0", "linux-x64", "The master runs on .NET 10.0.1, but this member runs on .NET 11.0.0")]
     [InlineData(
         "10.0.1",
         "linux-arm64",
-        "runtimes/linux-x64/native/libdraw.so is for linux-x64, and there is none for linux-arm64"
+        "runtimes/linux-x64/native/libdraw.so targets linux-x64, "
+            + "and there is none for this member's platform, linux-arm64"
     )]
-    [InlineData("10.0.1", "win-x64", "Platform.dll is for unix")]
+    [InlineData("10.0.1", "win-x64", "Platform.dll targets unix")]
     [InlineData("10.0.1", "osx-arm64", null)]
     public void Misfit_IsToldWithTheFileAndTheRemedy(string runtime, string platform, string? expected)
     {
@@ -217,7 +218,7 @@ public sealed class ShippedCodeTests
             code.Find("Paxtor.Pool.Tests", typeof(ShippedCodeTests).Assembly.ManifestModule.ModuleVersionId)
         );
         Assert.Contains(
-            "another build of Paxtor.Pool.Tests",
+            "a different build of Paxtor.Pool.Tests",
             Assert.Throws<JobCodeException>(() => code.Find("Paxtor.Pool.Tests", Guid.NewGuid())).Message,
             StringComparison.Ordinal
         );

@@ -18,7 +18,8 @@ public sealed class JobEndingTests
             network.Pool.RunAsync(() => Work.WaitAsync("timeout", CancellationToken.None), options)
         );
         Assert.Equal(
-            "The job Work.WaitAsync(String, CancellationToken) did not end within 0.1 s (JobOptions.Timeout). It was cancelled, and has ended.",
+            "The job Work.WaitAsync(String, CancellationToken) did not complete within 0.1 s (JobOptions.Timeout). "
+                + "It was cancelled and has stopped.",
             error.Message
         );
         Assert.Equal(("w1@localhost", options.Timeout), (error.Pid.Node, error.Timeout));
@@ -36,7 +37,7 @@ public sealed class JobEndingTests
                 new JobOptions { Timeout = TimeSpan.FromMilliseconds(100), RunAgainWhenFailed = true }
             )
         );
-        Assert.Contains("It goes on and keeps its slots", error.Message, StringComparison.Ordinal);
+        Assert.Contains("It keeps running and holds its slots", error.Message, StringComparison.Ordinal);
         JobRunner runner = network.Dispatchers[0].Runner;
         Assert.True(runner.Has(network.MasterNode.Name, error.Running));
         Assert.False(network.MasterNode.MasterLost.IsCompleted);
@@ -101,7 +102,11 @@ public sealed class JobEndingTests
             JobTimeoutException error = await Assert.ThrowsAsync<JobTimeoutException>(() =>
                 pool.RunAsync(() => Chores.Spin(), new JobOptions { Timeout = TimeSpan.FromSeconds(1) })
             );
-            Assert.Contains("is replaced when its other jobs have ended", error.Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "will be replaced when its other jobs have finished",
+                error.Message,
+                StringComparison.Ordinal
+            );
             Assert.NotEqual(0, error.Running);
 
             // This job waits for the new worker.
@@ -112,7 +117,7 @@ public sealed class JobEndingTests
             Assert.NotEqual(old, await next.WaitAsync(Wait.Limit));
             WorkerEnd? end = await pool.Member.WhenEndedAsync("stuck@localhost");
             Assert.Equal(
-                "ended itself: a job did not end when it was cancelled, and no other job is left",
+                "terminated itself: a job did not stop when it was cancelled, and no other job is left",
                 end?.Reason
             );
         }

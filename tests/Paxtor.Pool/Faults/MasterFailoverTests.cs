@@ -159,7 +159,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         await using ChildProcess master = await StartMasterAsync(workers, null, file);
         master.Signal(Signals.SIGKILL);
         // The next master says so in its output.
-        await Wait.UntilAsync(() => Home.OutputOf("localhost").Contains("takes its place", StringComparison.Ordinal));
+        await Wait.UntilAsync(() => Home.OutputOf("localhost").Contains("is taking over", StringComparison.Ordinal));
         await File.WriteAllBytesAsync(file + ".enough", []);
         await workers.GoneAsync();
         Assert.True(File.Exists(file), Home.OutputOf("localhost"));
@@ -242,7 +242,7 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
                     new JobOptions { Node = pool.Members.First(static m => m.Kind == PoolMemberKind.Standby).Node }
                 )
             );
-            Assert.Contains("takes no jobs", refused.Message, StringComparison.Ordinal);
+            Assert.Contains("does not accept jobs", refused.Message, StringComparison.Ordinal);
             Assert.Equal(3, workers.Programs.Length);
             // They go on without this process. So nothing waits for their end when it has crashed.
             Assert.DoesNotContain(workers.Programs, WorkerProcesses.IsOfThisProcess);

@@ -33,7 +33,7 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
         await workers.GoneAsync();
         // The proof, and not only that its port is closed for some time.
         Assert.Contains(
-            "the process of the master doomed-master@localhost has ended",
+            "the process of the master doomed-master@localhost has exited",
             Home.OutputOf("localhost"),
             StringComparison.Ordinal
         );

@@ -28,7 +28,7 @@ public sealed class WorkerFaultTests
                 Signals.Send(id, Signals.SIGKILL);
                 Assert.True(await left.Task.WaitAsync(Wait.Limit));
                 WorkerEnd? end = await pool.Member.WhenEndedAsync(member.Node).WaitAsync(Wait.Limit);
-                Assert.Equal("killed by signal 9, perhaps by the system because memory ran out", end?.Reason);
+                Assert.Equal("killed by signal 9, possibly by the system's out-of-memory killer", end?.Reason);
                 await BackAsync(pool, member);
                 Assert.NotEqual(id, await pool.RunAsync(() => Chores.ProcessId(), there));
             }
@@ -123,8 +123,8 @@ public sealed class WorkerFaultTests
             await File.WriteAllBytesAsync(down, []);
             Signals.Send(Assert.Single(workers.Programs), Signals.SIGKILL);
             await Wait.UntilAsync(() => log.Has("The next attempt to start it on 127.0.0.2 is in 2 s."));
-            Assert.True(log.Has("hostdown@127.0.0.2 on 127.0.0.2 was lost, and is started again in 0 s: killed by"));
-            Assert.True(log.Has("ended with code 255: No route to host"));
+            Assert.True(log.Has("hostdown@127.0.0.2 on 127.0.0.2 was lost and will be restarted in 0 s: killed by"));
+            Assert.True(log.Has("exited with code 255: No route to host"));
             File.Delete(down);
             await BackAsync(pool, member);
         }
@@ -163,7 +163,7 @@ public sealed class WorkerFaultTests
         int old = Assert.Single(workers.Programs);
         Assert.True(pool.Member.Table.Remove(member));
         WorkerEnd? end = await pool.Member.WhenEndedAsync(member.Node).WaitAsync(Wait.Limit);
-        Assert.StartsWith("ended itself: ", end?.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("terminated itself: ", end?.Reason, StringComparison.Ordinal);
         await WorkerProcesses.EndedAsync(old);
         await BackAsync(pool, member);
     }
@@ -285,8 +285,8 @@ public sealed class WorkerFaultTests
                         WorkerEnd? end = await pool.Member.WhenEndedAsync(node).WaitAsync(Wait.Limit);
                         Assert.StartsWith(
                             way.StartsWith("exit", StringComparison.Ordinal)
-                                ? "ended with code 3"
-                                : "ended with code 134 (abort",
+                                ? "exited with code 3"
+                                : "exited with code 134 (abort",
                             end?.Reason,
                             StringComparison.Ordinal
                         );
@@ -403,7 +403,7 @@ public sealed class WorkerFaultTests
         Signals.Send(id, Signals.SIGKILL);
         await using WorkerPool pool = await start;
         PoolStartFailure failure = Assert.Single(pool.Report.Failures);
-        Assert.Contains("ended with code 137", failure.Reason, StringComparison.Ordinal);
+        Assert.Contains("exited with code 137", failure.Reason, StringComparison.Ordinal);
         await File.WriteAllTextAsync(go, "go\n").WaitAsync(Wait.Limit);
         await workers.GoneAsync();
         // Its lifeline and its joining are both refused; whichever is first ends it.
@@ -441,7 +441,7 @@ public sealed class WorkerFaultTests
             )
                 Assert.Fail(members);
         });
-        Assert.Contains("old@localhost runs version 0.0.1 of Paxtor", error.Message, StringComparison.Ordinal);
+        Assert.Contains("old@localhost runs Paxtor 0.0.1", error.Message, StringComparison.Ordinal);
         Assert.Single(network.Master.Members);
     }
 
@@ -470,7 +470,7 @@ public sealed class WorkerFaultTests
         options.DotNet = program;
         await using WorkerPool pool = await WorkerPool.StartAsync(options);
         PoolStartFailure failure = Assert.Single(pool.Report.Failures);
-        Assert.Equal("The worker ended with code 150.", failure.Reason);
+        Assert.Equal("The worker exited with code 150.", failure.Reason);
         Assert.Equal("~/.paxtor.worker.out.localhost", failure.OutputFile);
         Assert.Contains("You must install or update .NET to run this application.", failure.LastLines);
     }
@@ -518,7 +518,7 @@ public sealed class WorkerFaultTests
         };
         await using WorkerPool pool = await WorkerPool.StartAsync(options);
         Assert.Equal(
-            $"{program} ended with code 255: Permission denied (publickey).",
+            $"{program} exited with code 255: Permission denied (publickey).",
             Assert.Single(pool.Report.Failures).Reason
         );
     }

@@ -49,7 +49,7 @@ public sealed class FileTests
         error = await Assert.ThrowsAsync<JobFaultedException>(() =>
             network.Pool.RunAsync(() => FileJobs.WriteAsync("big", (1 << 20) + 1, true))
         );
-        Assert.Contains("the most that a job may write", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the maximum size of a file that a job may write", error.Message, StringComparison.Ordinal);
         Assert.False(File.Exists(Path.Combine(network.Directory, "big")));
     }
 

@@ -32,11 +32,15 @@ public sealed class LimitTests
         PoolException error = await Assert.ThrowsAnyAsync<PoolException>(() =>
             network.Pool.RunAsync(() => Work.Add(1, 2), new JobOptions { Labels = ["gpu"] })
         );
-        Assert.Contains("w1@localhost cannot run the job: it needs 'gpu'", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "w1@localhost cannot run the job: it needs the label 'gpu'",
+            error.Message,
+            StringComparison.Ordinal
+        );
         error = await Assert.ThrowsAnyAsync<PoolException>(async () =>
             await network.Pool.SpawnAsync(() => Work.Throw(""), new JobOptions { Processors = 3 })
         );
-        Assert.Contains("it needs 3 slots, and it has 2", error.Message, StringComparison.Ordinal);
+        Assert.Contains("it needs 3 slots, but the member has 2", error.Message, StringComparison.Ordinal);
         Assert.Equal(3, await network.Pool.RunAsync(() => Work.Add(1, 2), new JobOptions { Processors = 2 }));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() =>
             network.Pool.RunAsync(() => Work.Add(1, 2), new JobOptions { Processors = 0 })

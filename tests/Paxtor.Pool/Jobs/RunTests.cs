@@ -75,7 +75,7 @@ public sealed class RunTests
         JobFaultedException error = await Assert.ThrowsAsync<JobFaultedException>(() =>
             network.Pool.RunAsync(() => Work.Loop())
         );
-        Assert.Contains("ran, and its result could not be written", error.Message, StringComparison.Ordinal);
+        Assert.Contains("ran, but its result could not be serialized", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -158,6 +158,6 @@ public sealed class RunTests
         PoolException error = await Assert.ThrowsAsync<PoolException>(() =>
             network.Pool.RunAsync(() => Work.Add(1, 2))
         );
-        Assert.Contains("no member", error.Message, StringComparison.Ordinal);
+        Assert.Contains("No member of the pool", error.Message, StringComparison.Ordinal);
     }
 }

@@ -84,7 +84,7 @@ public sealed class DrainTests
             PoolException refused = await Assert.ThrowsAsync<PoolException>(() =>
                 pool.RunAsync(() => Chores.Add(1, 2), new JobOptions { Node = ran[1] })
             );
-            Assert.Equal($"{ran[1]} takes no new jobs, because it is being drained.", refused.Message);
+            Assert.Equal($"{ran[1]} accepts no new jobs, because it is being drained.", refused.Message);
             PoolStartReport early = await pool.StartWorkersAsync([host]);
             Assert.Contains("being drained", Assert.Single(early.Failures).Reason, StringComparison.Ordinal);
             Assert.False(drained.IsCompleted);
@@ -106,7 +106,7 @@ public sealed class DrainTests
         PoolHost host = new("localhost", 2) { Workers = 2 };
         await using WorkerPool pool = await WorkerPool.StartAsync(Options("stays", workers, host));
         await RefusedAsync("stays-master@localhost", "Stop the pool instead");
-        await RefusedAsync("stranger@localhost", "has no member called stranger@localhost");
+        await RefusedAsync("stranger@localhost", "has no member named stranger@localhost");
         // A job drains the other worker.
         await pool.RunAsync(() => Chores.DrainAsync("stays-2@localhost"), new JobOptions { Node = "stays@localhost" });
         await RefusedAsync("stays@localhost", "Start another worker first");

@@ -121,6 +121,6 @@ public sealed class MemberEndTimesTests
         ends.Begin(new PoolMemberInfo("a@h", PoolRole.Attached, 1));
         time.Advance(Surely);
         PoolException error = await Assert.ThrowsAsync<PoolException>(() => ends.WhenEndedAsync("a@h", default));
-        Assert.Contains("goes on without the pool", error.Message, StringComparison.Ordinal);
+        Assert.Contains("keeps running without the pool", error.Message, StringComparison.Ordinal);
     }
 }

@@ -140,7 +140,7 @@ public sealed class LargeValueTests
         Assert.True(cut.AddPiece(20, 0, new byte[10]));
         cut.End(new JobOutcome { IsInPieces = true });
         PoolException error = await Assert.ThrowsAsync<PoolException>(() => cut.Task);
-        Assert.Contains("Work.Bytes(Int32) came incomplete", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Work.Bytes(Int32) arrived incomplete", error.Message, StringComparison.Ordinal);
 
         PendingJob whole = new(3, job);
         Assert.True(whole.AddPiece(9, 0, new byte[] { 9 }));

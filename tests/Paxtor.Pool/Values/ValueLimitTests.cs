@@ -52,8 +52,8 @@ public sealed class ValueLimitTests
         Greedy written = new() { Fails = "write" };
         Greedy read = new() { Fails = "read" };
         await RefusedAsync("was not sent", network.Pool.RunAsync(() => Take(written)));
-        await RefusedAsync("ran, and its result", network.Pool.RunAsync(() => Make("write")));
-        await RefusedAsync("ran, and its result of", network.Pool.RunAsync(() => Make("read")));
+        await RefusedAsync("ran, but its result", network.Pool.RunAsync(() => Make("write")));
+        await RefusedAsync("ran, but its result of", network.Pool.RunAsync(() => Make("read")));
         await RefusedAsync("An argument of", network.Pool.RunAsync(() => Take(read)));
         Assert.Equal(3, await network.Pool.RunAsync(() => Work.Add(1, 2)));
     }
@@ -66,7 +66,7 @@ public sealed class ValueLimitTests
     {
         Exception error = await Assert.ThrowsAnyAsync<Exception>(() => job.WaitAsync(Wait.Limit));
         Assert.Contains(text, error.Message, StringComparison.Ordinal);
-        Assert.Contains("does not fit into the memory", error.Message, StringComparison.Ordinal);
+        Assert.Contains("does not fit in the memory", error.Message, StringComparison.Ordinal);
     }
 
     private static Expression Abs(Expression value, int times)

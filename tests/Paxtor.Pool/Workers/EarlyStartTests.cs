@@ -35,7 +35,7 @@ public sealed class EarlyStartTests
     {
         using Pieces input = new("{");
         Assert.Contains(
-            "did not come",
+            "did not arrive",
             Assert.Throws<PoolException>(() => SettingsInput.ReadLine(input)).Message,
             StringComparison.Ordinal
         );

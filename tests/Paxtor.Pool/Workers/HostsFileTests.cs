@@ -51,26 +51,26 @@ public sealed class HostsFileTests
     }
 
     [Theory]
-    [InlineData("alpha beta", "line 1: 'beta' is no number of slots")]
-    [InlineData("alpha\nalpha 2 3", "line 2: 'alpha 2 3' is no host")]
-    [InlineData("alpha*", "line 1: 'alpha*' is no host")]
+    [InlineData("alpha beta", "line 1: 'beta' is not a valid slot count")]
+    [InlineData("alpha\nalpha 2 3", "line 2: 'alpha 2 3' is not a valid host:")]
+    [InlineData("alpha*", "line 1: 'alpha*' is not a valid host:")]
     [InlineData("alpha 0", "line 1: 0 slots on alpha")]
     [InlineData("alpha 100001", "line 1: 100001 slots on alpha")]
     [InlineData("alpha workers=1001", "line 1: 1001 workers on alpha")]
-    [InlineData("alpha 2 workers=3", "line 1: 3 workers cannot divide 2 slots on alpha")]
-    [InlineData("alpha memory=much", "line 1: 'memory=much' is no setting")]
-    [InlineData("alpha memory=9000000000G", "line 1: 'memory=9000000000G' is no setting")]
-    [InlineData("alpha gpu=1", "line 1: 'gpu=1' is no setting")]
+    [InlineData("alpha 2 workers=3", "line 1: 3 workers cannot share 2 slots on alpha")]
+    [InlineData("alpha memory=much", "line 1: 'memory=much' is not a valid host setting")]
+    [InlineData("alpha memory=9000000000G", "line 1: 'memory=9000000000G' is not a valid host setting")]
+    [InlineData("alpha gpu=1", "line 1: 'gpu=1' is not a valid host setting")]
     [InlineData("alpha labels=a,,b", "line 1: A label of alpha")]
-    [InlineData("alpha workers=2 4", "line 1: '4' is no setting")]
-    [InlineData("alpha -1", "line 1: '-1' is no number")]
-    [InlineData("-oProxyCommand=x", "line 1: '-oProxyCommand=x' is no name")]
-    [InlineData("x@-oProxyCommand", "line 1: 'x@-oProxyCommand' is no name")]
-    [InlineData("$(reboot)", "line 1: '$(reboot)' is no name")]
-    [InlineData("'alpha'", "line 1: ''alpha'' looks like a line of Erlang's file")]
-    [InlineData("'alpha.", "line 1: ''alpha.' looks like a line of Erlang's file")]
-    [InlineData("# nothing\n\n", "file names no host")]
-    [InlineData("", "file names no host")]
+    [InlineData("alpha workers=2 4", "line 1: '4' is not a valid host setting")]
+    [InlineData("alpha -1", "line 1: '-1' is not a valid slot count")]
+    [InlineData("-oProxyCommand=x", "line 1: '-oProxyCommand=x' is not a valid host name")]
+    [InlineData("x@-oProxyCommand", "line 1: 'x@-oProxyCommand' is not a valid host name")]
+    [InlineData("$(reboot)", "line 1: '$(reboot)' is not a valid host name")]
+    [InlineData("'alpha'", "line 1: ''alpha'' looks like a line of an Erlang hosts file")]
+    [InlineData("'alpha.", "line 1: ''alpha.' looks like a line of an Erlang hosts file")]
+    [InlineData("# nothing\n\n", "file lists no hosts")]
+    [InlineData("", "file lists no hosts")]
     public void Parse_Malformed_SaysWhichLineAndWhy(string text, string expected)
     {
         PoolException error = Assert.Throws<PoolException>(() => HostsFile.Parse(text, "file"));
@@ -87,7 +87,7 @@ public sealed class HostsFileTests
         ];
         PoolException missing = Assert.Throws<PoolException>(() => HostsFile.Find(null, directories));
         Assert.Contains(
-            ".hosts.paxtor or .hosts.erlang is looked for in " + string.Join(", then in ", directories),
+            "looked for .hosts.paxtor or .hosts.erlang in " + string.Join(", then in ", directories),
             missing.Message,
             StringComparison.Ordinal
         );
@@ -112,7 +112,7 @@ public sealed class HostsFileTests
         );
         Assert.Contains("cannot be read", error.Message, StringComparison.Ordinal);
         PoolException nowhere = await Assert.ThrowsAsync<PoolException>(() => WorkerPool.StartAsync());
-        Assert.Contains("There is no hosts file", nowhere.Message, StringComparison.Ordinal);
+        Assert.Contains("No hosts file found", nowhere.Message, StringComparison.Ordinal);
     }
 
     [Fact]

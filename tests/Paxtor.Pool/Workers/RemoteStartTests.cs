@@ -127,7 +127,7 @@ public sealed class RemoteStartTests(ITestOutputHelper output)
             );
             Assert.Equal(node, lost.Node);
             WorkerEnd? end = await pool.Member.WhenEndedAsync(node).WaitAsync(Wait.Limit);
-            Assert.StartsWith("ended with code 134", end?.Reason, StringComparison.Ordinal);
+            Assert.StartsWith("exited with code 134", end?.Reason, StringComparison.Ordinal);
             Assert.Contains(end!.LastLines, static l => l.Contains("had enough", StringComparison.Ordinal));
             await Wait.UntilAsync(() => pool.Member.Members.Count == 2);
             Assert.Equal(3, await pool.RunAsync(() => Chores.Add(1, 2), new JobOptions { Node = node }));

@@ -293,14 +293,14 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
                 catch (Exception e) when (e is not LimitReachedException)
                 {
                     throw new PoolException(
-                        $"The job {job.Method} ran, and its result could not be read: {e.Message}",
+                        $"The job {job.Method} ran, but its result could not be deserialized: {e.Message}",
                         e
                     );
                 }
 
             case JobOutcomeKind.ExitRequested when job.Token.IsCancellationRequested:
                 throw new OperationCanceledException(
-                    $"The job {job.Method} was cancelled. {outcome.Remark ?? "It has ended."}",
+                    $"The job {job.Method} was cancelled. {outcome.Remark ?? "It has stopped."}",
                     job.Token
                 );
             case JobOutcomeKind.TimedOut:

@@ -144,11 +144,13 @@ internal sealed class JobPlacer(PoolNode localMember, LoadBalancer balancer)
     {
         if (localMember.MissingWorkers is { Count: > 0 } missing)
             return new PoolException(
-                $"The pool has no member that takes this job. Lost, and not back after {localMember.Limits.StartTimeout.TotalSeconds} s: {string.Join(", ", missing)}. The master's log says why they do not start."
+                "No member of the pool can accept this job. Lost and not back within "
+                    + $"{localMember.Limits.StartTimeout.TotalSeconds} s: {string.Join(", ", missing)}. See the "
+                    + "master's log for why they fail to start."
             );
         return method is not null && RefusingMembers(method) is not null
             ? method.NotMarked()
-            : new PoolException("The pool has no member that takes this job.");
+            : new PoolException("No member of the pool can accept this job.");
     }
 
     private HashSet<string>? Excluded(JobMethod method, string? node, bool onWorkers) =>

@@ -91,4 +91,4 @@ internal sealed class JobTries(JobDispatcher jobs, JobOptions options)
 /// A member has given a job back that waited there, because other members are idle. It did not begin.
 /// </summary>
 /// <param name="node">The member.</param>
-internal sealed class JobGivenBackException(string node) : PoolException($"{node} has given the job back.");
+internal sealed class JobGivenBackException(string node) : PoolException($"{node} has handed the job back.");

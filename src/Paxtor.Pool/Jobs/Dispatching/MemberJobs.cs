@@ -136,7 +136,7 @@ internal sealed class PendingJob(long number, CapturedJob job, bool isAlone = fa
         {
             pieces = null;
             TrySetException(
-                new LimitReachedException($"The job {Job.Method} ran, and its result was not received: {e.Message}")
+                new LimitReachedException($"The job {Job.Method} ran, but its result was not received: {e.Message}")
             );
         }
 
@@ -161,5 +161,5 @@ internal sealed class PendingJob(long number, CapturedJob job, bool isAlone = fa
     }
 
     private void FailIncomplete() =>
-        TrySetException(new PoolException($"The result of the job {Job.Method} came incomplete."));
+        TrySetException(new PoolException($"The result of the job {Job.Method} arrived incomplete."));
 }

@@ -97,7 +97,7 @@ public sealed class JobContext
         (
             Current
             ?? throw new InvalidOperationException(
-                $"{nameof(JobContext)}.{nameof(Service)} is for the code of a job, or for its lambda."
+                $"{nameof(JobContext)}.{nameof(Service)} can only be used inside a job or its lambda."
             )
         ).Services.GetRequiredService<T>();
 

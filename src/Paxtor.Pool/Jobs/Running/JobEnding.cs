@@ -98,7 +98,7 @@ internal sealed partial class JobEndings(PoolNode member, Func<JobEnding, JobOut
         }
 
         if (IsClosed && IsDone())
-            member.LoseMaster("a job did not end when it was cancelled, and no other job is left.");
+            member.LoseMaster("a job did not stop when it was cancelled, and no other job is left.");
     }
 
     /// <summary>Whether only jobs are left that were given up, and their callers know it.</summary>
@@ -121,12 +121,13 @@ internal sealed partial class JobEndings(PoolNode member, Func<JobEnding, JobOut
     {
         bool isWorker = member.Role == PoolRole.Worker;
         string next = isWorker
-            ? $"The worker {member.Name} {(member.IsDraining ? "ends" : "is replaced")} when its other jobs have ended."
-            : $"It goes on and keeps its slots, because {member.Name} is not a worker that could be replaced.";
+            ? $"The worker {member.Name} will {(member.IsDraining ? "exit" : "be replaced")} when its "
+                + "other jobs have finished."
+            : $"It keeps running and holds its slots, because {member.Name} is not a worker and cannot be replaced.";
         JobOutcome? outcome;
         lock (jobs)
         {
-            outcome = jobs.Contains(job) ? job.GiveUp($"It did not end when it was cancelled. {next}") : null;
+            outcome = jobs.Contains(job) ? job.GiveUp($"It did not stop when it was cancelled. {next}") : null;
             if (outcome is null)
                 return;
             givenUp++;
@@ -146,7 +147,7 @@ internal sealed partial class JobEndings(PoolNode member, Func<JobEnding, JobOut
     [LoggerMessage(
         EventId = 555,
         Level = LogLevel.Warning,
-        Message = "The job {Pid} ({Method}) did not end within {Timeout} after its exit was requested. {Next}"
+        Message = "The job {Pid} ({Method}) did not stop within {Timeout} of being asked to exit. {Next}"
     )]
     private static partial void LogGivenUp(ILogger log, Pid pid, string method, TimeSpan timeout, string next);
 }
@@ -207,8 +208,8 @@ internal sealed class JobEnding(JobRequest request)
                 ? TimedOut(
                     outcome.Pid,
                     killed == 0
-                        ? "It was cancelled, and has ended."
-                        : $"It has ended, after {killed} of the programs that it had started were killed."
+                        ? "It was cancelled and has stopped."
+                        : $"It stopped after {killed} of the programs that it had started were killed."
                 )
                 : outcome;
         }
@@ -236,7 +237,7 @@ internal sealed class JobEnding(JobRequest request)
     public void TimeOut()
     {
         lock (this)
-            isTimedOut = process?.RequestExit(ExitReason.ShutdownWith("its time-out has passed")) == true;
+            isTimedOut = process?.RequestExit(ExitReason.ShutdownWith("it timed out")) == true;
     }
 
     /// <summary>Kills the programs that the job has started.</summary>

@@ -20,7 +20,8 @@ internal sealed class JobHostProcess(JobRunner runner, JobDispatcher jobs, PoolN
                 ? new JobStartReply
                 {
                     Refusal =
-                        "The job came too late. Its connection was lost on the way, and it may have started on another member.",
+                        "The job arrived too late: its connection was lost in transit, and it may have "
+                            + "started on another member.",
                 }
                 : runner.Start(request)
         );

@@ -106,12 +106,12 @@ internal sealed class JobRun(
         }
         catch (OutOfMemoryException)
         {
-            throw ValueMemory.Exhausted($"The job {method} ran, and its result");
+            throw ValueMemory.Exhausted($"The job {method} ran, but its result");
         }
         catch (Exception e)
         {
             throw new InvalidOperationException(
-                $"The job {method} ran, and its result could not be written: {e.Message}",
+                $"The job {method} ran, but its result could not be serialized: {e.Message}",
                 e
             );
         }
@@ -143,7 +143,7 @@ internal sealed class JobRun(
         }
         catch (OutOfMemoryException)
         {
-            throw ValueMemory.Exhausted($"An argument of {method} of {reference.Length} bytes");
+            throw ValueMemory.Exhausted($"An argument of {method} ({reference.Length} bytes)");
         }
         finally
         {

@@ -88,7 +88,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
             {
                 Refusal = localMember.IsDraining
                     ? PoolNode.RefusalOfDrained(localMember.Name)
-                    : $"The worker {localMember.Name} is replaced soon, because a job there did not end.",
+                    : $"The worker {localMember.Name} is about to be replaced, because one of its jobs did not stop.",
                 IsClosed = true,
                 IsReplaced = !localMember.IsDraining,
                 Load = Queue.Report(),
@@ -101,7 +101,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
         catch (ObjectDisposedException)
         {
             endings.Remove(request.Ending!);
-            return new JobStartReply { Refusal = "The member stops, and takes no more jobs." };
+            return new JobStartReply { Refusal = "The member is stopping and accepts no more jobs." };
         }
 
         // The reply is sent before the job begins. The caller needs only the pid. A later failure is reported as the
@@ -431,8 +431,9 @@ internal sealed partial class JobRunner : IAsyncDisposable
         if (!localMember.Limits.TakesJobs(localMember.Role))
             throw new JobCodeException(
                 localMember.Role == PoolRole.Standby
-                    ? $"{localMember.Node.Name} takes no jobs, because it takes the master's place when that is lost."
-                    : $"The master {localMember.Node.Name} takes no jobs (PoolOptions.MasterTakesJobs)."
+                    ? $"{localMember.Node.Name} does not accept jobs, because it is a standby that takes "
+                        + "over if the master is lost."
+                    : $"The master {localMember.Node.Name} does not accept jobs (PoolOptions.MasterTakesJobs)."
             );
         JobMethod method = methods.Find(request.Call.Span, code);
         return request.IsOwn || method.IsMarked || localMember.Role.RunsAnyJob() ? method : throw method.NotMarked();
@@ -487,14 +488,14 @@ internal sealed partial class JobRunner : IAsyncDisposable
         foreach (((string from, long number), _) in awaited)
         {
             if (string.Equals(from, origin, StringComparison.Ordinal))
-                Cancel(from, number, $"{origin}, which waited for its result, is gone: {reason}");
+                Cancel(from, number, $"{origin}, which was waiting for its result, is gone: {reason}");
         }
     }
 
     [LoggerMessage(
         EventId = 550,
         Level = LogLevel.Information,
-        Message = "The end of the job {Pid} could not be reported to {Origin}, which waited for it."
+        Message = "The outcome of the job {Pid} could not be reported to {Origin}, which was waiting for it."
     )]
     private static partial void LogNotTold(ILogger log, Exception error, Pid pid, string origin);
 }

@@ -48,11 +48,11 @@ internal sealed class JobSlots
     public string? Lacks(JobRequest request)
     {
         if (request.Processors > resources.Slots)
-            return $"{request.Processors} slots, and it has {resources.Slots}";
+            return $"{request.Processors} slots, but the member has {resources.Slots}";
         if (request.MemoryBytes > resources.MemoryBytes)
-            return $"{request.MemoryBytes} bytes of memory, and it has {resources.MemoryBytes}";
+            return $"{request.MemoryBytes} bytes of memory, but the member has {resources.MemoryBytes}";
         string? label = request.Labels.FirstOrDefault(l => !resources.Labels.Contains(l, StringComparer.Ordinal));
-        return label is null ? null : $"'{label}', which is not among the labels of its host";
+        return label is null ? null : $"the label '{label}', which the member's host does not have";
     }
 
     /// <summary>Begins a job now, or when its turn comes.</summary>

@@ -70,7 +70,8 @@ internal sealed class WorkerServices(CodeSource code) : IAsyncDisposable
             && !found[0].ContainsGenericParameters
             ? found[0]
             : throw new PoolException(
-                $"{found[0].DeclaringType!.Name}.{found[0].Name} must be: public static void {found[0].Name}(IServiceCollection services)."
+                $"{found[0].DeclaringType!.Name}.{found[0].Name} must have this signature: public static void "
+                    + $"{found[0].Name}(IServiceCollection services)."
             );
     }
 
