@@ -88,7 +88,7 @@ type StateTests() =
 
             Assert.Equal(6, Seq.sum kept.Query)
             let! error = Assert.ThrowsAsync<CallFaultedException>(fun () -> shelf.Spoil())
-            Assert.Contains("Everything.Twice comes back as null", error.Message)
+            Assert.Contains("Everything.Twice is deserialized as null", error.Message)
         }
 
     [<Fact>]

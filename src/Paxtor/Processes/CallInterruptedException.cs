@@ -8,7 +8,7 @@ namespace Paxtor;
 /// <param name="reason">Why the process ended, as far as this node knows.</param>
 public sealed class CallInterruptedException(Pid pid, ExitReason reason)
     : ProcessException(
-        $"{pid} ended while it may have been serving the call ({reason}). The work may have been done or not."
+        $"{pid} exited while it may have been handling the call ({reason}). The work may or may not have been done."
     )
 {
     /// <summary>The process that was called.</summary>

@@ -20,14 +20,14 @@ public interface IProcessRegistry
     /// <returns>False when the key is in use.</returns>
     /// <exception cref="NotSupportedException">This registry does not let callers add processes.</exception>
     ValueTask<bool> RegisterAsync(object key, Pid pid, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} takes no entries from outside.");
+        throw new NotSupportedException($"{GetType().Name} does not support external registration.");
 
     /// <summary>Removes a process. Does nothing when the key is not in use. The default throws.</summary>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <exception cref="NotSupportedException">This registry does not let callers remove processes.</exception>
     ValueTask UnregisterAsync(object key, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException($"{GetType().Name} takes no entries from outside.");
+        throw new NotSupportedException($"{GetType().Name} does not support external registration.");
 
     /// <summary>
     /// Calls <paramref name="deliver"/> with the pid of the key's process. The default finds the pid by
@@ -50,7 +50,7 @@ public interface IProcessRegistry
     {
         ArgumentNullException.ThrowIfNull(deliver);
         Pid pid = await WhereIsAsync(key, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
-            ?? throw new ProcessNotFoundException($"{GetType().Name} knows no process by the key {key}.");
+            ?? throw new ProcessNotFoundException($"{GetType().Name} has no actor for the key {key}.");
         return await deliver(pid, state).ConfigureAwait(OwnContext.IsCurrent);
     }
 }

@@ -56,8 +56,8 @@ public sealed record ProcessRef
             depth++;
         if (depth > MessageLimits.SpecDepth)
             throw new LimitReachedException(
-                "References are nested as each other's keys, deeper than the limit of "
-                    + $"{MessageLimits.SpecDepth} levels. Use a text or a number as the key."
+                $"References are nested as each other's keys, deeper than the limit of {MessageLimits.SpecDepth} "
+                    + "levels. Use a string or a number as the key."
             );
         return new() { Registry = registry, Key = key };
     }

@@ -47,7 +47,7 @@ internal static class RoundTrip
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return new Difference($"can be written, but not read: {e.Message.TrimEnd('.')}");
+            return new Difference($"can be serialized, but not deserialized: {e.Message.TrimEnd('.')}");
         }
 
         ValueComparer comparer = (serializer as IJsonSerializer)?.Comparer ?? OfOtherSerializers;

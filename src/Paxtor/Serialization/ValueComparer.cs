@@ -17,7 +17,7 @@ namespace Paxtor.Serialization;
 /// <param name="isJson">Whether the default serializer has made the copies.</param>
 internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson = true)
 {
-    private const string Changed = "comes back as another value";
+    private const string Changed = "is deserialized as a different value";
 
     private readonly ConcurrentDictionary<Type, Shape> shapes = new();
 
@@ -94,7 +94,9 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             if (ReferenceEquals(value, copy))
                 return null;
             if (value is null || copy is null)
-                return new Difference(value is null ? "is null, and comes back with a value" : "comes back as null");
+                return new Difference(
+                    value is null ? "is null, but is deserialized with a value" : "is deserialized as null"
+                );
             Shape shape = comparer.ShapeOf(value.GetType());
             if (shape.Kind == Kind.Leaf)
                 return AreEqual(value, copy) ? null : new Difference(WhyNot(value), value);
@@ -147,9 +149,9 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             )
                 return null;
             return new Difference(
-                $"is a {Difference.NameOf(type)}, and comes back as a {Difference.NameOf(copy.GetType())}. "
-                    + $"Declare it as what it is, or "
-                    + $"name the type by [JsonDerivedType] on {Difference.NameOf(declared)}"
+                $"is a {Difference.NameOf(type)}, but is deserialized as a {Difference.NameOf(copy.GetType())}. "
+                    + "Declare it with its actual type, or register the type with [JsonDerivedType] on "
+                    + $"{Difference.NameOf(declared)}"
             );
         }
 
@@ -167,9 +169,8 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                     continue;
                 string readers = string.Join(" and ", field.Readers.Select(static p => p.Name));
                 return new Difference(
-                    $"{(readers.Length > 0 ? $"(read by {readers}) " : "")}has data that is not read back. "
-                        + "Mark it with [JsonInclude] (not on a readonly field), "
-                        + "or with [JsonIgnore] if it may be lost",
+                    $"{(readers.Length > 0 ? $"(read by {readers}) " : "")}has data that is not deserialized. Mark it "
+                        + "with [JsonInclude] (not on a readonly field), or with [JsonIgnore] if it may be lost",
                     found.Seen
                 ).In("." + field.Name);
             }
@@ -217,7 +218,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             if (isLost && !order!.Value.IsOrdinal && CollectionType.Of(declared).IsKeyed)
                 return LostComparer(order.Value);
             if (items.Count != copies.Count)
-                return new Difference($"has {items.Count} items, and comes back with {copies.Count}", items.Count);
+                return new Difference($"has {items.Count} items, but is deserialized with {copies.Count}", items.Count);
 
             bool isOrdered = order is { } known
                 ? known.IsSorted && (isLost || copyOrder is not { IsSorted: true })
@@ -288,7 +289,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
 
         private static Difference LostComparer(KeyOrder order) =>
             order.IsDefault
-                ? new("is sorted, and comes back in another order. Declare it as a sorted collection")
+                ? new("is sorted, but is deserialized in a different order. Declare it as a sorted collection")
                 : new(
                     $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. "
                         + "Apply it in the constructor, or in the initializer of a property "
@@ -311,7 +312,8 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
 
         private static string WhyNot(object value) =>
             value is string text && text.EnumerateRunes().Contains(Rune.ReplacementChar) && !text.Contains('\uFFFD')
-                ? "has half of a surrogate pair, which UTF-8 cannot hold. Do not cut text inside a character"
+                ? "contains an unpaired surrogate, which UTF-8 cannot encode. Do not truncate a string in "
+                    + "the middle of a character"
                 : $"{Changed}. Give it a setter or constructor parameter that keeps the value as it is, "
                     + "or mark it with [JsonIgnore] if it may be lost";
     }

@@ -288,7 +288,7 @@ public sealed class MailForwardingTests
         Assert.Equal(
             1,
             nodes.Log.CountOf(
-                "45 one-way messages to the name \"ada\" (postbox) are lost: no other node takes its name."
+                "45 one-way messages to the actor \"ada\" (postbox) are lost: no other node takes its name."
             )
         );
         Assert.Equal(1, nodes.Log.CountOf($"45 one-way messages to {unnamed} (postbox) are lost"));

@@ -20,12 +20,12 @@ public sealed partial class RoundTripTests
         StringComparer.Ordinal
     )
     {
-        ["Hidden.seen has data that is not read back"] = Both(new Hidden<int>(1).See(2)),
+        ["Hidden.seen has data that is not deserialized"] = Both(new Hidden<int>(1).See(2)),
         ["Box.Value[1].seen"] = Both(new Box<Hidden<int>[]>([new(1), new Hidden<int>(1).See(2)])),
         ["Filtered.all (read by Open)"] = Both(new Filtered().Add("a")),
         ["Entity.visits"] = Both(new Entity(1).Visit()),
-        ["Box.Value is a Dog, and comes back as a Animal"] = Both(new Box<Animal>(new Dog("rex", 4))),
-        ["Page.Total comes back as another value"] = Both(new Page { Total = 5 }),
+        ["Box.Value is a Dog, but is deserialized as a Animal"] = Both(new Box<Animal>(new Dog("rex", 4))),
+        ["Page.Total is deserialized as a different value"] = Both(new Page { Total = 5 }),
         ["Box.Value is a Page"] = Both(new Box<List<int>>(new Page { Total = 5 })),
         ["LeftOut.Retries"] = Both(new LeftOut { Retries = 0 }),
         ["Box.Value has the comparer OrdinalIgnoreCaseComparer"] = Both(
@@ -37,12 +37,12 @@ public sealed partial class RoundTripTests
         ["SortedSet has the comparer ComparisonComparer"] = Both(
             new SortedSet<int>(Comparer<int>.Create(static (a, b) => b - a)) { 1 }
         ),
-        ["Box.Value is sorted, and comes back in another order"] = Both(
+        ["Box.Value is sorted, but is deserialized in a different order"] = Both(
             new Box<IImmutableSet<string>>(Enumerable.Range(0, 30).Select(static n => $"{n}").ToImmutableSortedSet())
         ),
         ["$.Value"] = Both(new Box<ILookup<int, int>>(Numbers.ToLookup(static n => n))),
-        ["Box.Value comes back as another value"] = Both(new Box<StringBuilder>(new("text"))),
-        ["Box.Value has half of a surrogate pair"] = (static s => s.SaveAsync(new Box<string>("😀"[..1])), null),
+        ["Box.Value is deserialized as a different value"] = Both(new Box<StringBuilder>(new("text"))),
+        ["Box.Value contains an unpaired surrogate"] = (static s => s.SaveAsync(new Box<string>("😀"[..1])), null),
     };
 
     public static TheoryData<string> Loss => [.. Losses.Keys];
@@ -193,7 +193,11 @@ public sealed partial class RoundTripTests
         Saves saves = new(serializer: new PlainJson());
         Assert.Equal(new Animal("rex"), await saves.SaveAsync(new Animal("rex")));
         Exception error = await Assert.ThrowsAsync<ContractException>(() => saves.SaveAsync(new Behind<int>().Add(1)));
-        Assert.Contains("Behind.Lines has 1 items, and comes back with 0", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Behind.Lines has 1 items, but is deserialized with 0",
+            error.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -205,7 +209,7 @@ public sealed partial class RoundTripTests
         Exception error = await Assert.ThrowsAsync<ContractException>(async () =>
             await state.SaveAsync(state.Value! with { Count = -1 })
         );
-        Assert.Contains("Checked can be written, but not read", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Checked can be serialized, but not deserialized", error.Message, StringComparison.Ordinal);
         Assert.Equal((1, 1), (state.Value!.Count, saves.Start<Checked>().Value!.Count));
     }
 

@@ -100,7 +100,7 @@ internal class ReflectedProxy : DispatchProxy
         methods!.TryGetValue(targetMethod!, out ReflectedMethod? method)
             ? method.Send(endpoint!, args ?? [])
             : throw new ContractException(
-                $"{targetMethod!.DeclaringType!.Name}.{targetMethod.Name} is no method of the contract."
+                $"{targetMethod!.DeclaringType!.Name}.{targetMethod.Name} is not a method of the contract."
             );
 }
 

@@ -81,7 +81,8 @@ internal static class WireMethodNames
             { } twice
         )
             throw new ContractException(
-                $"{WireTypeNames.Of(methods[0].DeclaringType!)} has two methods with the name '{twice.Key}' between nodes: give them different names by [ContractMethod]."
+                $"{WireTypeNames.Of(methods[0].DeclaringType!)} has two methods with the wire name '{twice.Key}': give "
+                    + "them different names with [ContractMethod]."
             );
         return names;
     }

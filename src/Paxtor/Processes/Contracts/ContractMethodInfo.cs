@@ -37,7 +37,7 @@ internal sealed class ContractMethodInfo
         if (info.IsGenericMethod)
             throw Wrong("is generic", "make the contract generic, or write one method for each type");
         if (info.IsStatic)
-            throw Wrong("is static", "take it out of the contract");
+            throw Wrong("is static", "remove it from the contract");
         if (info.IsSpecialName)
             throw Wrong("belongs to a property or an event", "write a method instead");
         if (Parameters.Count - Sent.Count > 1)

@@ -80,7 +80,7 @@ internal static class FaultCodec
     private static FaultInfo Read(ReadOnlySpan<byte> bytes, int depth)
     {
         if (depth > MaxDepth)
-            throw new WireFormatException("an exception holds too many others");
+            throw new WireFormatException("an exception has too many inner exceptions");
         string type = "";
         string message = "";
         string? stack = null;

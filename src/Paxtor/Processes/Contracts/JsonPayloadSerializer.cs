@@ -156,7 +156,7 @@ internal static class JsonEmbeddedField
     public static T Read<T>(ref Utf8JsonReader json, Reader<T> read)
     {
         if (json.TokenType != JsonTokenType.String || !json.TryGetBytesFromBase64(out byte[]? bytes))
-            throw new JsonException("bytes in base64 were expected");
+            throw new JsonException("expected base64-encoded bytes");
         ProtoReader reader = new(bytes);
         return reader.Next(out int field) && field == 1
             ? read(reader.Bytes())

@@ -45,7 +45,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
             case JsonTypeInfoKind.None:
                 if (info.Converter.GetType().Name.StartsWith("UnsupportedTypeConverter", StringComparison.Ordinal))
                     throw new ContractException(
-                        $"{path}: System.Text.Json cannot carry it. Give the serializer a converter for it, or send something else."
+                        $"{path}: System.Text.Json cannot serialize it. Register a converter for it with the "
+                            + "serializer, or send a different type."
                     );
                 break;
             case JsonTypeInfoKind.Enumerable:
@@ -140,7 +141,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
 
         if (carried == 0 && HoldsSomething(type))
             throw new ContractException(
-                $"{path}: nothing of it would be carried, since it has no public property that can be set. Give it some, or give the serializer a converter for it."
+                $"{path}: none of its data would be serialized, because it has no public settable property. Add one, "
+                    + "or register a converter for it with the serializer."
             );
     }
 
@@ -180,7 +182,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
             )
         )
             throw new ContractException(
-                $"{path}: a collection of this type cannot be made. Use List<T>, an array, Dictionary<TKey, TValue>, or one of the immutable collections."
+                $"{path}: a collection of this type cannot be created. Use List<T>, an array, Dictionary<TKey, "
+                    + "TValue>, or one of the immutable collections."
             );
     }
 

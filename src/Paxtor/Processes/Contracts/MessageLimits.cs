@@ -27,9 +27,9 @@ internal static class MessageLimits
     /// <param name="writer">The writer.</param>
     public static LimitReachedException TooLarge(string what, ProtoWriter writer) =>
         new(
-            $"{what} needs at least {writer.NeededBytes} bytes. "
-                + $"A message between nodes has at most {writer.LimitBytes}. "
-                + "Send the data in several calls or stream items, or store it elsewhere and send its address."
+            $"{what} needs at least {writer.NeededBytes} bytes, but a message between nodes is limited to "
+                + $"{writer.LimitBytes}. Send the data in several calls or stream items, or store it "
+                + "elsewhere and send its address."
         );
 
     /// <summary>Writes a message that stays on this node, within the limit that it would have between nodes.</summary>
@@ -74,8 +74,8 @@ internal static class MessageLimits
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (name.Length > ReminderNameChars)
             throw new LimitReachedException(
-                $"The name of a reminder has {name.Length} characters, but a state and its reminders have at "
-                    + $"most {ReminderNameChars} bytes together. Use a short name, and keep the data in the state."
+                $"The reminder name has {name.Length} characters, but a state and its reminders are limited to "
+                    + $"{ReminderNameChars} bytes in total. Use a short name, and keep the data in the state."
             );
     }
 }

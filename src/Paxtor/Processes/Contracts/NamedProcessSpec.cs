@@ -97,7 +97,7 @@ internal sealed class NamedProcessSpec
         // A catch block runs on top of the stack of its exception. System.Text.Json rethrows in one at each level of
         // nested names, which would overflow the stack unless it is unwound in between.
         if (writer.IsOverLimit)
-            throw MessageLimits.TooLarge($"The start of the name {Key} with its arguments", writer);
+            throw MessageLimits.TooLarge($"The request to start actor {Key}, with its arguments,", writer);
         if (failure is LimitReachedException limit)
             throw limit.Copy();
         ExceptionDispatchInfo.Throw(failure);
@@ -111,7 +111,7 @@ internal sealed class NamedProcessSpec
         key.Encoded.Length <= MaxKeyBytes
             ? key
             : throw new ArgumentException(
-                $"The key of a name takes {key.Encoded.Length} bytes; at most {MaxKeyBytes} are allowed. "
+                $"The key of a virtual actor takes {key.Encoded.Length} bytes; at most {MaxKeyBytes} are allowed. "
                     + "Use a hash or an id instead.",
                 nameof(key)
             );
@@ -199,7 +199,7 @@ internal static class NamedProcessSpecCodec
         }
 
         if (key.Length is 0 or > NamedProcessSpec.MaxKeyBytes || name.Length == 0 || !KeyText.IsKey(key))
-            throw new WireFormatException("a reference to a name has no key or no class");
+            throw new WireFormatException("a virtual actor reference is missing its key or class");
         NameOptions options = new()
         {
             OnLost = fenced ? OnLost.Fence : OnLost.FailFast,
@@ -237,7 +237,7 @@ internal sealed class ReceivedNameRegistry : IProcessRegistry
     public ValueTask<Pid?> WhereIsAsync(object key, CancellationToken cancellationToken = default) =>
         ValueTask.FromException<Pid?>(
             new InvalidOperationException(
-                $"The name {key} was received in a message: use it through the IProcesses of a node."
+                $"The reference to virtual actor {key} was received in a message: use it through a node's IProcesses."
             )
         );
 }

@@ -50,7 +50,9 @@ public ref struct PayloadReader
     {
         if ((fields & ~seen) is not 0 and ulong missing)
             throw new ContractException(
-                $"The argument for parameter {System.Numerics.BitOperations.TrailingZeroCount(missing)} is missing, and the parameter has no default value: caller and process have different versions of the contract."
+                $"The argument for parameter {System.Numerics.BitOperations.TrailingZeroCount(missing)} is missing, "
+                    + "and the parameter has no default value: the caller and the actor have different "
+                    + "versions of the contract."
             );
     }
 
@@ -119,7 +121,7 @@ public ref struct PayloadReader
     internal void ReadNull(bool hasLength)
     {
         if (hasLength ? reader.UInt64() != 0 : reader.Bytes().Length != 0)
-            throw new WireFormatException("a value has another wire type than expected");
+            throw new WireFormatException("a value has an unexpected wire type");
     }
 
     private static T From<TValue, T>(TValue value) => Unsafe.As<TValue, T>(ref value);
@@ -167,7 +169,7 @@ public ref struct PayloadReader
         ReadOnlySpan<byte> bytes = reader.Bytes();
         return bytes.Length == length
             ? bytes
-            : throw new WireFormatException("a value has another length than its type");
+            : throw new WireFormatException("a value has the wrong length for its type");
     }
 
     private T ReadEnum<T>()

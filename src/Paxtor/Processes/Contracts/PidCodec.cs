@@ -59,7 +59,8 @@ internal static class ProcessRefCodec
     {
         if (value.Registry is not null && value.Key is not NamedProcessSpec)
             throw new ContractException(
-                $"A reference through a registry cannot be sent ({value}), because the registry is an object of this node. Send the key, or the pid that WhereIsAsync returns."
+                $"A registry reference cannot be sent ({value}), because the registry is local to this node. Send the "
+                    + "key, or the pid that WhereIsAsync returns."
             );
         int mark = writer.BeginMessage(field);
         if (value.Pid is { } pid)
@@ -108,7 +109,7 @@ internal static class ProcessRefCodec
             return ProcessRef.Via(ReceivedNameRegistry.Instance, spec);
         return name is { Length: > 0 }
             ? ProcessRef.Named(name, node)
-            : throw new WireFormatException("a reference to a process is malformed");
+            : throw new WireFormatException("an actor reference is malformed");
     }
 }
 
@@ -135,7 +136,9 @@ internal static class ProcessSpecCodec
     public static ProcessSpec Read(ReadOnlySpan<byte> bytes, IPayloadSerializer serializer)
     {
         if (serializer is not DeclaringSerializer { Declarations: { } declarations })
-            throw new ContractException("What to start can only be read by a node, which knows the declared classes.");
+            throw new ContractException(
+                "A ProcessSpec can only be deserialized by a node, which knows the declared classes."
+            );
         string name = "";
         ReadOnlySpan<byte> arguments = default;
         ProtoReader reader = new(bytes);

@@ -28,11 +28,11 @@ internal sealed class ProcessClassInfo
             attribute.MaxMailbox > 0
                 ? attribute.MaxMailbox
                 : throw new ContractException(
-                    $"{this} has a MaxMailbox of {attribute.MaxMailbox}: at least 1 is expected."
+                    $"{this} has a MaxMailbox of {attribute.MaxMailbox}: it must be at least 1."
                 );
         if (!type.IsClass || type.IsAbstract || type.ContainsGenericParameters)
             throw new ContractException(
-                $"{this} cannot be a process: use a class that is not abstract, static or an open generic type."
+                $"{this} cannot be an actor: use a class that is not abstract, static or an open generic type."
             );
         Constructor = Choose(type);
         StateVersion = attribute.StateVersion;
@@ -128,9 +128,9 @@ internal sealed class ProcessClassInfo
     {
         if (writeDepth >= MessageLimits.SpecDepth || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
             throw new LimitReachedException(
-                $"The start arguments of {this} are nested in those of {writeDepth} other processes. "
-                    + $"The limit is {MessageLimits.SpecDepth} levels, or fewer on a small stack. "
-                    + "Check whether a spec contains itself, or let each process make the specs of its children."
+                $"The start arguments of {this} are nested in those of {writeDepth} other actors. The limit is "
+                    + $"{MessageLimits.SpecDepth} levels, or fewer on a small stack. Check whether a spec contains "
+                    + "itself, or let each actor create the specs of its children."
             );
         object?[] fitting = Fit(arguments);
         writeDepth++;

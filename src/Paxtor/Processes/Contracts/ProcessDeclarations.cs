@@ -120,12 +120,13 @@ internal sealed class ProcessDeclarations
         {
             [var only] => (only.Name, only.Names),
             [] => throw new ContractException(
-                $"This node declares no process class that implements {name}. Declare it: services.AddProcess<…>(). "
-                    + $"If only other nodes have it, name it: services.AddProcessClient<{contract.Name}>(\"…\"), with the name in its [Process] attribute."
+                $"This node declares no actor class that implements {name}. Declare one with services.AddProcess<…>(). "
+                    + $"If only other nodes have the class, call services.AddProcessClient<{contract.Name}>(\"…\") "
+                    + "with the name in its [Process] attribute."
             ),
             _ => throw new ContractException(
-                $"{string.Join(" and ", found.Select(static d => d.Info))} implement {name}. Say which of them is called by a key: "
-                    + $"services.AddProcessClient<{contract.Name}>(\"{found[0].Name}\")."
+                $"{string.Join(" and ", found.Select(static d => d.Info))} implement {name}. Specify which of them "
+                    + $"handles calls by key: services.AddProcessClient<{contract.Name}>(\"{found[0].Name}\")."
             ),
         };
     }
@@ -150,7 +151,8 @@ internal sealed class ProcessDeclarations
             throw new WireFormatException("start arguments are nested too deeply");
         if (Find(name) is not { } declaration)
             throw new ContractException(
-                $"The process class '{name}' is not declared on this node: add it by services.AddProcess<…>() or PaxtorOptions.Processes."
+                $"The actor class '{name}' is not declared on this node: add it with services.AddProcess<…>() "
+                    + "or PaxtorOptions.Processes."
             );
         if (
             arguments.IsEmpty
@@ -252,7 +254,8 @@ internal static class DuplicateNames
         {
             if (!seen.TryAdd(key(item), item))
                 throw new ContractException(
-                    $"The {kind} {describe(seen[key(item)])} and {describe(item)} have the same name between nodes, {key(item)}: give one of them another name by {remedy}."
+                    $"The {kind} {describe(seen[key(item)])} and {describe(item)} have the same wire name, "
+                        + $"{key(item)}: rename one of them with {remedy}."
                 );
         }
 

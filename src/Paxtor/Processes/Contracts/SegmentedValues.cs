@@ -51,8 +51,8 @@ internal static class SegmentedValues
         {
             if (value.Length > MessageLimits.FrameBytes)
                 throw new LimitReachedException(
-                    $"A key of a dictionary has {value.Length} characters, but may have "
-                        + $"{MessageLimits.FrameBytes}. Use a hash or an id instead."
+                    $"A dictionary key has {value.Length} characters, but the limit is {MessageLimits.FrameBytes}. "
+                        + "Use a hash or an id instead."
                 );
             writer.WritePropertyName(options.DictionaryKeyPolicy?.ConvertName(value) ?? value);
         }

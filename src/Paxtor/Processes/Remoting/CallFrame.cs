@@ -105,7 +105,7 @@ internal readonly ref struct CallFrame
         }
 
         if (number < 0 || (number == 0) == string.IsNullOrEmpty(name))
-            throw new WireFormatException("a call names no process, or names it twice");
+            throw new WireFormatException("a call must identify its actor exactly once");
         return new CallFrame
         {
             Id = new RequestId(index, version),

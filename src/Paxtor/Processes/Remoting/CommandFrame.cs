@@ -102,9 +102,9 @@ internal readonly ref struct CommandFrame
         }
 
         if (!Pid.IsNodeName(node) || !Pid.IsNodeName(by))
-            throw new WireFormatException("a command does not name its node and the operator's");
+            throw new WireFormatException("a command is missing its target node or the operator's node");
         if (kind == (ulong)NodeCommandKind.ReleaseLock && !KeyText.IsKey(key))
-            throw new WireFormatException("the release of a lock has no key");
+            throw new WireFormatException("a lock release has no key");
         return new CommandFrame
         {
             Id = new RequestId(index, version),

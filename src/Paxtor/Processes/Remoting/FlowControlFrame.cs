@@ -48,7 +48,7 @@ internal readonly record struct FlowControlFrame(long Number, string? Name)
 
         return number >= 0 && (number == 0) == (name.Length > 0)
             ? new FlowControlFrame(number, number == 0 ? name : null)
-            : throw new WireFormatException("a mailbox is named twice, or not at all");
+            : throw new WireFormatException("a mailbox must be identified exactly once");
     }
 }
 
@@ -82,6 +82,6 @@ internal readonly record struct ClosingFrame(long Bytes)
                 reader.Skip();
         }
 
-        return bytes >= 0 ? new ClosingFrame(bytes) : throw new WireFormatException("less than nothing was read");
+        return bytes >= 0 ? new ClosingFrame(bytes) : throw new WireFormatException("the amount read is negative");
     }
 }

@@ -56,7 +56,7 @@ internal readonly ref struct LookupFrame
         }
 
         if (number < 0)
-            throw new WireFormatException("a question is about a process of a negative number");
+            throw new WireFormatException("a lookup has a negative actor number");
         return new LookupFrame
         {
             Id = new RequestId(index, version),

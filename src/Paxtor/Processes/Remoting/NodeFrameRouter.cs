@@ -57,6 +57,8 @@ internal sealed class NodeFrameRouter(INetworkHandler? quorum, INetworkHandler? 
         else if (quorum is not null)
             quorum.OnFrame(peer, frame);
         else if (frame[0] != Goodbye)
-            throw new WireFormatException("a frame of the embedded quorum came to a node that does not use it");
+            throw new WireFormatException(
+                "an embedded quorum frame arrived at a node that does not use the embedded quorum"
+            );
     }
 }

@@ -379,7 +379,7 @@ internal sealed partial class NodeLink : LoopItem
     {
         lastFailure = reason;
         if (IsConnecting)
-            Abandon($"{Name} cannot be reached: {reason}.");
+            Abandon($"{Name} is unreachable: {reason}.");
     }
 
     /// <summary>
@@ -392,7 +392,7 @@ internal sealed partial class NodeLink : LoopItem
             return;
         Member? member = remoting.Members.Find(Name);
         if (member is null && target is { HasLeft: true })
-            Abandon($"{Name} cannot be reached: its session has ended.");
+            Abandon($"{Name} is unreachable: its session has ended.");
         else if (member is not null && !ReferenceEquals(member, target) && peer is null && opened is null)
             Connect();
     }
@@ -433,7 +433,7 @@ internal sealed partial class NodeLink : LoopItem
 
         if (lostEpoch != 0)
             remoting.OnLost(this, lostEpoch, handed, incarnation);
-        Fail(left, new NodeUnreachableException("This node stops."));
+        Fail(left, new NodeUnreachableException("This node is stopping."));
     }
 
     private bool IsConnecting
@@ -481,7 +481,8 @@ internal sealed partial class NodeLink : LoopItem
             else if (target is not null)
             {
                 Abandon(
-                    $"{Name} does not listen and has not connected to this node, so it cannot be reached: set Paxtor:Listen on {(remoting.Listens ? Name : "one of the two nodes")}."
+                    $"{Name} is unreachable, because it is not listening and has not connected to this node: set "
+                        + $"Paxtor:Listen on {(remoting.Listens ? Name : "one of the two nodes")}."
                 );
                 return;
             }
@@ -508,7 +509,7 @@ internal sealed partial class NodeLink : LoopItem
         }
         catch (TransportException e)
         {
-            Abandon($"{Name} cannot be dialed: {e.Message}");
+            Abandon($"Cannot connect to {Name}: {e.Message}");
             return false;
         }
     }
@@ -521,9 +522,9 @@ internal sealed partial class NodeLink : LoopItem
             peer is not null ? "it is connected, but sends nothing"
             : remoting.IsKeptByQuorum(Name) || opened is not null
                 ? $"no connection within {remoting.Options.ConnectTimeout.TotalSeconds} s{(lastFailure is null ? "" : $" ({lastFailure})")}"
-            : remoting.Members.IsLoaded ? "no node of this name has a session"
-            : "the members of the cluster are not known yet";
-        Abandon($"{Name} cannot be reached: {why}.");
+            : remoting.Members.IsLoaded ? "no node with this name has a session"
+            : "the nodes of the cluster are not known yet";
+        Abandon($"{Name} is unreachable: {why}.");
     }
 
     private void StopConnecting()
@@ -668,25 +669,27 @@ internal sealed partial class NodeLink : LoopItem
         outcome switch
         {
             SendOutcome.StaleIncarnation => new ProcessNotFoundException(
-                $"{Name} has restarted, so the process has ended."
+                $"{Name} has restarted, so the actor no longer exists."
             ),
             SendOutcome.FutureIncarnation => new NodeUnreachableException(
-                $"The connection is still that of {Name} before its restart."
+                $"The connection to {Name} still dates from before its restart."
             ),
             SendOutcome.Full => new LimitReachedException(
-                $"It was not sent: {remoting.Options.MaxWaitingBytes} bytes wait for {Name}, which is the limit."
+                $"The message was not sent: the send queue for {Name} has reached its limit of "
+                    + $"{remoting.Options.MaxWaitingBytes} bytes."
             ),
             SendOutcome.TooLarge => TooLarge(bytes, MaxFrameBytes),
-            SendOutcome.Refused => new ContractException(Refusal ?? $"{Name} was refused."),
-            SendOutcome.Leaving => new NodeUnreachableException($"{Name} stops."),
-            SendOutcome.Closed => new NodeUnreachableException("This node stops."),
+            SendOutcome.Refused => new ContractException(Refusal ?? $"{Name} was rejected."),
+            SendOutcome.Leaving => new NodeUnreachableException($"{Name} is stopping."),
+            SendOutcome.Closed => new NodeUnreachableException("This node is stopping."),
             _ => throw new InvalidOperationException($"A frame that was {outcome} has not failed."),
         };
 
     /// <summary>Makes the exception for a frame that is too large.</summary>
     public LimitReachedException TooLarge(int bytes, int limit) =>
         new(
-            $"The message has {bytes} bytes, but a frame between this node and {Name} has at most {limit}: send smaller messages, or use a stream."
+            $"The message has {bytes} bytes, but frames between this node and {Name} are limited to {limit}: send "
+                + "smaller messages, or use a stream."
         );
 
     /// <summary>Under the lock.</summary>
@@ -705,7 +708,7 @@ internal sealed partial class NodeLink : LoopItem
         lock (gate)
             tooMuch = state == LinkState.Ready && waitingBytes > 2L * remoting.Options.MaxWaitingBytes;
         if (tooMuch && peer is { } to)
-            remoting.Drop(to, $"{waitingBytes} bytes wait for it, and it does not receive them");
+            remoting.Drop(to, $"{waitingBytes} bytes are queued for it, and it is not reading them");
     }
 
     // Processes of the other node whose mailboxes are so full that one-way messages wait here.

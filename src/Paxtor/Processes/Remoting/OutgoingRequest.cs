@@ -45,7 +45,8 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
         {
             if (!remoting.Requests.TryAdd(this, out id))
                 throw new LimitReachedException(
-                    $"{remoting.Options.MaxRequests} requests of this node to other nodes wait for a reply, which is the limit."
+                    $"This node has reached its limit of {remoting.Options.MaxRequests} "
+                        + "pending requests to other nodes."
                 );
             placed = true;
         }
@@ -147,10 +148,15 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
     /// <summary>Called when the request has succeeded. On the loop.</summary>
     protected abstract void OnOk(in ReplyFrame reply);
 
-    protected override Exception TimedOut() =>
-        new TimeoutException(
-            $"{What} was not answered within {TimeSpan.FromSeconds((double)TimeoutStamps / remoting.Sweeper.Scheduler.Time.TimestampFrequency).TotalSeconds:0.###} s. The work may have been done or not."
+    protected override Exception TimedOut()
+    {
+        TimeSpan waited = TimeSpan.FromSeconds(
+            (double)TimeoutStamps / remoting.Sweeper.Scheduler.Time.TimestampFrequency
         );
+        return new TimeoutException(
+            $"{What} received no reply within {waited.TotalSeconds:0.###} s. The work may or may not have been done."
+        );
+    }
 
     protected override void OnAbandoned() => remoting.Loop.Post(new Abandoned(this));
 

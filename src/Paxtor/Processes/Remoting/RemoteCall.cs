@@ -30,7 +30,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
 
     protected override Pid Target => target.PidOrNode;
 
-    protected override string What => $"The call of {method} of {target}";
+    protected override string What => $"The call to {method} on {target}";
 
     /// <summary>Sends the call.</summary>
     public short Start<TRequest>(

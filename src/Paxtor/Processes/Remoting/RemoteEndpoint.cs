@@ -133,7 +133,8 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
         FrameWriter.Return(writer);
         if (outcome == SendOutcome.Full)
             throw new LimitReachedException(
-                $"{TRequest.Method} to {target} was not sent: the connection to {target.Link.Name} or the mailbox is full. A method marked [OneWay] that returns a task waits for room."
+                $"{TRequest.Method} to {target} was not sent: the connection to {target.Link.Name} or the mailbox is "
+                    + "full. To wait for capacity instead, use a [OneWay] method that returns a task."
             );
         if (outcome is SendOutcome.StaleIncarnation or SendOutcome.FutureIncarnation)
             remoting.Runtime.Lost.Undelivered(TRequest.Method, target.ToString(), target.Link.Failure(outcome, bytes));
@@ -201,7 +202,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
     private static Exception Described(Exception e, ContractMethod method) =>
         e is PaxtorException
             ? e
-            : new ContractException($"The arguments of {method} cannot be written: {e.Message}", e);
+            : new ContractException($"The arguments of {method} cannot be serialized: {e.Message}", e);
 }
 
 /// <summary>A stream from a process of another node. Each enumeration starts another stream.</summary>

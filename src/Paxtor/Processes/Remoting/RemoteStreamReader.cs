@@ -88,7 +88,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
             {
                 if (waiting)
                     throw new InvalidOperationException(
-                        "The next item of a stream was asked for while it was still being waited for."
+                        "The next item of a stream was requested while the previous request was still pending."
                     );
                 waiting = true;
                 return next.Wait(target.TimeoutStamps, cancellation);
@@ -158,7 +158,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
             if (ended)
                 return;
             if (items.Count >= StreamWindow.Items)
-                throw new WireFormatException("more items of a stream came than were allowed");
+                throw new WireFormatException("a stream sent more items than were allowed");
             items.Enqueue(read);
             wake = waiting;
             waiting = false;
@@ -172,7 +172,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
     {
         if (!remoting.Requests.TryAdd(this, out id))
             throw new LimitReachedException(
-                $"{remoting.Options.MaxRequests} requests of this node to other nodes wait for a reply, which is the limit."
+                $"This node has reached its limit of {remoting.Options.MaxRequests} pending requests to other nodes."
             );
         placed = true;
         id = new RequestId(id.Index, id.Version + 1);
@@ -190,7 +190,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
             End(
                 e is PaxtorException
                     ? e
-                    : new ContractException($"The arguments of {method} cannot be written: {e.Message}", e)
+                    : new ContractException($"The arguments of {method} cannot be serialized: {e.Message}", e)
             );
             return;
         }
@@ -340,7 +340,8 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
 
         protected override Exception TimedOut() =>
             new TimeoutException(
-                $"The next item of the stream {reader.method} of {reader.target} did not come within {reader.target.Timeout.TotalSeconds:0.###} s."
+                $"The next item of the stream {reader.method} of {reader.target} did not arrive within "
+                    + $"{reader.target.Timeout.TotalSeconds:0.###} s."
             );
 
         private static InvalidOperationException NoMessage() =>

@@ -79,7 +79,7 @@ internal sealed class RemoteTarget
         }
         catch (Exception) when (writer.IsOverLimit)
         {
-            throw MessageLimits.TooLarge($"The call of {method}", writer);
+            throw MessageLimits.TooLarge($"The call to {method}", writer);
         }
     }
 

@@ -255,7 +255,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         {
             // The request changes nothing, so the caller can treat it as not sent.
             throw new NodeUnreachableException(
-                $"The connection to {pid.Node} was lost before it replied whether {pid} runs."
+                $"The connection to {pid.Node} was lost before it replied whether {pid} is running."
             );
         }
     }
@@ -443,7 +443,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             return;
         }
 
-        NodeLink link = LinkOf(peer) ?? throw new WireFormatException("a frame came on no connection");
+        NodeLink link = LinkOf(peer) ?? throw new WireFormatException("a frame arrived without a connection");
         ProcessFrameKind kind = (ProcessFrameKind)frame[0];
         ReadOnlySpan<byte> message = frame[1..];
         if (kind == ProcessFrameKind.Hello)
@@ -455,7 +455,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         if (link.Epoch == 0)
         {
             if (link.Refusal is null)
-                throw new WireFormatException("the other side did not begin with a hello");
+                throw new WireFormatException("the peer did not begin with a hello frame");
             return;
         }
 
@@ -518,14 +518,16 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     private void OnHello(NodeLink link, PeerId peer, HelloFrame hello)
     {
         if (link.Epoch != 0 || link.Refusal is not null)
-            throw new WireFormatException("a hello came twice");
+            throw new WireFormatException("a hello frame arrived twice");
         if (hello.Version == 0)
-            throw new WireFormatException("a hello says no version");
+            throw new WireFormatException("a hello frame has no version");
         if (hello.Serializer != Serializer.Name)
         {
             string reason = string.Create(
                 CultureInfo.InvariantCulture,
-                $"Processes of {link.Name} and of this node cannot call each other: {link.Name} uses the serializer '{hello.Serializer}', and this node uses '{Serializer.Name}'. Set the same PaxtorOptions.Processes.Serializer on all nodes."
+                $"Actors on {link.Name} and on this node cannot call each other: {link.Name} uses the serializer "
+                    + $"'{hello.Serializer}', but this node uses '{Serializer.Name}'. Set the same "
+                    + $"PaxtorOptions.Processes.Serializer on all nodes."
             );
             LogRefused(log, reason);
             link.Refuse(reason);
@@ -623,6 +625,6 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     [LoggerMessage(EventId = 331, Level = LogLevel.Error, Message = "{Reason}")]
     private static partial void LogRefused(ILogger log, string reason);
 
-    [LoggerMessage(EventId = 332, Level = LogLevel.Warning, Message = "The connection to {Node} is closed: {Reason}.")]
+    [LoggerMessage(EventId = 332, Level = LogLevel.Warning, Message = "The connection to {Node} was closed: {Reason}.")]
     private static partial void LogDropped(ILogger log, string node, string reason);
 }

@@ -14,6 +14,6 @@ internal static class RemotingMetrics
     public static readonly Histogram<double> CallDuration = Meter.CreateHistogram<double>(
         "paxtor.process.call.duration",
         "s",
-        "From the call of a process on another node to its answer; calls that were answered."
+        "Time from calling an actor on another node to its reply. Only answered calls are recorded."
     );
 }

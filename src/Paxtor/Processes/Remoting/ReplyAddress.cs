@@ -32,7 +32,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
         }
         catch (Exception) when (writer.IsOverLimit)
         {
-            Faulted(MessageLimits.TooLarge($"The call of {method} was handled, but its result", writer), pid);
+            Faulted(MessageLimits.TooLarge($"The call to {method} was handled, but its result", writer), pid);
             return;
         }
 #pragma warning disable CA1031 // The caller gets it.
@@ -41,7 +41,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
         {
             Faulted(
                 new ContractException(
-                    $"The call was handled, but its result cannot be written: {method}: {e.Message}",
+                    $"The call was handled, but its result cannot be serialized: {method}: {e.Message}",
                     e
                 ),
                 pid
@@ -126,13 +126,13 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
         switch (result)
         {
             case PostResult.NotFound:
-                NotFound($"The process {whom} does not exist or has ended.");
+                NotFound($"The actor {whom} does not exist or has exited.");
                 break;
             case PostResult.Full:
                 Limit($"The mailbox of {whom} is full.");
                 break;
             case PostResult.Unsupported:
-                Contract($"{whom} is a body, which handles no messages.");
+                Contract($"{whom} is an IProcessBody, which handles no messages.");
                 break;
             default:
                 throw new InvalidOperationException("A message that was taken is not refused.");

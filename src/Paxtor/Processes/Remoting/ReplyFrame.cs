@@ -104,9 +104,9 @@ internal readonly ref struct ReplyFrame
         }
 
         if (number < 0)
-            throw new WireFormatException("an answer names a process of a negative number");
+            throw new WireFormatException("a reply has a negative actor number");
         if (status == (ulong)ReplyStatus.Faulted && fault is null)
-            throw new WireFormatException("an answer of a call that faulted has no exception");
+            throw new WireFormatException("the reply to a faulted call has no exception");
         return new ReplyFrame
         {
             // A status of a newer version can mean anything, also that a handler ran.
@@ -161,7 +161,7 @@ internal static class ReplyErrors
         {
             ReplyStatus.Faulted when reply.Fault is { } fault => new CallFaultedException(fault, called),
             ReplyStatus.NotFound => new ProcessNotFoundException(
-                text ?? $"The process {target} does not exist or has ended."
+                text ?? $"The actor {target} does not exist or has exited."
             ),
             ReplyStatus.Interrupted => new CallInterruptedException(
                 called,
@@ -169,10 +169,10 @@ internal static class ReplyErrors
             ),
             ReplyStatus.Limit => new LimitReachedException(text ?? $"A limit of {link.Name} was reached."),
             ReplyStatus.NotStarted => new ProcessStartException(
-                text ?? "It did not start.",
+                text ?? "The actor did not start.",
                 reply.Reason ?? ExitReason.NoProcess
             ),
-            ReplyStatus.Contract => new ContractException(text ?? $"{what} was refused by {link.Name}."),
+            ReplyStatus.Contract => new ContractException(text ?? $"{what} was rejected by {link.Name}."),
             _ => throw new InvalidOperationException($"A reply that is {reply.Status} is no failure."),
         };
     }
@@ -181,7 +181,8 @@ internal static class ReplyErrors
     public static CallFaultedException Unreadable(ContractMethod method, Type type, Pid pid, Exception inner)
     {
         ContractException cause = new(
-            $"The call was handled, but its result cannot be read: {method} as {type}: {inner.Message} Do both nodes have the same version of the contract?",
+            $"The call was handled, but its result cannot be deserialized: {method} as {type}: {inner.Message} Do both "
+                + "nodes have the same version of the contract?",
             inner
         );
         return new CallFaultedException(FaultInfo.Of(cause), pid, cause);

@@ -43,7 +43,7 @@ internal sealed class RequestServer(
                 if (runtime.ClusterNames is { } names)
                     names.Serve(address, message);
                 else
-                    address.Contract($"{runtime.Node} has no names.");
+                    address.Contract($"{runtime.Node} does not support virtual actors.");
                 break;
             case ProcessFrameKind.CountNames:
                 runtime.ClusterNames?.ServeCount(AddressOf(link, RequestId.Find(message)));
@@ -75,7 +75,8 @@ internal sealed class RequestServer(
             else
                 AddressOf(link, frame.Id)
                     .Contract(
-                        $"{runtime.Node} does not know the method that was called: no contract of its declared process classes has it (number {what}). Does it run an older version?"
+                        $"{runtime.Node} does not know the method that was called: no contract of its declared actor "
+                            + $"classes has it (number {what}). Is it running an older version?"
                     );
             return;
         }
@@ -156,7 +157,7 @@ internal sealed class RequestServer(
             link.HasSignalled = true;
         IncomingStart start = new(address, frame.Class, frame.Arguments.ToArray(), options, starter);
         if (!link.Incoming.TryAdd(frame.Id, start))
-            throw new WireFormatException("a request has the number of another that is not answered yet");
+            throw new WireFormatException("a request reuses the number of a pending request");
         runtime.Scheduler.Queue(start);
     }
 

@@ -44,7 +44,7 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
 
         if (Method.TakesToken && !link.Incoming.TryAdd(frame.Id, call))
             throw new Foundation.Wire.WireFormatException(
-                "a request has the number of another that is not answered yet"
+                "a request reuses the number of a pending request"
             );
         return call;
     }

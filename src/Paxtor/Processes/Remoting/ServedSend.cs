@@ -57,8 +57,8 @@ internal sealed class IncomingSend<TContract, TRequest>(
             result switch
             {
                 PostResult.Full => "its mailbox is full",
-                PostResult.Unsupported => "it is a body, which handles no messages",
-                _ => "the process does not exist or has ended",
+                PostResult.Unsupported => "it is an IProcessBody, which handles no messages",
+                _ => "the actor does not exist or has exited",
             }
         );
 

@@ -18,7 +18,7 @@ internal sealed class ServedStream<TContract, TRequest, TItem>(Remoting remoting
                 ? new IncomingStream<TContract, TRequest, TItem>(this, address, Read<TRequest>(frame.Payload), null)
                 : new IncomingStream<TContract, TRequest, TItem>(this, address, default, frame.Payload.ToArray());
         if (!link.Incoming.TryAdd(frame.Id, stream))
-            throw new WireFormatException("a request has the number of another that is not answered yet");
+            throw new WireFormatException("a request reuses the number of a pending request");
         return stream;
     }
 }

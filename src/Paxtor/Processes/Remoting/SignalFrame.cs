@@ -65,14 +65,14 @@ internal static class SignalFrame
         }
 
         if (from < 0 || to < 0)
-            throw new WireFormatException("a signal names a process of a negative number");
+            throw new WireFormatException("a signal has a negative actor number");
         if (kind is 0 or > (ulong)SignalKind.Down)
             return null;
         SignalKind known = (SignalKind)kind;
         if (known is SignalKind.Exit or SignalKind.LinkExit or SignalKind.Down && reason is null)
-            throw new WireFormatException("a signal of an end has no reason");
+            throw new WireFormatException("an exit signal has no reason");
         if (name.Length > 0 && known != SignalKind.Monitor)
-            throw new WireFormatException("a signal that needs a process names one");
+            throw new WireFormatException("only a monitor signal may address an actor by name");
         Pid target = name.Length > 0 ? default : new Pid(receiver.Node, receiver.Incarnation, to);
         return new ProcessSignal(
             known,

@@ -85,7 +85,7 @@ internal readonly ref struct StartFrame
         }
 
         if (link < 0)
-            throw new WireFormatException("a start is linked to a process of a negative number");
+            throw new WireFormatException("a start request links to a negative actor number");
         return new StartFrame
         {
             Id = new RequestId(index, version),

@@ -114,13 +114,13 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
     public void Fail(ExitReason reason, Exception? error)
     {
         string why = error is null ? $"{reason}" : $"{error.GetType().FullName}: {MessageLimits.Cut(error.Message)}";
-        TrySetException(new ProcessStartException($"The process {cell.Kind.Name} did not start: {why}", reason, error));
+        TrySetException(new ProcessStartException($"The actor {cell.Kind.Name} did not start: {why}", reason, error));
     }
 
     protected override Exception TimedOut() =>
-        new TimeoutException($"The process {cell.Kind.Name} did not start within {Timeout}, and is asked to exit.");
+        new TimeoutException($"The actor {cell.Kind.Name} did not start within {Timeout} and was asked to exit.");
 
-    protected override void OnAbandoned() => cell.RequestExit(ExitReason.ShutdownWith("the start was given up"));
+    protected override void OnAbandoned() => cell.RequestExit(ExitReason.ShutdownWith("the start was abandoned"));
 
     private bool Started(ProcessCell cell)
     {

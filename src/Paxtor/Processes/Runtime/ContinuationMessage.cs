@@ -41,7 +41,7 @@ internal sealed class TurnContext(ProcessCell cell) : OwnContext
         cell.PostContinuation(new ContinuationMessage(this, d, state));
 
     public override void Send(SendOrPostCallback d, object? state) =>
-        throw new NotSupportedException("A process is not waited for: post to it, or call it.");
+        throw new NotSupportedException("An actor cannot be waited for synchronously: post to it, or call it.");
 
     public override SynchronizationContext CreateCopy() => this;
 

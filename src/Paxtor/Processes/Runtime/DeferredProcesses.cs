@@ -83,7 +83,8 @@ internal sealed class DeferredProcesses : IProcesses
     private IProcesses Running() =>
         started?.Processes
         ?? throw new InvalidOperationException(
-            "The Paxtor node has not started, so it has no processes yet. The host starts it before the application's own hosted services: use processes there, or later."
+            "The Paxtor node has not started, so actors are not available yet. The host starts it before the "
+                + "application's own hosted services: use actors there, or later."
         );
 
     private async Task<T> LaterAsync<T>(Func<IProcesses, Task<T>> ask, CancellationToken cancellationToken) =>

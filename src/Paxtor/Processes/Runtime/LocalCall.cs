@@ -139,7 +139,8 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
 
     protected override Exception TimedOut() =>
         new TimeoutException(
-            $"{TRequest.Method} was not answered by {cell!.Pid} within {Timeout}. The work may have been done, or may be done later."
+            $"{TRequest.Method} received no reply from {cell!.Pid} within {Timeout}. The work may have been done, "
+                + "or may be done later."
         );
 
     protected override void OnAbandoned()
@@ -221,7 +222,7 @@ internal static class DeliveryErrors
         {
             PostResult.Full => Full(cell),
             PostResult.Unsupported => new ContractException(
-                $"{cell.Pid} is the body {cell.Kind.Name}, which handles no messages."
+                $"{cell.Pid} ({cell.Kind.Name}) is an IProcessBody, which handles no messages."
             ),
             PostResult.NotFound => NotFound(cell.Pid),
             _ => throw new InvalidOperationException("A message that was taken has no error."),
@@ -231,15 +232,15 @@ internal static class DeliveryErrors
         cell.Waiting < cell.Kind.MaxMailbox && cell.Runtime.Budget.Total > 0
             ? cell.Runtime.Budget.Full(cell, LostMessages.Describe(cell))
             : new(
-                $"The mailbox of {cell.Pid} is full: {cell.Kind.MaxMailbox:N0} messages wait, "
-                    + $"which is the limit of {cell.Kind.Name} ([Process(MaxMailbox)])."
+                $"The mailbox of {cell.Pid} is full: {cell.Kind.MaxMailbox:N0} messages are queued, which is the limit "
+                    + $"of {cell.Kind.Name} ([Process(MaxMailbox)])."
             );
 
     public static ProcessNotFoundException NotFound(Pid pid) =>
-        new($"The process {pid} has ended. The message was not handled.");
+        new($"The actor {pid} has exited. The message was not handled.");
 
     public static ProcessNotFoundException NoName(string name, string node) =>
-        new($"No process has the name '{name}' on {node}.");
+        new($"No actor is registered as '{name}' on {node}.");
 
     public static ContractException NoContract<TContract>(ProcessCell cell) =>
         new($"{cell.Pid} has the class {cell.Kind.Name}, which does not implement the contract {typeof(TContract)}.");

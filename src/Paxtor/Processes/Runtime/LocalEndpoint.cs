@@ -150,5 +150,5 @@ internal sealed class UnreachableEndpoint(string node) : ProcessEndpoint
     ) => throw Error();
 
     private NodeUnreachableException Error() =>
-        new($"{node} cannot be reached: this node has no connections to other nodes.");
+        new($"{node} is unreachable: this node has no connections to other nodes.");
 }

@@ -32,7 +32,7 @@ internal sealed class LostMessages(ProcessRuntime runtime)
     public static string Describe(ProcessCell cell) =>
         cell.ClusterName is { } name ? Describe(cell.Kind.Name, name.Key) : $"{cell.Pid} ({cell.Kind.Name})";
 
-    public static string Describe(string className, LockKey key) => $"the name {key} ({className})";
+    public static string Describe(string className, LockKey key) => $"the actor {key} ({className})";
 
     /// <summary>Counts and logs messages that were lost together.</summary>
     public void Report(string whom, string reason, int count)
@@ -43,7 +43,7 @@ internal sealed class LostMessages(ProcessRuntime runtime)
 
     /// <summary>Counts a message to a process that does not exist.</summary>
     public void NoProcess(ContractMethod method, string whom) =>
-        Add(ProcessLogMessages.Lost, method, whom, "the process does not exist or has ended");
+        Add(ProcessLogMessages.Lost, method, whom, "the actor does not exist or has exited");
 
     /// <summary>Counts a message that could not be delivered, and whose sender does not wait.</summary>
     public void Undelivered(ContractMethod? method, string whom, Exception error) =>
@@ -64,7 +64,7 @@ internal sealed class LostMessages(ProcessRuntime runtime)
         {
             (Line, string, string) key = (line, whom, cause ?? reason);
             if (open.Count >= MaxLines && !open.ContainsKey(key))
-                (key, reason) = ((line, "other processes", ""), "there are too many receivers to list each");
+                (key, reason) = ((line, "other actors", ""), "there are too many recipients to list individually");
             open[key] = open.TryGetValue(key, out var known) ? (known.Reason, known.Count + 1) : (reason, 1);
             timer ??= runtime.Scheduler.Time.CreateTimer(
                 static s => ((LostMessages)s!).Flush(),

@@ -127,9 +127,10 @@ internal sealed class MailboxBudget(ProcessRuntime runtime, long limit)
     /// <summary>Makes the exception for a message that <see cref="TryAdd"/> has refused.</summary>
     public LimitReachedException Full(IMailbox mailbox, string whom) =>
         new(
-            $"The mailbox of {whom} is full: {Volatile.Read(ref mailbox.Bytes):N0} bytes wait in it and {Total:N0} on "
-                + $"this node, where the limits are {MailboxLimit:N0} and {limit:N0}. The message was not sent. Await "
-                + "each call or [OneWay] task before the next one, or raise Paxtor:Processes:MaxWaitingBytes."
+            $"The mailbox of {whom} is full: {Volatile.Read(ref mailbox.Bytes):N0} bytes are queued in it and "
+                + $"{Total:N0} on this node; the limits are {MailboxLimit:N0} and {limit:N0}. The message was not "
+                + "sent. Await each call or [OneWay] task before the next one, or raise "
+                + "Paxtor:Processes:MaxWaitingBytes."
         );
 
     private bool IsAbove(IMailbox mailbox, long own, long all) =>

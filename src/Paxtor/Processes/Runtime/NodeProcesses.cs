@@ -23,7 +23,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
             throw new ArgumentOutOfRangeException(
                 nameof(options),
                 asked.Timeout,
-                $"{nameof(StartOptions)}.{nameof(StartOptions.Timeout)} must be more than zero, or infinite."
+                $"{nameof(StartOptions)}.{nameof(StartOptions.Timeout)} must be greater than zero, or infinite."
             );
         }
 
@@ -43,7 +43,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         StartOptions asked = options ?? Defaults.Start;
         if (asked.Node is { } node && !string.Equals(node, runtime.Node, StringComparison.Ordinal))
             throw new ArgumentException(
-                $"A delegate can only run on this node, {runtime.Node}, and not on {node}: use a process class.",
+                $"A delegate can only run on this node, {runtime.Node}, and not on {node}: use an actor class.",
                 nameof(options)
             );
         return runtime.StartDelegate(body, asked, StarterOf(asked));
@@ -104,7 +104,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (!runtime.IsOfThisNode(pid))
             throw new ArgumentException(
-                $"{pid} is not a process of this node, {runtime.Node}: register the name on the node of the process.",
+                $"{pid} is not an actor on this node, {runtime.Node}: register the name on the actor's own node.",
                 nameof(pid)
             );
         return runtime.Find(pid)?.TryTakeName(name, out _) ?? false;
@@ -147,7 +147,9 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
             return null;
         return self
             ?? throw new InvalidOperationException(
-                $"Only a process can link what it starts: use {nameof(ProcessContext)}.{nameof(ProcessContext.Processes)}, or an {nameof(IProcesses)} injected into it."
+                "Only an actor can link to the actors that it starts: use "
+                    + $"{nameof(ProcessContext)}.{nameof(ProcessContext.Processes)}, or an "
+                    + $"{nameof(IProcesses)} injected into it."
             );
     }
 

@@ -217,7 +217,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
         continuation = action;
         continuationState = state;
         if (StatusOf(seen) == PendingReplyStatus.Awaited)
-            throw new InvalidOperationException("An answer is awaited once.");
+            throw new InvalidOperationException("A reply can only be awaited once.");
         if (
             StatusOf(seen) != PendingReplyStatus.Waiting
             || Interlocked.CompareExchange(ref word, seen + 1, seen) != seen
@@ -237,7 +237,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
         switch (StatusOf(seen))
         {
             case PendingReplyStatus.Waiting or PendingReplyStatus.Awaited:
-                throw new InvalidOperationException("The answer was asked for before it was there.");
+                throw new InvalidOperationException("The result was requested before the reply had arrived.");
             case PendingReplyStatus.TimedOut:
                 Unregister();
                 error = TimedOut();

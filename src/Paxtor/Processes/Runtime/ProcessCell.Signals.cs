@@ -329,7 +329,8 @@ internal sealed partial class ProcessCell
         {
             throw new InvalidOperationException(
                 kind.IsBody
-                    ? $"{kind.Name} is one piece of work and handles no messages, so it cannot monitor others: await {nameof(IProcesses.WaitForExitAsync)}."
+                    ? $"{kind.Name} runs a single task and handles no messages, so it cannot monitor other actors: "
+                        + $"await {nameof(IProcesses.WaitForExitAsync)}."
                     : $"{kind.Name} cannot monitor others: it does not implement {nameof(IDownHandler)}."
             );
         }

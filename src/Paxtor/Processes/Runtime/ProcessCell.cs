@@ -349,7 +349,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             {
                 throw new InvalidOperationException(
                     kind.IsBody
-                        ? $"{kind.Name} is one piece of work and handles no messages, so it cannot trap exits."
+                        ? $"{kind.Name} runs a single task and handles no messages, so it cannot trap exits."
                         : $"{kind.Name} cannot trap exits: it does not implement {nameof(IExitHandler)}."
                 );
             }
@@ -382,8 +382,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             ? state
             : throw new InvalidOperationException(
                 clusterName is null
-                    ? $"{Pid} was started without a name, and only names have reminders: call it by INames.Get."
-                    : $"{kind.Name} gets no reminders: implement IReminderHandler."
+                    ? $"{Pid} is not a virtual actor, so it cannot have reminders: call it through INames.Get."
+                    : $"{kind.Name} cannot receive reminders: implement IReminderHandler."
             );
 
     public override IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null)
@@ -399,7 +399,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
         if (kind.IsBody)
             throw new InvalidOperationException(
-                $"{kind.Name} is one piece of work and handles no messages, so it has no timers."
+                $"{kind.Name} runs a single task and handles no messages, so it cannot have timers."
             );
         ProcessTimer timer = new(this, callback, period);
         lock (this)

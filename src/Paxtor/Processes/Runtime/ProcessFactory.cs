@@ -61,13 +61,15 @@ internal sealed class ProcessFactory
                     ? MakeState(state, owner, cell)
                     : Missing(
                         parameter,
-                        "the process was started without a name, and only names have a durable state: call it by INames.Get"
+                        "only virtual actors have durable state, and this actor was started without a key: "
+                            + "call it through INames.Get"
                     );
             if (type == typeof(NameTenure))
                 return cell.ClusterName?.Public
                     ?? Missing(
                         parameter,
-                        "the process was started without a name (INames): if this is intended, give the parameter the default value null"
+                        "the actor was not started as a virtual actor (INames): if this is intended, give the "
+                            + "parameter the default value null"
                     );
         }
 
@@ -85,7 +87,8 @@ internal sealed class ProcessFactory
         return found
             ?? Missing(
                 parameter,
-                "no such service is registered. Mark it with [StartArgument] if it is a start argument, such as the key of a name"
+                "no such service is registered. Mark it with [StartArgument] if it is a start argument, such as "
+                    + "the key of a virtual actor"
             );
     }
 
@@ -101,10 +104,10 @@ internal sealed class ProcessFactory
 #pragma warning restore CA1031
         {
             throw new ContractException(
-                $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) "
-                    + $"cannot be read by {name}: {e.Message} It is unchanged. Make the type fit again. "
-                    + "If it changed on purpose, read the old type by [StateFrom]; "
-                    + "to drop a property, raise [Process(StateVersion)].",
+                $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) cannot be read by "
+                    + $"{name}: {e.Message} The stored state is unchanged. Make the type compatible again. If it "
+                    + "changed on purpose, migrate from the old type with [StateFrom]; to drop a property, "
+                    + "raise [Process(StateVersion)].",
                 e
             );
         }
@@ -114,7 +117,7 @@ internal sealed class ProcessFactory
         parameter.HasDefaultValue
             ? parameter.DefaultValue
             : throw new InvalidOperationException(
-                $"The parameter '{parameter.Name}' of the constructor of {name} has no value: {why}."
+                $"The constructor parameter '{parameter.Name}' of {name} cannot be resolved: {why}."
             );
 
     private readonly struct Source(ParameterInfo parameter, int argument)

@@ -26,37 +26,37 @@ internal static class ProcessGauges
             "paxtor.process.mailbox.size",
             static () => Measure(static r => r.Budget.Total),
             "By",
-            "Estimated memory of the calls and messages that wait on this node."
+            "Estimated memory used by the calls and messages queued on this node."
         );
         Meter.CreateObservableUpDownCounter(
             "paxtor.process.alive",
             static () => Measure(static r => r.Table.Count),
             "{process}",
-            "Processes that live on this node."
+            "Actors running on this node."
         );
-        Counter("paxtor.process.started", "{process}", "Processes that were started on this node.", static r =>
+        Counter("paxtor.process.started", "{process}", "Actors started on this node.", static r =>
             r.Table.Added
         );
         Counter(
             "paxtor.process.messages",
             "{message}",
-            "Messages that processes of this node have handled: calls, sends and what they are told.",
+            "Messages handled by actors on this node: calls, one-way messages and notifications.",
             static r => r.Metrics.Handled
         );
-        Counter("paxtor.process.mailbox.refusals", "{message}", "Messages that full mailboxes refused.", static r =>
+        Counter("paxtor.process.mailbox.refusals", "{message}", "Messages rejected by full mailboxes.", static r =>
             r.Metrics.MailboxRefusals
         );
         Counter(
             "paxtor.process.call.timeouts",
             "{call}",
-            "Calls, starts and waits for stream items from this node that took too long.",
+            "Calls, starts and waits for stream items from this node that timed out.",
             static r => r.Sweeper.TimedOut
         );
         Meter.CreateObservableCounter(
             "paxtor.process.exits",
             static () => MeasureExits(),
             "{process}",
-            "Processes of this node that have ended, by the kind of their exit reason."
+            "Actors on this node that have exited, by kind of exit reason."
         );
     }
 

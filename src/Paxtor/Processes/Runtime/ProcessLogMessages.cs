@@ -8,31 +8,33 @@ internal static partial class ProcessLogMessages
     [LoggerMessage(
         EventId = 300,
         Level = LogLevel.Error,
-        Message = "The process {Pid} ({Kind}) was ended by an exception."
+        Message = "The actor {Pid} ({Kind}) crashed with an exception."
     )]
     public static partial void EndedByError(ILogger log, Exception error, Pid pid, string kind);
 
     [LoggerMessage(
         EventId = 301,
         Level = LogLevel.Error,
-        Message = "The process {Pid} ({Kind}) threw while it was stopped or disposed. It has ended anyway."
+        Message = "The actor {Pid} ({Kind}) threw an exception while being stopped or disposed. It has exited anyway."
     )]
     public static partial void EndThrew(ILogger log, Exception error, Pid pid, string kind);
 
     [LoggerMessage(
         EventId = 302,
         Level = LogLevel.Warning,
-        Message = "A process of the class {Kind} got the message {Method}, which is not in its contracts. The message is dropped."
+        Message = "An actor of class {Kind} received the message {Method}, which is not in its contracts. "
+            + "The message was dropped."
     )]
     public static partial void NotUnderstood(ILogger log, string kind, string? method);
 
-    [LoggerMessage(EventId = 303, Level = LogLevel.Error, Message = "A callback of a cancellation token threw.")]
+    [LoggerMessage(EventId = 303, Level = LogLevel.Error, Message =
+        "A cancellation token callback threw an exception.")]
     public static partial void CallbackThrew(ILogger log, Exception error);
 
     [LoggerMessage(
         EventId = 304,
         Level = LogLevel.Warning,
-        Message = "{Count} processes did not end when they were asked to, and are killed."
+        Message = "{Count} actors did not exit when asked to, and are being killed."
     )]
     public static partial void Killing(ILogger log, int count);
 
@@ -47,7 +49,7 @@ internal static partial class ProcessLogMessages
         EventId = 333,
         EventName = "LogMessageLost",
         Level = LogLevel.Warning,
-        Message = "{Count} one-way messages from other nodes to {Whom} are dropped: {Reason}."
+        Message = "{Count} one-way messages from other nodes to {Whom} were dropped: {Reason}."
     )]
     public static partial void NotAccepted(ILogger log, long count, string whom, string reason);
 

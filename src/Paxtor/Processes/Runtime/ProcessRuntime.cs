@@ -268,7 +268,8 @@ internal sealed partial class ProcessRuntime
 
     private static ContractException NotDeclared(Type type) =>
         new(
-            $"The process class {type} is not declared on this node: add it by services.AddProcess<{type.Name}>() or PaxtorOptions.Processes."
+            $"The actor class {type} is not declared on this node: add it with services.AddProcess<{type.Name}>() "
+                + "or PaxtorOptions.Processes."
         );
 
     /// <summary>
@@ -310,7 +311,7 @@ internal sealed partial class ProcessRuntime
             Table.Remove(cell);
             return ValueTask.FromException<Pid>(
                 new ProcessStartException(
-                    $"The process {kind.Name} did not start: {holder?.Pid} has the name '{name}'.",
+                    $"The actor {kind.Name} did not start: {holder?.Pid} is already registered as '{name}'.",
                     ExitReason.Custom(NameTaken)
                 )
             );
@@ -387,7 +388,7 @@ internal sealed partial class ProcessRuntime
         {
             Table.Remove(cell);
             throw new ProcessStartException(
-                $"The process did not start: {holder?.Pid} has the name '{name}'.",
+                $"The actor did not start: {holder?.Pid} is already registered as '{name}'.",
                 ExitReason.Custom(NameTaken)
             );
         }
@@ -503,7 +504,7 @@ internal sealed partial class ProcessRuntime
             throw new ArgumentOutOfRangeException(
                 nameof(options),
                 options.Timeout,
-                $"{nameof(CallOptions)}.{nameof(CallOptions.Timeout)} must be more than zero, or infinite."
+                $"{nameof(CallOptions)}.{nameof(CallOptions.Timeout)} must be greater than zero, or infinite."
             );
         if (process is { Key: NamedProcessSpec spec } && ClusterNames is { } names)
             return names.CreateEndpoint(spec, options);

@@ -117,7 +117,7 @@ internal sealed class ProcessTable
         lock (growing)
         {
             if (chunkCount == MaxChunks)
-                throw new LimitReachedException($"This node has {IndexMask + 1:N0} processes, which is the limit.");
+                throw new LimitReachedException($"This node has reached its limit of {IndexMask + 1:N0} actors.");
             if (chunkCount == chunks.Length)
             {
                 Chunk?[] larger = new Chunk?[chunks.Length * 2];

@@ -71,7 +71,7 @@ internal sealed class RegistryEndpoint(
         where TRequest : struct, IStreamRequest<TRequest, TContract, TItem>
     {
         Pid pid = await registry.WhereIsAsync(key, ending).ConfigureAwait(OwnContext.IsCurrent)
-            ?? throw new ProcessNotFoundException($"{registry.GetType().Name} has no process for the key {key}.");
+            ?? throw new ProcessNotFoundException($"{registry.GetType().Name} has no actor for the key {key}.");
         await foreach (
             TItem item in EndpointOf(pid)
                 .StreamAsync<TContract, TRequest, TItem>(request, cancellationToken)

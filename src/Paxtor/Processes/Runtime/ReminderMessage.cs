@@ -26,8 +26,8 @@ internal sealed class ReminderMessage(
         {
             if (cell.Target is not IReminderHandler handler)
                 throw new ContractException(
-                    $"{cell.Kind.Name} has the reminder '{reminder.Name}', but does not implement IReminderHandler "
-                        + "any more: implement it, or remove the state with its reminders (paxtor state delete)."
+                    $"{cell.Kind.Name} has the reminder '{reminder.Name}', but no longer implements IReminderHandler: "
+                        + "implement it, or delete the state with its reminders (paxtor state delete)."
                 );
             await handler.OnReminderAsync(reminder).ConfigureAwait(OwnContext.IsCurrent);
         }

@@ -46,7 +46,9 @@ internal abstract class StreamConsumer<TItem>(
         lock (gate)
         {
             if (waiting is { IsWaiting: true })
-                throw new InvalidOperationException("The next item of a stream is asked for while one is awaited.");
+                throw new InvalidOperationException(
+                    "The next item of a stream was requested while the previous request was still pending."
+                );
             if (items.TryDequeue(out (TItem Item, int Credits) next))
             {
                 Current = next.Item;
@@ -169,7 +171,7 @@ internal abstract class StreamConsumer<TItem>(
         }
 
         protected override Exception TimedOut() =>
-            new TimeoutException($"{stream.Subject} had no item within {Timeout}, so the stream was ended.");
+            new TimeoutException($"{stream.Subject} produced no item within {Timeout}, so the stream was closed.");
 
         protected override void OnAbandoned() => stream.Close();
     }

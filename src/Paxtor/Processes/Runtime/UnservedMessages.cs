@@ -59,9 +59,9 @@ internal static class UnservedMessages
         if (Count(list) + Count(more) is not (> 0 and int count))
             return;
         string reason =
-            cell.Runtime.IsAborted ? "the node stopped before the process had ended"
-            : cell.HasFailedStart ? $"the process did not start ({cell.ExitReason})"
-            : $"the process has ended ({cell.ExitReason})";
+            cell.Runtime.IsAborted ? "the node stopped before the actor had exited"
+            : cell.HasFailedStart ? $"the actor did not start ({cell.ExitReason})"
+            : $"the actor has exited ({cell.ExitReason})";
         cell.Runtime.Lost.Report(LostMessages.Describe(cell), reason, count);
     }
 

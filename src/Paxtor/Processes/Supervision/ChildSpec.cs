@@ -99,13 +99,14 @@ public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
         {
             throw new ArgumentOutOfRangeException(
                 null,
-                $"The child '{Key}' has a shutdown time of {span}: it must be from zero to {TimerLimits.Longest.Days} days, or infinite."
+                $"The child '{Key}' has a shutdown timeout of {span}: it must be between zero and "
+                    + $"{TimerLimits.Longest.Days} days, or infinite."
             );
         }
 
         if (Name is not null && Starter is not null)
             throw new ArgumentException(
-                $"The child '{Key}' is started by code, which must give it the name '{Name}' itself."
+                $"The child '{Key}' is started by a delegate, which must register the name '{Name}' itself."
             );
         if (!Enum.IsDefined(Restart))
             throw new ArgumentException($"The child '{Key}' has an unknown restart kind: {Restart}.");
@@ -115,7 +116,9 @@ public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
     {
         if (IsCode)
             throw new ContractException(
-                $"The child '{Key}' is a delegate, which cannot be sent: use a process class, or start it on the supervisor's node through {nameof(SupervisionExtensions)}.{nameof(SupervisionExtensions.StartChildAsync)}."
+                $"The child '{Key}' is a delegate, which cannot be sent: use an actor class, or start it on the "
+                    + "supervisor's node through "
+                    + $"{nameof(SupervisionExtensions)}.{nameof(SupervisionExtensions.StartChildAsync)}."
             );
         writer.Write(1, Key);
         writer.Write(2, Process);
@@ -162,7 +165,7 @@ public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
         }
 
         if (string.IsNullOrEmpty(key) || process is null)
-            throw new Foundation.Wire.WireFormatException("a child of a supervisor has no key or no process");
+            throw new Foundation.Wire.WireFormatException("a supervisor's child is missing its key or actor");
         return new(key)
         {
             Process = process,

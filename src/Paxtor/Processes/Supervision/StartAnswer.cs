@@ -103,7 +103,7 @@ public sealed record StartAnswer : IBuiltInPayload<StartAnswer>
 
         if ((kind is StartAnswerKind.Started or StartAnswerKind.AlreadyStarted) != pid is not null)
             throw new Foundation.Wire.WireFormatException(
-                "the answer to a start has a process where there is none, or none where there is one"
+                "the reply to a start has an unexpected pid, or is missing a required one"
             );
         return new(kind, pid, info, reason);
     }

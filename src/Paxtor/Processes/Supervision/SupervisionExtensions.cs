@@ -108,7 +108,7 @@ public static class SupervisionExtensions
         child.Validate();
         if (child.IsCode)
             throw new ArgumentException(
-                $"The child '{child.Key}' is a delegate, which cannot be sent to other nodes: use a process class.",
+                $"The child '{child.Key}' is a delegate, which cannot be sent to other nodes: use an actor class.",
                 nameof(child)
             );
         HashSet<string> left = [.. except ?? []];
@@ -162,7 +162,7 @@ public static class SupervisionExtensions
     )
     {
         Pid pid = await processes.WhereIsAsync(supervisor, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
-            ?? throw new ProcessNotFoundException($"There is no supervisor {supervisor}.");
+            ?? throw new ProcessNotFoundException($"The supervisor {supervisor} does not exist.");
         if (!string.Equals(pid.Node, processes.Node, StringComparison.Ordinal))
             throw new ArgumentException(
                 $"The supervisor {pid} is not on this node, {processes.Node}: code cannot be sent to it.",

@@ -47,7 +47,7 @@ internal sealed partial class SupervisorLogic
                 ? StartAnswer.AlreadyStarted(pid)
                 : Refuse(
                     child.Key,
-                    had.IsRestarting ? "is being restarted" : "exists without a process: restart or delete it"
+                    had.IsRestarting ? "is being restarted" : "exists but is not running: restart or delete it"
                 );
         Child added = children.Add(child);
         StartAnswer answer = await StartAsync(added).ConfigureAwait(true);
@@ -63,7 +63,7 @@ internal sealed partial class SupervisorLogic
     public async ValueTask<StartAnswer> RestartAsync(string key)
     {
         if (children.Find(key) is not { } child)
-            return Refuse(key, "is not there");
+            return Refuse(key, "does not exist");
         if (child.Pid is { } pid)
             return StartAnswer.AlreadyStarted(pid);
         return child.IsRestarting ? Refuse(key, "is being restarted") : await StartAsync(child).ConfigureAwait(true);

@@ -26,11 +26,11 @@ public sealed record SupervisorSpec : IBuiltInPayload<SupervisorSpec>
     internal void Validate()
     {
         if (MaxRestarts < 0)
-            throw new ArgumentException($"{nameof(MaxRestarts)} is {MaxRestarts}, and must not be negative.");
+            throw new ArgumentException($"{nameof(MaxRestarts)} is {MaxRestarts}, but must not be negative.");
         if (Within <= TimeSpan.Zero)
-            throw new ArgumentOutOfRangeException(null, $"{nameof(Within)} is {Within}, and must be more than zero.");
+            throw new ArgumentOutOfRangeException(null, $"{nameof(Within)} is {Within}, but must be positive.");
         if (!Enum.IsDefined(Strategy))
-            throw new ArgumentException($"There is no strategy {Strategy}.");
+            throw new ArgumentException($"Unknown supervision strategy {Strategy}.");
         HashSet<string> keys = new(StringComparer.Ordinal);
         foreach (ChildSpec child in Children)
         {

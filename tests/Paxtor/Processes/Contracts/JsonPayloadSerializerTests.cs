@@ -27,7 +27,7 @@ public sealed partial class JsonPayloadSerializerTests
             { typeof(LooseParameter), "the parameter 'other' of its constructor" },
             { typeof(Lost), "Lost.Value: System.Int32: it would be written but not read back" },
             { typeof(LostList), "LostList.Items" },
-            { typeof(Closed), "nothing of it would be carried" },
+            { typeof(Closed), "none of its data would be serialized" },
             { typeof(int[,]), "several dimensions" },
             { typeof(IProcesses), "it belongs to this node" },
             { typeof(System.Collections.IEnumerable), "" },

@@ -101,12 +101,12 @@ public sealed class ProcessDeclarationsTests
     public void Names_ThatCollide_AreRefused()
     {
         Assert.Contains(
-            "have the same name between nodes, cart.v1",
+            "have the same wire name, cart.v1",
             Error(static () => Declare(typeof(Cart), typeof(Impostor))),
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "have the same name between nodes, cart:",
+            "have the same wire name, cart:",
             Error(static () => Declare(typeof(Cart), typeof(OtherCart))),
             StringComparison.Ordinal
         );
@@ -150,7 +150,7 @@ public sealed class ProcessDeclarationsTests
     {
         Assert.Equal("cart", Declare(typeof(Cart)).FindByContract(typeof(ICart)).Class);
         string none = Error(static () => Declare().FindByContract(typeof(ICart)));
-        Assert.Contains("declares no process class that implements", none, StringComparison.Ordinal);
+        Assert.Contains("declares no actor class that implements", none, StringComparison.Ordinal);
         Assert.Contains("services.AddProcessClient<ICart>(", none, StringComparison.Ordinal);
         Assert.Contains(
             "is not a contract",
@@ -161,7 +161,7 @@ public sealed class ProcessDeclarationsTests
         ProcessOptions two = new ProcessOptions().Add<Cart>().Add<SecondCart>();
         string several = Error(() => new ProcessDeclarations(two).FindByContract(typeof(ICart)));
         Assert.Contains(
-            "Say which of them is called by a key: services.AddProcessClient<ICart>(\"cart\")",
+            "Specify which of them handles calls by key: services.AddProcessClient<ICart>(\"cart\")",
             several,
             StringComparison.Ordinal
         );
