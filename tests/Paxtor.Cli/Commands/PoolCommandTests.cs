@@ -149,7 +149,7 @@ public sealed class PoolCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData(78, "There is no hosts file", "pool", "start")]
+    [InlineData(78, "No hosts file found", "pool", "start")]
     [InlineData(78, "is not a valid pool name", "pool", "start", "../x", "--host", "localhost")]
     [InlineData(78, "expected a slot count after the colon", "pool", "start", "--host", "localhost:none")]
     [InlineData(66, "no pool 'pool' is running here", "pool", "stop")]
