@@ -8,13 +8,13 @@
 #   ./test.sh Raft Quorum                  the tests of these projects
 #   ./test.sh Quorum -class '*LeaseTests'  some of them: what follows the names goes to the test program
 #
-# CONTRIBUTING.md lists the variables that make random runs longer.
+# tests/simulator.md lists the variables that make random runs longer.
 set -uo pipefail
 cd "$(dirname "$0")" || exit 1
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 # The tests by name: that of their folder, without "Paxtor." before it. Those that take longest start first.
-names=(Cli Bugs Pool Paxtor Repository Testing Etcd Dashboard Quorum Transport Generators PostgreSql Raft)
+names=(Cli Bugs Pool Paxtor Repository Testing Docs Etcd Dashboard Quorum Transport Generators PostgreSql Raft)
 declare -A project=([Bugs]='' [Format]='' [Lint]='')
 for file in tests/*/*.Tests.*proj; do
     name=$(basename "$(dirname "$file")")
@@ -38,10 +38,10 @@ for argument in "$@"; do
 done
 set -- "${arguments[@]}"
 if [ "$mode" = --quick ]; then
-    chosen=(Testing Paxtor Quorum Raft Transport Generators Coordination Foundation Repository Format)
+    chosen=(Testing Paxtor Quorum Raft Transport Generators Coordination Foundation Repository Docs Format)
     # Without real nodes, tests of time and memory, and long random runs.
     for part in .Node. .Names. .Hosting. .Diagnostics. .Remoting. Stress RandomRun Conformance Crash Failover Allocation Loss \
-        BitRot RecordTree RequestTests EtcdOracle Install Template; do options+=(-class- "*$part*"); done
+        BitRot RecordTree RequestTests EtcdOracle Install Template Tutorial; do options+=(-class- "*$part*"); done
     export PAXTOR_SIM_SEEDS=${PAXTOR_SIM_SEEDS:-3}
 fi
 while [ $# -gt 0 ] && [[ $1 != -* ]]; do
@@ -76,7 +76,7 @@ declare -A needs=(
     [Pool]='sshd:openssh-server ssh:openssh-client'
     [PostgreSql]='postgres:postgresql'
     [Quorum]='etcd:etcd-server'
-    [Repository]='systemd-analyze:systemd'
+    [Repository]='curl systemd-analyze:systemd'
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
     needs[Cli]+=' git ip:iproute2'

@@ -73,7 +73,7 @@ public sealed partial class DashboardTests
     [Fact]
     public void EachAlertOfTheGuide_AsksForSeriesThatThereAre()
     {
-        string guide = Tree.Read("docs/observability.md");
+        string guide = Tree.Read("docs/monitoring.md");
         string alerts = guide[
             guide.IndexOf("## Alerts", StringComparison.Ordinal)..guide.IndexOf("## Traces", StringComparison.Ordinal)
         ];

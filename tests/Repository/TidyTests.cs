@@ -92,42 +92,6 @@ public sealed partial class TidyTests
         Assert.Empty(missing);
     }
 
-    [Fact]
-    public void DocumentLinks_LeadSomewhere()
-    {
-        List<string> broken = [];
-        foreach (
-            string file in Tree.Files("docs", "*.md")
-                .Concat(Tree.Files("bench", "*.md"))
-                .Concat(Directory.GetFiles(Tree.Root, "*.md"))
-        )
-        {
-            foreach (Match link in Link().Matches(File.ReadAllText(file)))
-            {
-                string[] target = link.Groups[1].Value.Split('#');
-                if (target[0].Contains("://", StringComparison.Ordinal))
-                    continue;
-                string path =
-                    target[0].Length == 0
-                        ? file
-                        : Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, target[0]));
-                bool leads =
-                    target.Length > 1 && path.EndsWith(".md", StringComparison.Ordinal)
-                        ? File.Exists(path) && Anchors(path).Contains(target[1], StringComparer.OrdinalIgnoreCase)
-                        : File.Exists(path) || Directory.Exists(path);
-                if (!leads)
-                    broken.Add($"{Tree.Relative(file)}: {link.Groups[1].Value}");
-            }
-        }
-
-        Assert.Empty(broken);
-    }
-
-    /// <summary>The anchors that GitHub makes of a document's headings, but for upper and lower case.</summary>
-    private static IEnumerable<string> Anchors(string file) =>
-        from Match heading in Heading().Matches(CodeBlock().Replace(File.ReadAllText(file), string.Empty))
-        select NotInAnchor().Replace(heading.Groups[1].Value, string.Empty).Replace(' ', '-');
-
     private static IEnumerable<string> Grep(string folder, Regex pattern) =>
         from f in Tree.Files(folder, "*.cs")
         from m in pattern.Matches(File.ReadAllText(f))
@@ -149,16 +113,4 @@ public sealed partial class TidyTests
 
     [GeneratedRegex(@"catch\s*(\(Exception[^)]*\))?\s*\{\s*\}")]
     private static partial Regex Swallowed();
-
-    [GeneratedRegex(@"\]\(([^)\s]+)\)")]
-    private static partial Regex Link();
-
-    [GeneratedRegex(@"^#+ (.*\S)", RegexOptions.Multiline)]
-    private static partial Regex Heading();
-
-    [GeneratedRegex(@"^```.*?^```", RegexOptions.Multiline | RegexOptions.Singleline)]
-    private static partial Regex CodeBlock();
-
-    [GeneratedRegex(@"[^\w\- ]")]
-    private static partial Regex NotInAnchor();
 }

@@ -10,8 +10,9 @@ namespace Paxtor.Etcd.Wire;
 /// <remarks>
 /// <para>Calls share a connection; another one is opened when its streams are used up. Without TLS the connection
 /// begins with HTTP/2 at once.</para>
-/// <para>Grpc.Net.Client and generated messages allocate half as much again for each operation. The figures are in
-/// <c>bench/EXPERIMENTS.md</c>.</para>
+/// <para>Grpc.Net.Client and generated messages allocate half as much again for each operation. That library
+/// also reports a refused connection and one that broke after sending alike, though only the first proves that nothing
+/// happened.</para>
 /// </remarks>
 internal sealed class GrpcChannel : IDisposable
 {

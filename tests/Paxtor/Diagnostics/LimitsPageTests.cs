@@ -21,39 +21,39 @@ public sealed class LimitsPageTests
         TcpNetworkOptions tcp = Blank<TcpNetworkOptions>();
         (string Row, long Value)[] limits =
         [
-            ("key of a lock", new LockServiceOptions().MaxKeyBytes),
-            ("key of an actor", NamedProcessSpec.MaxKeyBytes),
+            ("lock key", new LockServiceOptions().MaxKeyBytes),
+            ("actor key", NamedProcessSpec.MaxKeyBytes),
             ("any `LockKey`", KeyWriter.HardLimitBytes),
-            ("tuples, lists and records", KeyEncoder.MaxDepth),
+            ("nesting in a key", KeyEncoder.MaxDepth),
             ("text for `LockKey.Parse`", KeyTextParser.MaxChars),
             ("locks acquired in one call", LockKeySet.MaxKeys),
-            ("waiting lock requests", new LockServiceOptions().MaxRequests),
-            ("arguments of a call", tcp.MaxFrameBytes),
-            ("start arguments of a named actor", MessageLimits.FrameBytes),
-            ("specs, supervisors and names", MessageLimits.SpecDepth),
-            ("message or stack trace", MessageLimits.TextChars),
-            ("text of an exit reason", MessageLimits.ReportBytes),
-            ("stream ahead", StreamWindow.Items),
-            ("messages buffered", remoting.MaxGatheredBytes),
-            ("messages that wait for one node", remoting.MaxWaitingBytes),
-            ("unanswered requests to other nodes", remoting.MaxRequests),
-            ("state of an actor", new NameOptions().MaxStateBytes),
-            ("reminders of an actor", StateRecord.MaxReminders),
+            ("lock requests per node", new LockServiceOptions().MaxRequests),
+            ("remote arguments", tcp.MaxFrameBytes),
+            ("start arguments", MessageLimits.FrameBytes),
+            ("nesting of specs", MessageLimits.SpecDepth),
+            ("exception message", MessageLimits.TextChars),
+            ("exit reason text", MessageLimits.ReportBytes),
+            ("stream read-ahead", StreamWindow.Items),
+            ("send buffer", remoting.MaxGatheredBytes),
+            ("waiting messages per node", remoting.MaxWaitingBytes),
+            ("pending remote requests", remoting.MaxRequests),
+            ("actor state", new NameOptions().MaxStateBytes),
+            ("reminders per actor", StateRecord.MaxReminders),
             ("store, for sessions", voter.StoreBytesMax),
-            ("key in the store", store.MaxKeyBytes),
-            ("value in the store", store.MaxValueBytes),
-            ("request to the store", store.MaxRequestBytes),
-            ("response of the store", store.MaxResponseBytes),
+            ("store key", store.MaxKeyBytes),
+            ("store value", store.MaxValueBytes),
+            ("store request", store.MaxRequestBytes),
+            ("store response", store.MaxResponseBytes),
             ("sessions", voter.MaxLeases),
-            ("unanswered requests of a voter", voter.MaxRequests),
+            ("pending requests per voter", voter.MaxRequests),
             ("uncommitted data", voter.MaxUncommittedBytes),
-            ("watches of a node", voter.MaxWatchesPerConnection),
-            ("changes kept for watches", voter.Machine.HistoryChangesMax),
+            ("watches per node", voter.MaxWatchesPerConnection),
+            ("watch history", voter.Machine.HistoryChangesMax),
             ("snapshot", voter.SnapshotBytesMax),
             ("voters", QuorumSetting.MaxVoters),
             ("node name", NodeName.MaxNameChars),
-            ("peers of a node", tcp.MaxPeers),
-            ("handshakes in progress", tcp.MaxPendingHandshakes),
+            ("peers per node", tcp.MaxPeers),
+            ("concurrent handshakes", tcp.MaxPendingHandshakes),
             ("send queue", tcp.MaxQueueBytes),
         ];
         string[] lines = Tree.Read("docs/limits.md").Split('\n');
@@ -69,8 +69,8 @@ public sealed class LimitsPageTests
 
     private static long ValueOf(string cell)
     {
-        string[] words = cell.Split([' ', ';'], StringSplitOptions.RemoveEmptyEntries);
-        int shift = 10 * (Array.IndexOf(["KiB", "MiB", "GiB"], words[1]) + 1);
+        string[] words = cell.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        int shift = 10 * (Array.IndexOf(["KiB", "MiB", "GiB"], words[^1]) + 1);
         return (long)(decimal.Parse(words[0], CultureInfo.InvariantCulture) * (1L << shift));
     }
 }

@@ -112,7 +112,7 @@ public sealed partial class TelemetryTests
         );
 
         // Those of pools are held to the guide by the tests of the pool, which is a library of its own.
-        string guide = Tree.Read("docs/observability.md");
+        string guide = Tree.Read("docs/metrics.md");
         Assert.Equal(
             published.Keys.Order(StringComparer.Ordinal),
             Named()

@@ -1,4 +1,4 @@
-# Sends the crash notices of a node as soon as its process has certainly ended. docs/consistency.md has the proof.
+# Sends the crash notices of a node as soon as its process has certainly ended. SessionWitness.cs has the proof.
 #
 # $1: the process id of the node
 # $2: the seconds after which its session has expired anyway

@@ -18,7 +18,7 @@ public sealed class OversizedTests
         ["result"] = [nameof(CallFaultedException), Limit, "Return", "was handled", Frame],
         ["item"] = [Limit, "StreamAsync", Frame],
         ["start"] = [Limit, "bulk.started", Frame],
-        ["name"] = [Limit, "The start of the actor", Frame],
+        ["name"] = [Limit, "The request to start actor", Frame],
         ["state"] = [Limit, "MaxStateBytes", "The previous state is unchanged"],
         ["stored"] = [Limit, "MaxStateBytes", "The previous state is unchanged"],
         ["exception"] = [nameof(CallFaultedException), "00 characters)"],

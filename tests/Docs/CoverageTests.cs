@@ -1,20 +1,18 @@
 using System.Text.RegularExpressions;
 
-namespace Repository;
+namespace Docs;
 
 /// <summary>What documents name by its name alone exists: tests, and the types on the paths through the code.</summary>
 public sealed partial class CoverageTests
 {
-    [Theory]
-    [InlineData("docs/features.md")]
-    [InlineData("docs/consistency.md")]
-    public void TestsNamed_Exist(string document)
+    [Fact]
+    public void TestsNamed_Exist()
     {
         string source = string.Concat(
             Tree.Files("tests", "*.cs").Concat(Tree.Files("tests", "*.fs")).Select(File.ReadAllText)
         );
         List<string> missing = [];
-        foreach (Match name in Named().Matches(Tree.Read(document)))
+        foreach (Match name in Named().Matches(string.Concat(Page.All.Select(static p => p.Text))))
         {
             string[] parts = name.Groups[1].Value.Split('.');
             if (!Regex.IsMatch(source, $@"(?:class|type) {parts[0]}\b"))

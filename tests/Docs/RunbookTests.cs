@@ -1,0 +1,49 @@
+using System.Text.RegularExpressions;
+
+namespace Docs;
+
+/// <summary>The runbook has an entry for each alert, and quotes what the product really says.</summary>
+public sealed partial class RunbookTests
+{
+    private static readonly Page Runbook = Page.Read("docs/runbook.md");
+    private static readonly string[] Entries = Runbook.Text.Split("\n## ")[1..];
+    private static readonly string[] Titles = [.. Entries.Select(static e => e.Split('\n')[0])];
+
+    [Fact]
+    public void EachAlert_LinksToItsEntry()
+    {
+        string alerts = Tree.Read("docs/monitoring.md").Split("\n## Alerts")[1].Split("\n## ")[0];
+        string[] rows = [.. alerts.Split('\n').Where(static l => l.StartsWith('|')).Skip(2)];
+        Assert.True(rows.Length > 5);
+        Assert.All(rows, static row =>
+            Assert.Contains(Titles, t => row.StartsWith($"| {Link(t, "runbook.md")} |", StringComparison.Ordinal))
+        );
+    }
+
+    [Fact]
+    public void EachEntry_IsInTheIndex_AndSaysHowToCheckTheResult()
+    {
+        string index = Runbook.Text.Split("\n## ")[0];
+        Assert.All(Titles, title => Assert.Contains(Link(title, ""), index, StringComparison.Ordinal));
+        Assert.All(Entries, static entry => Assert.Contains("**Check:**", entry, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void QuotedMessages_AreInTheSource()
+    {
+        string source = Joint().Replace(string.Concat(Tree.Files("src", "*.cs").Select(File.ReadAllText)), "");
+        string[] quotes = [.. Quote().Matches(Runbook.Prose).Select(static m => m.Groups[1].Value.Replace('\n', ' '))];
+        Assert.True(quotes.Length > 20);
+        Assert.Empty(quotes.Where(q => !source.Contains(q, StringComparison.Ordinal)).ToArray());
+    }
+
+    private static string Link(string title, string page) =>
+        $"[{title}]({page}#{title.ToLowerInvariant().Replace(' ', '-')})";
+
+    [GeneratedRegex("\"([^\"]+)\"")]
+    private static partial Regex Quote();
+
+    /// <summary>Where a long literal continues on the next line.</summary>
+    [GeneratedRegex("\"\\s+\\+ \\$?\"")]
+    private static partial Regex Joint();
+}
