@@ -67,10 +67,7 @@ public static class FenceExtensions
         ArgumentException.ThrowIfNullOrWhiteSpace(table);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(token);
         if (transaction is not NpgsqlTransaction ours)
-            throw new ArgumentException(
-                $"{transaction.GetType()} is not an Npgsql transaction.",
-                nameof(transaction)
-            );
+            throw new ArgumentException($"{transaction.GetType()} is not an Npgsql transaction.", nameof(transaction));
         if (await new FenceTable(table).RaiseAsync(ours, keys, token, cancellationToken).ConfigureAwait(false))
             return;
         await AbortAsync(ours.Connection!).ConfigureAwait(false);

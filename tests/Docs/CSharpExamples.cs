@@ -59,7 +59,9 @@ internal static class CSharpExamples
         CompilationUnitSyntax[] files = [.. blocks.Where(IsFile).Select(Parse)];
         List<string> problems = [];
         if (files.Length > 0)
-            problems.AddRange(await CompileAsync([.. files, SyntaxFactory.ParseCompilationUnit("global using Xunit;")]));
+            problems.AddRange(
+                await CompileAsync([.. files, SyntaxFactory.ParseCompilationUnit("global using Xunit;")])
+            );
 
         CompilationUnitSyntax[] others = [.. blocks.Where(static b => !IsFile(b)).Select(Parse)];
         foreach (CompilationUnitSyntax block in others)

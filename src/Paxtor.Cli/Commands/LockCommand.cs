@@ -77,9 +77,7 @@ internal static class LockCommand
         result.Validators.Add(parsed =>
         {
             if (parsed.GetValue(noWait) && parsed.GetValue(timeout) is not null)
-                parsed.AddError(
-                    "--no-wait and --timeout cannot be combined: --no-wait does not wait at all."
-                );
+                parsed.AddError("--no-wait and --timeout cannot be combined: --no-wait does not wait at all.");
         });
         result.SetAction(
             (parsed, cancellationToken) =>

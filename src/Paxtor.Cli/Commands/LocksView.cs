@@ -129,9 +129,7 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
         foreach (LockDeadlock.Member member in deadlock.Members)
             Add(text, member);
         text.AppendLine(CultureInfo.InvariantCulture, $"  {deadlock.Remedy}");
-        text.AppendLine(
-            "  It lasts until a request is cancelled or times out. To break it: paxtor locks release"
-        );
+        text.AppendLine("  It lasts until a request is cancelled or times out. To break it: paxtor locks release");
         text.AppendLine();
     }
 

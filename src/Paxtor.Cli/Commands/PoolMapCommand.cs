@@ -204,9 +204,7 @@ internal static partial class PoolMapCommand
     private static int SlotsOf(string text, int? processors)
     {
         if (Slots().Match(text) is not { Success: true } match)
-            throw new PaxtorConfigurationException(
-                $"--jobs is '{text}'; expected a number such as 8, +1, -1 or 50%."
-            );
+            throw new PaxtorConfigurationException($"--jobs is '{text}'; expected a number such as 8, +1, -1 or 50%.");
         int number = int.Parse(match.Groups["number"].Value, CultureInfo.InvariantCulture);
         string kind = match.Groups["sign"].Value + match.Groups["share"].Value;
         if (kind.Length > 0 && processors is null)

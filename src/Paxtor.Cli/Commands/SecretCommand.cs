@@ -89,10 +89,7 @@ internal static class SecretCommand
                     return ExitCodes.Ok;
                 })
         );
-        return new Command("secret", "Generates the secrets that nodes use to authenticate each other.")
-        {
-            make,
-        };
+        return new Command("secret", "Generates the secrets that nodes use to authenticate each other.") { make };
     }
 
     private static string Derive(string source, PeerAccess access)

@@ -44,7 +44,7 @@ internal sealed class Standbys(
         {
             string reason =
                 $"The standbys were not ready within {options.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout). "
-                    + "Until they are, the pool cannot survive the loss of its master.";
+                + "Until they are, the pool cannot survive the loss of its master.";
             return [new PoolStartFailure(here, $"{options.Name}-standby", reason, null, [])];
         }
     }

@@ -31,8 +31,7 @@ internal sealed record WorkerEnd(string Reason, IReadOnlyList<string> LastLines)
 
         string reason = code switch
         {
-            Signals + 6 =>
-                $"exited with code {code} (abort: often a stack overflow or an unhandled exception)",
+            Signals + 6 => $"exited with code {code} (abort: often a stack overflow or an unhandled exception)",
             Signals + 9 => "killed by signal 9, possibly by the system's out-of-memory killer",
             Signals + 11 => "killed by signal 11 (segmentation fault, often in native code)",
             > Signals and < Signals + 65 => $"killed by signal {code - Signals}",

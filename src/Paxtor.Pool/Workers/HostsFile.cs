@@ -159,7 +159,7 @@ internal static class HostsFile
         {
             error =
                 $"'{text}' is not a valid host: expected a name and an optional slot count, as in 'worker1.example "
-                    + "4' or 'worker1.example*4'.";
+                + "4' or 'worker1.example*4'.";
             return null;
         }
 

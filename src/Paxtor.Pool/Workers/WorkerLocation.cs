@@ -99,9 +99,7 @@ internal static class UserHome
         );
         // The values that .NET returns for a user that the system does not know.
         if (home is "" or "/" && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")))
-            throw new PoolException(
-                "This user has no home directory for the workers' cache and output. Set HOME."
-            );
+            throw new PoolException("This user has no home directory for the workers' cache and output. Set HOME.");
         return home;
     }
 

@@ -101,10 +101,6 @@ internal static partial class VoterLogMessages
     [LoggerMessage(21, LogLevel.Information, "The disk has enough free space again.")]
     public static partial void DiskHasRoom(ILogger logger);
 
-    [LoggerMessage(
-        22,
-        LogLevel.Warning,
-        "A snapshot could not be written. Retrying in {Seconds} s. {Reason}"
-    )]
+    [LoggerMessage(22, LogLevel.Warning, "A snapshot could not be written. Retrying in {Seconds} s. {Reason}")]
     public static partial void SnapshotRefused(ILogger logger, long seconds, string reason);
 }

@@ -207,10 +207,7 @@ internal sealed class Handshaker(
     {
         if (limit is not null)
             throw new HandshakeFailedException(
-                new Refusal(
-                    RefusalCode.TooManyPeers,
-                    $"'{options.LocalName}' has reached a handshake limit: {limit}"
-                ),
+                new Refusal(RefusalCode.TooManyPeers, $"'{options.LocalName}' has reached a handshake limit: {limit}"),
                 byPeer: false
             );
     }

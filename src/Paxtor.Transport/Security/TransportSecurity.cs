@@ -246,9 +246,7 @@ internal sealed class CertificateSecurity : TransportSecurity
                 .Select(static a => new TrustedAuthority(TrustedAuthority.IdOf(a), a)),
         ];
         if (this.authorities.Length == 0)
-            throw new TransportException(
-                "None of the CA certificates is self-signed: add the root CA certificate."
-            );
+            throw new TransportException("None of the CA certificates is self-signed: add the root CA certificate.");
         intermediates = [.. authorities.Except(this.authorities.Select(static a => a.Certificate))];
         Accepted = [.. this.authorities.Select(static a => a.Id)];
         this.revoked = revoked;

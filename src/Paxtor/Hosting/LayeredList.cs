@@ -98,7 +98,7 @@ internal sealed class LayeredList(string setting)
             if (!layer.IsDocument && text is null && kept.Length > 0)
                 warning =
                     $"{setting} from {source} replaces the whole list from {itemsSource}, so the remaining items of "
-                        + $"that list are ignored: {Join(kept)}.";
+                    + $"that list are ignored: {Join(kept)}.";
             items.Clear();
             itemsSource = source;
             error = isWhole ? null : error;
@@ -107,8 +107,8 @@ internal sealed class LayeredList(string setting)
         {
             error =
                 $"{source} sets individual items of {setting} ({string.Join(", ", list.Select(static i => i.Key))}), "
-                    + $"but {text.Source} sets it as a string, which has no items. Set the whole list, starting with "
-                    + $"{setting}:0.";
+                + $"but {text.Source} sets it as a string, which has no items. Set the whole list, starting with "
+                + $"{setting}:0.";
         }
         else
         {

@@ -29,5 +29,5 @@ internal static class KeyAccess
     /// <summary>The error of a viewer that tries to change something.</summary>
     public static string ViewerOnlyReads(string node) =>
         $"'{node}' has the credential of a viewer, which is read-only. Use a member credential, or an operator "
-            + "credential for operations that members may not perform.";
+        + "credential for operations that members may not perform.";
 }

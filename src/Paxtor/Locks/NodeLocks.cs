@@ -173,9 +173,7 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
         {
             throw StoreErrors.ToPublic(
                 e,
-                key == default
-                    ? "There is no quorum to query locks."
-                    : $"There is no quorum to query the lock {key}."
+                key == default ? "There is no quorum to query locks." : $"There is no quorum to query the lock {key}."
             );
         }
         catch (InvalidStoreRequestException e)

@@ -70,10 +70,7 @@ internal sealed class NameResolver(NameService service)
             {
                 resolution.Fail(
                     e as PaxtorException
-                        ?? new ContractException(
-                            $"The actor {key.Key} could not be found: {e.Message}",
-                            e
-                        )
+                        ?? new ContractException($"The actor {key.Key} could not be found: {e.Message}", e)
                 );
             }
 
@@ -189,9 +186,7 @@ internal sealed class NameResolver(NameService service)
         resolution.SetProblem(service.Store.HasQuorum ? problem : NoQuorum(resolution.First.Spec));
 
     private static QuorumUnavailableException NoQuorum(NamedProcessSpec spec) =>
-        new(
-            $"There is no quorum to start or find the actor {spec}. It was not started, and nothing was sent to it."
-        );
+        new($"There is no quorum to start or find the actor {spec}. It was not started, and nothing was sent to it.");
 
     /// <summary>
     /// Returns the same pid with the member list's string of the node name. The string of a reply would stay in memory

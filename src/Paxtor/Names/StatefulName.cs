@@ -526,5 +526,5 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
     private string TooOld(int version) =>
         $"The state of {Key} has version {version}, but {declaration.Name} on {Host.Runtime.Node} has StateVersion "
-            + $"{declaration.Info.StateVersion}: only nodes with the newer application version can start it.";
+        + $"{declaration.Info.StateVersion}: only nodes with the newer application version can start it.";
 }

@@ -26,11 +26,8 @@ internal static class NodeGauges
         Gauge("paxtor.quorum.leader", "{node}", "1 on the leader, otherwise 0.", static (s, _) =>
             s.Role == "leader" ? 1 : 0
         );
-        Gauge(
-            "paxtor.store.revision",
-            "{revision}",
-            "The latest store revision known to this node.",
-            static (s, _) => s.Revision
+        Gauge("paxtor.store.revision", "{revision}", "The latest store revision known to this node.", static (s, _) =>
+            s.Revision
         );
         Gauge("paxtor.quorum.term", "{term}", "The voter's Raft term.", static (_, v) => v?.Term);
         Gauge(

@@ -2,6 +2,7 @@
 // that the fragment's page declares replaces the one here. Namespaces of Paxtor's other packages must be on the page.
 global using System.Collections.Immutable;
 global using System.Text.Json;
+global using static InScope;
 global using Microsoft.AspNetCore.Mvc;
 global using Microsoft.AspNetCore.Mvc.Testing;
 global using Microsoft.EntityFrameworkCore;
@@ -9,7 +10,6 @@ global using Microsoft.EntityFrameworkCore.Storage;
 global using Npgsql;
 global using Paxtor;
 global using Xunit;
-global using static InScope;
 
 public static class InScope
 {

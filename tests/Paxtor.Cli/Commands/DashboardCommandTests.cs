@@ -47,11 +47,7 @@ public sealed class DashboardCommandTests
         {
             using HttpResponseMessage refused = await stranger.GetAsync(new Uri(page, path));
             Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
-            Assert.Contains(
-                "Open the full URL",
-                await refused.Content.ReadAsStringAsync(),
-                StringComparison.Ordinal
-            );
+            Assert.Contains("Open the full URL", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
         // The page of another site, whose name has got the address of this machine.

@@ -133,10 +133,7 @@ public sealed class InspectCommandTests
         Task<LockHandle> waits = second.Locks.AcquireAsync("report");
         IReadOnlyList<LockQueueEntry> queue = await Queues.UntilAwaitedAsync(first.Locks, "report");
         (int code, string output, string errors) = await ReleaseAsync("report", "--token", $"{queue[1].Token}");
-        Assert.Equal(
-            (0, "", $"Removed: {queue[1].Pid} is no longer waiting for \"report\"."),
-            (code, errors, output)
-        );
+        Assert.Equal((0, "", $"Removed: {queue[1].Pid} is no longer waiting for \"report\"."), (code, errors, output));
         await Assert.ThrowsAsync<LockLostException>(() => waits.WaitAsync(Wait.Limit));
 
         (code, output, errors) = await ReleaseAsync("report");

@@ -146,9 +146,7 @@ public sealed class CertificateTests : IDisposable
         );
         await a.OpenAsync(b);
         await b.Log.UntilAsync(
-            usage is null
-                ? "the certificate 'CN=some node' with the serial number"
-                : "certificates from the same CA"
+            usage is null ? "the certificate 'CN=some node' with the serial number" : "certificates from the same CA"
         );
         Assert.Equal(0, await b.RunAsync(n => n.Connects));
     }

@@ -12,7 +12,8 @@ internal sealed class KeyArgument(string? last = null)
 {
     private readonly Argument<string[]> texts = new("key")
     {
-        Description = "The key. For an actor that is addressed by class and key, give both: cart.v1 ada."
+        Description =
+            "The key. For an actor that is addressed by class and key, give both: cart.v1 ada."
             + (last is null ? "" : $" Then {last}."),
         HelpName = last is null ? "KEY" : $"KEY {last}",
         Arity = ArgumentArity.ZeroOrMore,

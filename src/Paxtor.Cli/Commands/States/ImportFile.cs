@@ -86,9 +86,7 @@ internal sealed class ImportFile : IDisposable
     private void Write(long line, StateAddress address, byte[] record)
     {
         if (records.Position + record.Length > MaxBytes)
-            throw new InputException(
-                $"the records up to line {line} exceed {MaxBytes >> 30} GiB. Split the file."
-            );
+            throw new InputException($"the records up to line {line} exceed {MaxBytes >> 30} GiB. Split the file.");
         if (records is MemoryStream memory && memory.Length + record.Length > MemoryBytes)
         {
             // Only the user can read this file. Without a name, it is gone even if the command is killed.

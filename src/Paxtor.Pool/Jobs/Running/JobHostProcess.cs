@@ -21,7 +21,7 @@ internal sealed class JobHostProcess(JobRunner runner, JobDispatcher jobs, PoolN
                 {
                     Refusal =
                         "The job arrived too late: its connection was lost in transit, and it may have "
-                            + "started on another member.",
+                        + "started on another member.",
                 }
                 : runner.Start(request)
         );

@@ -131,7 +131,7 @@ internal sealed partial class NodeCredentials : IAsyncDisposable
         {
             string found =
                 $"{e.Message} The node keeps using its previous credentials, and rereads the files every "
-                    + $"{interval.TotalSeconds} s.";
+                + $"{interval.TotalSeconds} s.";
             if (problem != found)
                 LogUnusable(log, found);
             problem = found;

@@ -25,12 +25,7 @@ internal static class TimingSetting
             "expected a whole number of seconds between 2 s and one hour, written as 00:00:10 for 10 s (10 alone means "
                 + "days)"
         );
-        Require(
-            margin > TimeSpan.Zero,
-            "SessionMargin",
-            margin,
-            "it must be positive, because clocks drift"
-        );
+        Require(margin > TimeSpan.Zero, "SessionMargin", margin, "it must be positive, because clocks drift");
         Require(
             margin <= timeToLive / 2,
             "SessionMargin",

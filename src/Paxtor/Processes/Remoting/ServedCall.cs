@@ -43,9 +43,7 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
         }
 
         if (Method.TakesToken && !link.Incoming.TryAdd(frame.Id, call))
-            throw new Foundation.Wire.WireFormatException(
-                "a request reuses the number of a pending request"
-            );
+            throw new Foundation.Wire.WireFormatException("a request reuses the number of a pending request");
         return call;
     }
 

@@ -54,7 +54,7 @@ internal static class ServingErrors
 {
     public static string Unreadable(ContractMethod method, Exception error) =>
         $"The arguments of {method} cannot be deserialized: {error.Message}"
-            + $"{(error is ContractException ? "" : " Do both nodes have the same version of the contract?")}";
+        + $"{(error is ContractException ? "" : " Do both nodes have the same version of the contract?")}";
 }
 
 /// <summary>The types whose values can be read on the loop, because this runs no code of the application.</summary>

@@ -34,9 +34,7 @@ internal static class ProcessGauges
             "{process}",
             "Actors running on this node."
         );
-        Counter("paxtor.process.started", "{process}", "Actors started on this node.", static r =>
-            r.Table.Added
-        );
+        Counter("paxtor.process.started", "{process}", "Actors started on this node.", static r => r.Table.Added);
         Counter(
             "paxtor.process.messages",
             "{message}",

@@ -27,8 +27,11 @@ internal static partial class ProcessLogMessages
     )]
     public static partial void NotUnderstood(ILogger log, string kind, string? method);
 
-    [LoggerMessage(EventId = 303, Level = LogLevel.Error, Message =
-        "A cancellation token callback threw an exception.")]
+    [LoggerMessage(
+        EventId = 303,
+        Level = LogLevel.Error,
+        Message = "A cancellation token callback threw an exception."
+    )]
     public static partial void CallbackThrew(ILogger log, Exception error);
 
     [LoggerMessage(
