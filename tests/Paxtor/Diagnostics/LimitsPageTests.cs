@@ -35,7 +35,7 @@ public sealed class LimitsPageTests
             ("exit reason text", MessageLimits.ReportBytes),
             ("stream read-ahead", StreamWindow.Items),
             ("send buffer", remoting.MaxGatheredBytes),
-            ("waiting messages per node", remoting.MaxWaitingBytes),
+            ("messages waiting for a peer", remoting.MaxWaitingBytes),
             ("pending remote requests", remoting.MaxRequests),
             ("actor state", new NameOptions().MaxStateBytes),
             ("reminders per actor", StateRecord.MaxReminders),
