@@ -5,6 +5,14 @@ namespace Paxtor.DistributedLock;
 /// <summary>
 /// Makes the locks of DistributedLock's interfaces from those of a Paxtor node. Thread-safe.
 /// </summary>
+/// <remarks>
+/// <para>Names are case-sensitive, and those longer than 1,000 bytes in UTF-8 are hashed. Waiters are served in order.
+/// <c>HandleLostToken</c> is always available, at no extra cost. A handle that is not disposed is released about 30 s
+/// after it is garbage-collected.</para>
+/// <para>Null from <c>TryAcquire</c> means that the lock is in use. Without a quorum it throws
+/// <see cref="QuorumUnavailableException"/> after its timeout. With a timeout of zero that takes up to 2 s at first,
+/// and no time once the loss is known. <c>Acquire</c> waits for a quorum until its timeout.</para>
+/// </remarks>
 public sealed class PaxtorSynchronizationProvider
     : IDistributedLockProvider,
         IDistributedUpgradeableReaderWriterLockProvider,

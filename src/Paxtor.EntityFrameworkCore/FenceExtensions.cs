@@ -18,6 +18,14 @@ public static class FenceExtensions
     /// </summary>
     /// <param name="options">The options of the context.</param>
     /// <returns>The same options.</returns>
+    /// <remarks>
+    /// <para>Saving a fenced entity without a lock then throws <see cref="InvalidOperationException"/>.</para>
+    /// <para>Interceptors, events and overrides of <c>SaveChanges</c> may change entities in any order, since the token
+    /// is set after them and after cascades. They cannot suppress a concurrency conflict of a guarded entity. With
+    /// <c>UseInternalServiceProvider</c> or a replaced <c>ICommandBatchPreparer</c>, call this after
+    /// <c>AddInterceptors</c> and do not use <c>CascadeTiming.OnSaveChanges</c>; otherwise a save under a lock
+    /// throws.</para>
+    /// </remarks>
     public static DbContextOptionsBuilder UseFences(this DbContextOptionsBuilder options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -45,6 +53,16 @@ public static class FenceExtensions
     /// </param>
     /// <typeparam name="T">The class of the entity.</typeparam>
     /// <returns>The same builder.</returns>
+    /// <remarks>
+    /// <para>The column guards nothing without <c>UseFences</c>. It is a concurrency token, so load the entity under
+    /// the lock: <c>Update</c> of a detached entity that lacks the stored token fails.</para>
+    /// <para>Dependents that share the entity's row (table splitting) are guarded when they are saved under a lock.
+    /// Load the entity together with them.</para>
+    /// <para>The column does not cover <c>ExecuteUpdate</c>, <c>ExecuteDelete</c>, raw SQL, database cascades to rows
+    /// that were not loaded, many-to-many join rows, or a late insert, even of a row that the next owner has deleted.
+    /// Nor does it detect a late write after your read if the same owner also made the previous write; a row version
+    /// does.</para>
+    /// </remarks>
     public static EntityTypeBuilder<T> HasFence<T>(this EntityTypeBuilder<T> entity, string property = "Fence")
         where T : class
     {
@@ -122,6 +140,7 @@ public static class FenceExtensions
     /// <exception cref="InvalidOperationException">
     /// The context was set up without <c>UseFences</c>, or no entity has a fence.
     /// </exception>
+    /// <remarks>If calls are nested, the newest one that is not disposed applies.</remarks>
     public static IDisposable UseFence(this DbContext context, LockHandle held)
     {
         ArgumentNullException.ThrowIfNull(held);

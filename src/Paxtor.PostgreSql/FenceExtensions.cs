@@ -18,7 +18,15 @@ public static class FenceExtensions
     /// The name of the table that has the tokens, with its schema if necessary. Use a table for one cluster only.
     /// </param>
     /// <param name="cancellationToken">Ends the call.</param>
-    /// <remarks>The first call creates the table, if the user may do that.</remarks>
+    /// <remarks>
+    /// <para>The first call creates the table, if the user may do that.</para>
+    /// <para>The table is created in the caller's transaction, and other callers wait until that completes, so prefer
+    /// to create it in a migration. An unqualified name is resolved by <c>search_path</c>, which must lead all users to
+    /// the same table.</para>
+    /// <para>The commit is up to the caller. If it is cancelled while it waits for a synchronous replica, PostgreSQL
+    /// reports success with only a warning (<c>NpgsqlConnection.Notice</c>), and a failover can undo the transaction
+    /// together with its token.</para>
+    /// </remarks>
     /// <exception cref="StaleTokenException">
     /// Another owner has got the lock since. The transaction can only be rolled back.
     /// </exception>
@@ -103,8 +111,20 @@ public static class FenceExtensions
     /// <param name="cancellationToken">Ends the call.</param>
     /// <returns>The row count, as Npgsql reports it. A row that does not exist is no refusal.</returns>
     /// <remarks>
-    /// A trial shows whether the token is refused: the statement runs with the greatest token and is rolled back. An
-    /// UPDATE or DELETE by key, as in the example, needs the trial only if it has changed no row.
+    /// <para>A trial shows whether the token is refused: the statement runs with the greatest token and is rolled back.
+    /// An UPDATE or DELETE by key, as in the example, needs the trial only if it has changed no row.</para>
+    /// <para>That shortcut is chosen by the form of the condition, <c>column = value AND …</c>, so the columns must be
+    /// a unique key. If they match several rows, those with a greater token are skipped and the others are written,
+    /// without an exception.</para>
+    /// <para>Any other statement, such as a CTE, function, <c>CALL</c>, <c>MERGE</c> or upsert, runs after the trial in
+    /// one transaction or savepoint. It is rolled back and rejected if it writes fewer rows to any table than the trial
+    /// did. A stale token must therefore skip the write: an update that keeps the old values, as with <c>CASE</c> or
+    /// <c>RETURN OLD</c>, counts as a write.</para>
+    /// <para>The trial costs several round trips and needs <c>track_counts</c>, which is on by default. Its rollback
+    /// does not undo <c>nextval</c> or effects outside the database. <c>GuardAsync</c> has none of these costs, and
+    /// also covers earlier reads, <c>DO</c> blocks, readers, scalars and <c>NpgsqlBatch</c>.</para>
+    /// <para>After a commit that was cancelled while it waited for a synchronous replica, the write is on the primary,
+    /// but a failover can undo it.</para>
     /// </remarks>
     /// <exception cref="StaleTokenException">Another owner of the lock has changed the rows since.</exception>
     /// <exception cref="LockLostException">The lock is not held any more. Nothing was sent.</exception>

@@ -13,8 +13,11 @@ namespace Paxtor.Testing;
 /// production, on the thread pool, but without ports, files and other processes. Thread-safe.
 /// </summary>
 /// <remarks>
-/// The cluster always has a quorum, and a slow machine costs no node its session. Only <see cref="Kill"/>,
-/// <see cref="CutOff"/> and <see cref="Pause"/> do. Their effects come at once, not after the time to live.
+/// <para>The cluster always has a quorum, and a slow machine costs no node its session. Only <see cref="Kill"/>,
+/// <see cref="CutOff"/> and <see cref="Pause"/> do. Their effects come at once, not after the time to live.</para>
+/// <para>A node that joins as <c>web1</c> is named <c>web1@test</c>. Its settings for sessions, locks and actors apply.
+/// Where a real node would terminate the process, as for <see cref="OnLost.FailFast"/>, only the node stops and logs
+/// why.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -148,6 +151,11 @@ public sealed class TestCluster : IAsyncDisposable
     /// Completes when the nodes have handled what was due. They have then begun to run your code, which may still run.
     /// </returns>
     /// <exception cref="TimeoutException">The nodes were busy for 30 s without a pause.</exception>
+    /// <remarks>
+    /// It also drives code that uses the injected <see cref="TimeProvider"/>, but not <c>DateTime.UtcNow</c>, nor
+    /// <c>Task.Delay</c> or <c>PeriodicTimer</c> without a provider. To observe each run of a schedule, advance from
+    /// one due time to the next.
+    /// </remarks>
     public async Task AdvanceAsync(TimeSpan span)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero);

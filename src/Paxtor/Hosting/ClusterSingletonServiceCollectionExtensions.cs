@@ -79,6 +79,16 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// (<see cref="ClusterSingletonOptions.WhenInterrupted"/>). So make it harmless to do the same work twice.</para>
     /// <para>If no node is there at a due time, the service runs at the next start, once for the latest time missed
     /// (<see cref="ClusterSingletonOptions.WhenMissed"/>).</para>
+    /// <para>A run that returns because its stopping token was cancelled counts as interrupted. If a run overruns
+    /// the next due time, the next run starts right after it, for the latest due time. One node keeps the ownership
+    /// between runs, unless <see cref="SingletonCompletion.HandOver"/> makes the nodes take turns. The data of the
+    /// health check <c>paxtor.singletons</c> shows the next due time on that node.</para>
+    /// <para>After a change of schedule, an interrupted run is first repeated for its own due time, unless
+    /// <see cref="ClusterSingletonOptions.WhenInterrupted"/> skips it. Another spelling of the same times is not a
+    /// change. A <see cref="Schedule.At"/> time before the last run only logs a warning, because it may come from
+    /// an older version of the application, whose run has already happened.</para>
+    /// <para>Setting the clock back by up to an hour repeats nothing. Beyond that, an error is logged and due times
+    /// are counted from the current time.</para>
     /// </remarks>
     public static IServiceCollection AddClusterSingleton<TService>(
         this IServiceCollection services,

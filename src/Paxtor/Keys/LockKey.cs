@@ -86,6 +86,10 @@ public readonly struct LockKey : IEquatable<LockKey>
     /// Returns the value as text: "orders", 42, 1.5m, 1.5d, ("order", 42), [1, 2], name{1, 2}. <see cref="Parse"/>
     /// reads it.
     /// </summary>
+    /// <remarks>
+    /// The text is the same in every version, so it can be stored. It escapes control characters, but not other
+    /// invisible ones, which Paxtor's logs and commands escape as well.
+    /// </remarks>
     public override string ToString() => encoded is null ? "" : KeyText.Format(encoded);
 
     /// <inheritdoc/>

@@ -34,6 +34,11 @@ public interface ILocks
     /// <see cref="LockOptions.Timeout"/> is negative, and not infinite.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
+    /// <remarks>
+    /// If the node loses its session, a waiting request joins the queue again at the end. The request fails with
+    /// <see cref="LimitReachedException"/> beyond <see cref="LockServiceOptions.MaxRequests"/>, and with
+    /// <see cref="AccessDeniedException"/> if the node's credential does not allow the lock.
+    /// </remarks>
     Task<LockResult> LockAsync(LockKey key, LockOptions? options = null, CancellationToken cancellationToken = default);
 
     /// <summary>
@@ -81,6 +86,17 @@ public interface ILocks
     /// </exception>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative, and not infinite.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
+    /// <remarks>
+    /// <para>If several callers try a free lock at once, one of them gets it, however short their timeouts are.</para>
+    /// <para>A waiting request keeps its place even if it later gives up. A waiting writer therefore makes later
+    /// readers fail, and a waiting request for several locks does so for each of its keys, even one that has no
+    /// owner.</para>
+    /// <para>A request that gives up has left the queue when its call completes, so it does not make the next attempt
+    /// fail. If the quorum does not answer, the node removes the request in the background. Until then, attempts from
+    /// other nodes can return null, as they can while a release is being retried, and attempts from this node wait for
+    /// the removal. With a full semaphore of more than 100 owners, a request that is leaving can miss a slot that is
+    /// freed at that moment, and make a concurrent attempt fail.</para>
+    /// </remarks>
     Task<LockHandle?> TryAcquireAsync(
         LockKey key,
         TimeSpan timeout = default,
@@ -107,5 +123,6 @@ public interface ILocks
     Task<IReadOnlyList<LockQueueEntry>> GetQueueAsync(LockKey key, CancellationToken cancellationToken = default);
 
     /// <summary>Creates an owner with its own pid. It can hold many locks, and is reentrant.</summary>
+    /// <exception cref="InvalidOperationException">The node has not started. Other calls wait for it.</exception>
     LockOwner CreateOwner();
 }

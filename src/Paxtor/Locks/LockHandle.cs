@@ -37,6 +37,10 @@ public abstract class LockHandle : IAsyncDisposable
     /// Cancelled when the lock is lost and not released, before another owner can be granted it. Its callbacks should
     /// be short: the next owner does not wait for them.
     /// </summary>
+    /// <remarks>
+    /// When a session is lost, the tokens of all its locks are cancelled before any callback runs. The callbacks then
+    /// run on up to 1,024 dedicated threads, so a slow one does not delay the signal for other owners.
+    /// </remarks>
     public abstract CancellationToken Lost { get; }
 
     /// <summary>
@@ -61,6 +65,11 @@ public abstract class LockHandle : IAsyncDisposable
     /// <exception cref="InvalidOperationException">
     /// The lock was not acquired with <see cref="LockMode.Upgradeable"/>, or another upgrade of it is under way.
     /// </exception>
+    /// <remarks>
+    /// <para>The timeout limits only the wait for readers, so without readers even the shortest one succeeds. An
+    /// upgrade that gives up admits readers again before its call completes, unless the quorum does not answer.</para>
+    /// <para>Shared owners cannot upgrade, because two of them would wait for each other.</para>
+    /// </remarks>
     public virtual Task UpgradeAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         throw new InvalidOperationException(
             $"The lock {Key} was not acquired with {nameof(LockMode)}.{nameof(LockMode.Upgradeable)}, so it cannot be upgraded."

@@ -22,6 +22,10 @@ public readonly record struct LockMode
     /// <summary>
     /// Other shared owners may hold the lock, for example all readers. Exclusive owners wait for them.
     /// </summary>
+    /// <remarks>
+    /// Two nested shared requests from separate calls deadlock if a writer queues between them, because the queue is
+    /// fair. Use one <see cref="LockOwner"/> for both.
+    /// </remarks>
     public static LockMode Shared { get; } = new(LockKind.Shared);
 
     /// <summary>

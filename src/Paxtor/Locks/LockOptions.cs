@@ -32,6 +32,9 @@ public sealed record LockOptions
     /// yet waits for up to 2 s, even if this is shorter. So the exception can say whether there is a quorum. A
     /// request in the queue takes up to 1 s more to leave it, and gets the lock if its turn has come by then.
     /// </summary>
+    /// <remarks>
+    /// During a burst, requests queue inside the node. That time does not count while the store keeps answering.
+    /// </remarks>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>

@@ -7,8 +7,11 @@ namespace Paxtor;
 /// gets another handle at once. All members are thread-safe.
 /// </summary>
 /// <remarks>
-/// A lock is released with the last of its handles. Requests that the owner makes at the same time for one key share
-/// one entry in the queue. Disposing the owner ends its requests and releases all its locks.
+/// <para>A lock is released with the last of its handles. Requests that the owner makes at the same time for one key
+/// share one entry in the queue. Disposing the owner ends its requests and releases all its locks.</para>
+/// <para>An owner can request a lock again in the same or a weaker mode, and the lock keeps the stronger one. If an
+/// exclusive owner requests it as upgradeable, <see cref="LockHandle.UpgradeAsync"/> returns immediately. A stronger
+/// mode throws <see cref="InvalidOperationException"/>, because the owner would wait for itself.</para>
 /// </remarks>
 public abstract class LockOwner : ILocks, IAsyncDisposable
 {

@@ -31,6 +31,10 @@ public sealed record Schedule
     /// are written, it is due both times.</para>
     /// <para>Macros such as <c>@daily</c> are understood. <c>@every 1h30m</c> is the same as <see cref="Every"/>.
     /// </para>
+    /// <para><c>L</c> is the last day of the month, and <c>MON#1</c> its first Monday. <c>@weekly</c> is due at the
+    /// start of Sunday. The units of <c>@every</c> are <c>d</c>, <c>h</c>, <c>m</c>, <c>s</c> and <c>ms</c>.</para>
+    /// <para>Both kinds of time zone id work on every machine, even with invariant globalization or without
+    /// <c>tzdata</c>. The machine's rules apply if it has the zone, and otherwise those embedded in Noda Time.</para>
     /// </remarks>
     /// <param name="expression">
     /// For example <c>0 7 * * MON</c>: each Monday at seven. It may begin with <c>CRON_TZ=Europe/Berlin</c> or

@@ -19,6 +19,14 @@ namespace Paxtor;
 /// <para>On Windows, a write waits up to 10 s for readers that have opened the file without
 /// <see cref="FileShare.Delete"/>.</para>
 /// <para>Symbolic links are followed: the file that they lead to is replaced, and its token is kept beside it.</para>
+/// <para>The target of a symbolic link keeps its mode, and the link remains. Hard links do not share a token, and the
+/// other names keep the old content. On Linux, a device, a pipe, or a file that has several names and no token under
+/// this one is rejected with an <see cref="IOException"/>.</para>
+/// <para>All writers of a file must use this class and the same lock, and the token file must not be deleted. Readers
+/// need nothing special, except on Windows: <c>File.OpenRead</c> and <c>File.ReadAllText</c> do not share deletion, so
+/// a write that they block for 10 s throws an <see cref="IOException"/> and keeps the old content.</para>
+/// <para>An NFS server revokes the file lock of a silent client, usually after 90 s. A writer that is paused for longer
+/// during the replacement can still overwrite a later file.</para>
 /// </remarks>
 public static partial class FencedFile
 {
