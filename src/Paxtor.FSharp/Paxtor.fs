@@ -41,6 +41,9 @@ module Paxtor =
     /// The serializer for messages between nodes: System.Text.Json with unions. It must be the same on all nodes. For
     /// messages without unions, it writes the same bytes as the default of C#.
     /// </summary>
+    /// <remarks>
+    /// With JSON options of your own, add a <c>UnionConverterFactory</c> to their converters instead.
+    /// </remarks>
     let serializer: IPayloadSerializer =
         let options =
             JsonSerializerOptions(
@@ -219,6 +222,9 @@ module Paxtor =
     /// Returns a proxy of the one process with a key in the whole cluster: <c>names |> Paxtor.get&lt;ICart&gt;
     /// "ada"</c>. The first call starts the process.
     /// </summary>
+    /// <remarks>
+    /// In a contract, declare a default value as <c>[&lt;Optional; DefaultParameterValue(1)&gt;] count: int</c>.
+    /// </remarks>
     /// <param name="key">The key among the processes of the class.</param>
     /// <param name="names">The node's names.</param>
     let get<'Contract when 'Contract: not struct> (key: obj) (names: INames) : 'Contract =
@@ -244,6 +250,9 @@ module Paxtor =
         names.Name(Key.from key, spec, NameOptions(Restart = NameRestart.Permanent))
 
     /// <summary>Returns the pid of the process that has a name. Never starts a process. Linearizable.</summary>
+    /// <remarks>
+    /// The key is the whole name, as for <c>name</c>. That of <c>get</c> includes the class: <c>("cart.v1", "ada")</c>.
+    /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="names">The node's names.</param>
     let lookup (key: 'Key) (names: INames) : Task<Pid option> =
@@ -253,6 +262,9 @@ module Paxtor =
         }
 
     /// <summary>Removes a permanent name. Its process ends, and is not restarted.</summary>
+    /// <remarks>
+    /// The key is the whole name, as for <c>name</c>. That of <c>get</c> includes the class: <c>("cart.v1", "ada")</c>.
+    /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="names">The node's names.</param>
     /// <returns>False if there is no such name.</returns>

@@ -8,6 +8,7 @@ namespace Paxtor.Names;
 /// and requests sent to it since then are added. A node on which starts of a class fail is left out for a while. It
 /// hosts few names, so it would otherwise get every new one. On the loop.
 /// </summary>
+/// <remarks>Publishing the counts in the store instead would cost a transaction for each activation.</remarks>
 internal sealed class HostedNameCounts(NameService service)
 {
     /// <summary>The time for which a node is left out after a failure. It doubles with each further failure.</summary>

@@ -16,6 +16,15 @@ namespace Paxtor;
 /// <para>If a node cannot be reached but its session is valid, its processes are not started a second time. Calls to
 /// them throw <see cref="NodeUnreachableException"/> until the node responds again or its session has ended.</para>
 /// <para>A key is the name of one process only, temporary or permanent.</para>
+/// <para>One-way messages from one node to a name are handled at most once and in order, and a call does not overtake
+/// them. Those still queued when the actor exits or moves go to its next activation, except the one whose handler
+/// threw. They are logged as lost if they were sent to the pid, if their node has lost its session, if no node accepts
+/// the actor or it fails to start, if three activations in a row exit without handling any, if the name is removed, or
+/// if a shutdown runs out of time. A message is also lost if the name has no actor within the call timeout; a sender
+/// that awaits it gets an exception instead.</para>
+/// <para>A node that shuts down gracefully hands each name to another node. If none of up to three accepts it within
+/// 2 s, the name is released, and the next call or the restart of a permanent name activates it. After its actors have
+/// exited, the node spends up to a quarter of <c>Paxtor:StopTimeout</c> on forwarding one-way messages.</para>
 /// </remarks>
 public interface INames
 {
@@ -32,6 +41,12 @@ public interface INames
     /// Makes a proxy to the process of a class and a key: <c>names.Get&lt;ICart&gt;("ada")</c> is the one cart of Ada
     /// in the whole cluster. Nothing is started or sent until the first call.
     /// </summary>
+    /// <remarks>
+    /// Each class has its own keys: in the cluster, the name is the tuple of class name and key, such as <c>("cart.v1",
+    /// "ada")</c>. A start parameter of type <c>LockKey</c> accepts any key; if the key does not fit the start
+    /// parameters, the call throws a <c>ContractException</c>. One timeout covers finding, activating and calling the
+    /// actor.
+    /// </remarks>
     /// <typeparam name="TContract">
     /// A contract that one declared class implements (<c>services.AddProcess&lt;Cart&gt;()</c>). On a node that does
     /// not declare the class, <c>services.AddProcessClient&lt;ICart&gt;("cart.v1")</c> names it.
@@ -52,6 +67,10 @@ public interface INames
     /// Makes a reference to the process that <see cref="Get"/> calls. Use it to monitor or start the process, or to
     /// send the reference in a message.
     /// </summary>
+    /// <remarks>
+    /// Creating the reference activates nothing, but calling, monitoring or awaiting it does, and so does
+    /// <c>WhereIsAsync</c>.
+    /// </remarks>
     /// <typeparam name="TContract">The contract.</typeparam>
     /// <param name="key">The key among the processes of the class.</param>
     /// <exception cref="ContractException">
@@ -64,6 +83,11 @@ public interface INames
     /// Makes a reference to the process of a key that you choose, with start arguments and options for this name alone.
     /// Nothing is started until the first use.
     /// </summary>
+    /// <remarks>
+    /// The key is the whole name, without the class, so <c>Name("ada", spec)</c> is not the actor of
+    /// <c>Get&lt;ICart&gt;("ada")</c>. The reference means the same name on other nodes, but its <c>Placement</c> is
+    /// not sent with it.
+    /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="spec">
     /// The process to start if none runs. Some members of the cluster must declare its class (<c>AddProcess</c>).
@@ -131,6 +155,9 @@ public interface INames
         RemoveAsync(KeyOf(Name<TContract>(key), "RemoveAsync<TContract>"), cancellationToken);
 
     /// <summary>Finds the process of a key, if it runs. Never starts it.</summary>
+    /// <remarks>
+    /// The key is the whole name. For an actor that <c>Get</c> calls, use the overload that takes the contract.
+    /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <returns>
@@ -151,6 +178,9 @@ public interface INames
         LookupAsync(KeyOf(process, "LookupAsync(ProcessRef)"), cancellationToken);
 
     /// <summary>Checks whether the process of a key runs. Never starts it.</summary>
+    /// <remarks>
+    /// The key is the whole name. For an actor that <c>Get</c> calls, use the overload that takes the contract.
+    /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <returns>False also when its node does not answer.</returns>
@@ -171,6 +201,10 @@ public interface INames
     /// Removes a permanent name. Its process is requested to exit, and is not restarted. Returns when the process has
     /// ended. A later use creates the name again.
     /// </summary>
+    /// <remarks>
+    /// The key is the whole name. For an actor that <c>Get</c> calls, use the overload that takes the contract. The
+    /// state and the reminders are kept, and the reminders are suspended until the name is used again.
+    /// </remarks>
     /// <param name="key">The key.</param>
     /// <param name="cancellationToken">Ends the wait; the name is removed all the same once that was asked.</param>
     /// <returns>False when there is no permanent name by this key.</returns>

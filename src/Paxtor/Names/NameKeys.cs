@@ -7,6 +7,7 @@ namespace Paxtor.Names;
 /// name has a claim, and a spec that says what to start. A spec has no lease. A claim is attached to the session of the
 /// node that has the process.
 /// </summary>
+/// <remarks>The two kinds have separate prefixes, so that nodes watch only the permanent names.</remarks>
 internal static class NameKeys
 {
     /// <summary>The prefix of all names.</summary>

@@ -29,6 +29,10 @@ public sealed record NameOptions
     /// Restarts of permanent names do not call it. Default null: of two members that are chosen by chance, the one with
     /// fewer named processes as far as this node knows.
     /// </summary>
+    /// <remarks>
+    /// It is a preference, not a constraint. It is not called either when a node shuts down or is drained, or when a
+    /// reminder or queued one-way messages activate the actor. To keep a class off a node, do not register it there.
+    /// </remarks>
     public Func<IReadOnlyList<NameCandidate>, NameCandidate>? Placement { get; set; }
 
     /// <summary>
@@ -48,6 +52,11 @@ public sealed record NameOptions
     /// The store for the <see cref="DurableState{T}"/> of the class. Use the same on every node. Default null: the
     /// states are in the coordination store, which needs no database but has room for small states only.
     /// </summary>
+    /// <remarks>
+    /// Each save writes the whole state. The cluster records the store of each class, and a node with another store, or
+    /// with none, activates no actor of that class. A state that the coordination store still holds, such as one from
+    /// <c>paxtor state import</c>, replaces the one in this store at the next activation.
+    /// </remarks>
     public IStateStore? StateStore { get; set; }
 
     /// <summary>

@@ -17,5 +17,10 @@ public enum NameRestart
     /// without a use of its name. If its node goes down, it is restarted on another one. It is also restarted after a
     /// restart of the whole cluster. <see cref="INames.RemoveAsync(LockKey, CancellationToken)"/> ends this.
     /// </summary>
+    /// <remarks>
+    /// The name keeps the start arguments of its first use until it is removed. Failed starts are retried with a
+    /// backoff of up to 30 s, on other nodes first. After three in a row, the health check <c>paxtor.ready</c> is
+    /// degraded.
+    /// </remarks>
     Permanent = 1,
 }

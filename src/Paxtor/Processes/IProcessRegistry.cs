@@ -5,6 +5,12 @@ namespace Paxtor;
 /// works wherever a <see cref="ProcessRef"/> is accepted. Only <see cref="WhereIsAsync"/> must be implemented.
 /// Implementations must be thread-safe.
 /// </summary>
+/// <remarks>
+/// The key is looked up at each use, but a monitor, a wait or a stream stays with the actor that was found. If there is
+/// none, calls throw <c>ProcessNotFoundException</c>, one-way messages are lost, and monitors report <c>NoProcess</c>.
+/// An exception of the registry reaches the caller. A reference through an application's registry cannot be sent to
+/// other nodes.
+/// </remarks>
 public interface IProcessRegistry
 {
     /// <summary>Finds the process of a key. A registry may start the process when there is none.</summary>

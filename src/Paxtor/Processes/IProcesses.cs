@@ -1,6 +1,16 @@
 namespace Paxtor;
 
 /// <summary>Starts, finds and calls the processes of the cluster. Thread-safe.</summary>
+/// <remarks>
+/// <para>Calls, one-way messages and signals from one actor or thread to one actor arrive in the order of sending.
+/// Between nodes, this holds if the sender awaits what can be awaited. A broken connection loses the last messages,
+/// never one in the middle.</para>
+/// <para>If the connection to a node breaks or is silent for 6 s, calls that it may have read and open streams throw
+/// <c>CallInterruptedException</c>, and their methods' tokens are cancelled. Links and monitors report
+/// <c>NoConnection</c> on both sides, so linked actors exit even if the node was only paused. A call to a pid on an
+/// unreachable node throws <c>NodeUnreachableException</c> within 3 s. A node that shuts down gracefully answers the
+/// calls that are running, but interrupts streams.</para>
+/// </remarks>
 public interface IProcesses
 {
     /// <summary>The name of this node, <c>name@host</c>.</summary>
@@ -97,5 +107,6 @@ public interface IProcesses
     bool Unregister(string name);
 
     /// <summary>The nodes that have a session, this node included, as far as this node knows.</summary>
+    /// <remarks>Without a quorum the list does not change, and existing connections keep working.</remarks>
     IReadOnlyList<ClusterMember> Members { get; }
 }

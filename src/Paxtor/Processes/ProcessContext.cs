@@ -27,6 +27,10 @@ public abstract class ProcessContext
     /// Acquires locks for this process. They are released when the process exits, before links and monitors report the
     /// exit. An injected <see cref="ILocks"/> does the same.
     /// </summary>
+    /// <remarks>
+    /// The exit is reported only once the store has released the locks or the session is lost, so a missing quorum
+    /// delays it. From the release on, code that the actor left running gets an <c>ObjectDisposedException</c>.
+    /// </remarks>
     public abstract ILocks Locks { get; }
 
     /// <summary>
@@ -39,6 +43,10 @@ public abstract class ProcessContext
     /// Cancelled when this process must end. The handler that is running should return soon. When the node stops in
     /// order, the token of a call is cancelled later, so that the handler can still reply.
     /// </summary>
+    /// <remarks>
+    /// A method that waits for an event should observe both this token and its own. Otherwise it delays a graceful
+    /// shutdown by a quarter of <c>Paxtor:StopTimeout</c>.
+    /// </remarks>
     public abstract CancellationToken Stopping { get; }
 
     /// <summary>

@@ -35,6 +35,11 @@ public sealed class ProcessOptions
     /// <see cref="OneWayAttribute"/> method are slowed down well before. At least 1 MiB. Default null: a quarter of the
     /// memory that the garbage collector may use.
     /// </summary>
+    /// <remarks>
+    /// A limit applies only once it is reached, so one message of any size fits while there is room. Local arguments
+    /// are passed by reference, so their size is estimated: an object counts for each message that refers to it, and
+    /// references are followed 16 levels deep, which misses most of a long chain such as an F# list.
+    /// </remarks>
     public long? MaxWaitingBytes { get; set; }
 
     /// <summary>The declared classes in their order, with the options of processes that are started by a key.</summary>

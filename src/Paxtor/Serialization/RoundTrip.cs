@@ -3,6 +3,10 @@ using Paxtor.Foundation.Wire;
 namespace Paxtor.Serialization;
 
 /// <summary>Proves that the bytes of a value read back to an equal value.</summary>
+/// <remarks>
+/// No list of lossy types is complete, so the value is deserialized and compared. That is too slow for every message,
+/// so by default only those that <c>Doubt</c> has marked are verified.
+/// </remarks>
 internal static class RoundTrip
 {
     private static readonly ValueComparer OfOtherSerializers = new(static _ => false, isJson: false);

@@ -11,6 +11,8 @@ namespace Paxtor;
 /// <para>A save commits only while the process has its name. So when the next process of the name has started, no late
 /// save of this one can change what it has read.</para>
 /// <para>In a test, <c>new Cart(new DurableState&lt;CartState&gt;())</c> keeps the state in memory.</para>
+/// <para>A method that throws keeps what it has already saved. If it does not catch the exception of a rejected save,
+/// its caller gets a <c>CallFaultedException</c>.</para>
 /// </remarks>
 /// <typeparam name="T">
 /// The type of the state. Use a record that cannot be changed in place: <see cref="Value"/> must be what was saved.

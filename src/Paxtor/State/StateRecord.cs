@@ -9,6 +9,11 @@ namespace Paxtor.State;
 /// What outlives a named process or a cluster singleton: its state and its reminders. Each record is whole in itself.
 /// Protobuf, so that fields can be added.
 /// </summary>
+/// <remarks>
+/// State and reminders share a record, so that one transaction changes both and a backup can read each record on its
+/// own. Deleting a state leaves an empty record until the actor exits. If it were removed at once, a late copy of the
+/// first save, which expects no record, would bring the state back.
+/// </remarks>
 internal sealed record StateRecord
 {
     /// <summary>The most reminders of a name.</summary>

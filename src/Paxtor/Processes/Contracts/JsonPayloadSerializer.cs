@@ -14,6 +14,7 @@ namespace Paxtor;
 /// are unchanged. NaN and infinities are written as text. It also restores what System.Text.Json writes and does not
 /// read, such as properties with a private setter. Types and values that it cannot restore are refused.
 /// </summary>
+/// <remarks>In a message, an unpaired surrogate may arrive as U+FFFD. A save rejects it.</remarks>
 public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 {
     // One writer for each thread, made for the serializer that used it last. It is taken out while it is in use,
@@ -44,6 +45,9 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     /// context (<c>new JsonPayloadSerializer(MyContext.Default.Options)</c>). The context must contain every type that
     /// is sent. Use the same settings on all nodes.
     /// </summary>
+    /// <remarks>
+    /// The options replace the default settings, so set <c>IncludeFields</c> to send tuples and public fields.
+    /// </remarks>
     /// <param name="options">
     /// The settings. The serializer copies them and adds converters for pids and exit reasons.
     /// </param>

@@ -21,6 +21,10 @@ public sealed class ProcessAttribute(string? name = null) : Attribute
     /// The most messages that may wait in the mailbox. More are refused with a <see cref="LimitReachedException"/>.
     /// Default 1,000,000.
     /// </summary>
+    /// <remarks>
+    /// A one-way message from another node is dropped and logged at this limit, and its sender is not told. Such
+    /// senders are slowed down only from 32,768 messages, so keep the limit well above that if the class receives any.
+    /// </remarks>
     public int MaxMailbox { get; set; } = 1_000_000;
 
     /// <summary>
@@ -28,5 +32,10 @@ public sealed class ProcessAttribute(string? name = null) : Attribute
     /// must not change the state any more, or when states lose a property. Nodes with a smaller version do not start a
     /// process whose state has a greater one.
     /// </summary>
+    /// <remarks>
+    /// A stored property that the type lacks fails the activation, unless the class has a higher version than the
+    /// state. Then its name and value are logged. To drop such properties silently, put
+    /// <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c> on their type.
+    /// </remarks>
     public int StateVersion { get; set; }
 }

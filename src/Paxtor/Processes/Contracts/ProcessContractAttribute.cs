@@ -13,6 +13,13 @@ namespace Paxtor;
 /// <para>Old and new versions of a contract work together if the new one only adds methods, or parameters with a
 /// default value at the end. A call of a method that the process does not know throws a
 /// <see cref="ContractException"/>.</para>
+/// <para>Overloads, default values, generic contracts, and nested and inherited interfaces are supported. An inherited
+/// method belongs to each contract that inherits it. A default value is compiled into the caller, so old callers keep
+/// sending the old one after it changes. A one-way message for a method that the receiving node does not know is logged
+/// there and dropped.</para>
+/// <para>Numbers, strings, bytes, dates, GUIDs, enums, <c>Pid</c>, <c>ExitReason</c>, <c>FaultInfo</c>,
+/// <c>ProcessRef</c> and <c>ProcessSpec</c> are sent in a compact form, without the serializer. A local <c>DateTime</c>
+/// arrives as the same instant in the receiver's local time.</para>
 /// </remarks>
 /// <param name="name">
 /// The name of the contract between nodes. Null for the full name of the interface. Set it before you rename the

@@ -18,6 +18,9 @@ namespace Paxtor;
 /// <para>A restart that fails counts as a restart and is tried again. A new process of a child starts only when the old
 /// one has ended: its handler has returned, and its locks are released. The supervisor waits for that as long as it
 /// takes.</para>
+/// <para>When the node shuts down, the supervisor has a quarter of <c>Paxtor:StopTimeout</c> to stop its children in
+/// order, whatever their <c>Shutdown</c> is. Then all actors are asked to exit, and after half of it they are
+/// killed.</para>
 /// </remarks>
 public class Supervisor : ISupervisor, ISupervisorControl, IExitHandler, IProcessStart, IProcessStop, IAsyncDisposable
 {
