@@ -14,6 +14,16 @@ public static class PaxtorDashboardEndpointExtensions
     /// <summary>
     /// Maps the dashboard: a live page that shows the cluster of this application's node, and lets an operator act.
     /// </summary>
+    /// <remarks>
+    /// <para>Users sign in as in the rest of the application. Each action is recorded in the audit log and the events,
+    /// under the user's <c>Identity.Name</c>, before it runs. Events are kept in the voters' memory, so they predate
+    /// the page and are lost only if all voters stop.</para>
+    /// <para>All open pages share one reader of the cluster. While a page is visible, the application holds the keys of
+    /// all locks and actors in memory. If they change too fast to follow, the lists are reread at intervals, and the
+    /// page says so.</para>
+    /// <para>The page works under any path prefix. A proxy must not buffer or compress its server-sent events, whose
+    /// response has the header <c>X-Accel-Buffering: no</c> for nginx.</para>
+    /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the page.</param>
     /// <param name="configure">Changes the settings: above all, who may do what.</param>

@@ -12,6 +12,7 @@ public sealed class PaxtorDashboardOptions
     /// <remarks>
     /// Without this function, everyone whom the application has authorized may look, and act only in the environment
     /// Development. There, a browser on this machine needs no authorization.
+    /// If the function is set, it decides for every request, in Development too.
     /// </remarks>
     public Func<HttpContext, DashboardRole?>? RoleOf { get; set; }
 

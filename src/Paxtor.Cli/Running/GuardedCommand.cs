@@ -8,6 +8,10 @@ namespace Paxtor.Cli.Running;
 /// Runs a command as a child of this process, and relays signals to it. If its lock is lost, the command gets SIGTERM
 /// and then SIGKILL, with its descendants. On Linux, a command under a lock runs with a <see cref="CommandGuard"/>.
 /// </summary>
+/// <remarks>
+/// Without a guard, the command survives if this process is killed or stopped, and its background processes survive its
+/// exit. On Windows, a command whose lock is lost is killed immediately.
+/// </remarks>
 internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> environment)
 {
     /// <summary>Runs the command to its end.</summary>

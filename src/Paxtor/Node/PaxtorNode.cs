@@ -169,6 +169,10 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// moment (linearizable). Only states may be from different moments, since they are saved during the call.
     /// <c>paxtor restore</c> makes a new cluster of it, whose fencing tokens are greater than all earlier ones.
     /// </summary>
+    /// <remarks>
+    /// The file gets its name only when it is complete and synced to disk. It does not contain states that are kept in
+    /// an <c>IStateStore</c>: back up that store separately.
+    /// </remarks>
     /// <param name="file">The new file. It must not exist.</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <returns>The revision of the store in the backup.</returns>

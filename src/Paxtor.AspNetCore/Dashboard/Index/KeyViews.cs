@@ -8,6 +8,10 @@ namespace Paxtor.AspNetCore.Dashboard;
 /// The lists of all locks and names of the cluster, for a page that shows some rows of them. They are read when the
 /// first member is used, and dropped when none was used for <see cref="IdleTime"/>. Thread-safe.
 /// </summary>
+/// <remarks>
+/// The store's byte order means nothing to people, and a scroll bar needs positions. So the sorted texts of all keys
+/// are kept in memory, and only the rows in view are read from the store.
+/// </remarks>
 internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
 {
     /// <summary>How long the lists are kept after their last use.</summary>

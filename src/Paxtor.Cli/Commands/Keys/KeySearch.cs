@@ -6,6 +6,11 @@ namespace Paxtor.Cli.Commands;
 /// Compares a key from the command line with the keys that the cluster has. Words are texts, but the application may
 /// use a number, or another spelling. A key that exists always means itself.
 /// </summary>
+/// <remarks>
+/// Keys are similar if they differ only in type, case, quotes, spaces, invisible characters, Unicode normalization or a
+/// typo in the class. A large cluster is only sampled, so a similar key may be missed. The first key of a class has
+/// nothing to be compared with, and stays a string.
+/// </remarks>
 internal sealed class KeySearch
 {
     private const int MaxNamed = 3;

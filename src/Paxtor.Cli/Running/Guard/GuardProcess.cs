@@ -14,6 +14,8 @@ namespace Paxtor.Cli.Running;
 /// <remarks>
 /// It has one thread of its own and writes no output, which could block. It uses neither <c>Console</c> nor
 /// <c>Process</c>: they make .NET handle signals and reap children. Times are nanoseconds of CLOCK_BOOTTIME.
+/// <para>A scan of <c>/proc</c> could not prove that the tree is gone, and a shell cannot become a subreaper. That is
+/// why the guard is a second instance of this .NET program.</para>
 /// </remarks>
 internal sealed class GuardProcess(GuardChannel channel)
 {

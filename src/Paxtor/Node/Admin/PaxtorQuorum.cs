@@ -12,6 +12,10 @@ namespace Paxtor;
 /// <remarks>
 /// A change only tells the quorum which nodes shall vote. Its leader then replaces one voter after the other, while the
 /// cluster works on. The methods return when that is done. If you cancel them, the leader goes on with it.
+/// <para>A change waits while a voter that is to remain is down. Stop the voters that it removes only after it has
+/// completed. Before they start again, give them the new <see cref="PaxtorOptions.Quorum"/> and set
+/// <see cref="PaxtorOptions.Found"/> to false, or with empty data directories they could bootstrap a second cluster.
+/// </para>
 /// </remarks>
 public sealed class PaxtorQuorum
 {

@@ -49,6 +49,13 @@ public sealed class PaxtorOptions
     /// The single word <c>single</c> makes this node the only voter. Required, except for another <see cref="Engine"/>.
     /// In a configuration it is a text or a list, and the last source that sets it wins as a whole.
     /// </summary>
+    /// <remarks>
+    /// <para>A node follows a cluster as soon as a majority of the listed voters belongs to it. Otherwise it waits for
+    /// more responses, and rejects the cluster while another listed voter works in a different one. It never switches
+    /// clusters without a restart.</para>
+    /// <para>A node that was bootstrapped as <c>single</c> and lists other voters grants nothing until all of them have
+    /// responded. It waits like this after every start, until its voters are changed.</para>
+    /// </remarks>
     public IList<string> Quorum { get; } = [];
 
     /// <summary>Where <see cref="Quorum"/> was read. Null if only code has set it.</summary>
@@ -65,6 +72,10 @@ public sealed class PaxtorOptions
     /// become a voter later, by <c>paxtor quorum set</c>. It works as a client until then, and needs
     /// <see cref="Listen"/>.
     /// </summary>
+    /// <remarks>
+    /// At startup the node restricts the directory to its own user (mode 0700). It logs a warning instead if the
+    /// directory has subdirectories or belongs to another user. It never deletes or renames files other than its own.
+    /// </remarks>
     public string? DataDirectory { get; set; }
 
     /// <summary>
@@ -167,6 +178,10 @@ public sealed class PaxtorOptions
     /// the longest of these times if a resource does not check fencing tokens. It extends the node's lease, so it also
     /// holds when the machine dies. With <see cref="SessionTimeToLive"/>, at most an hour. Default 0.
     /// </summary>
+    /// <remarks>
+    /// The lease is extended by whole seconds, rounded up. After a crash that the witness reports, others wait only for
+    /// this delay; after a machine failure or a partition, for up to the TTL plus this delay.
+    /// </remarks>
     public TimeSpan SessionCrashDelay { get; set; }
 
     /// <summary>
@@ -178,6 +193,7 @@ public sealed class PaxtorOptions
     /// The longest time that a voter waits for a leader before it starts an election. Each wait is up to a quarter
     /// longer, at random. If no voter was late in the last minutes, it waits only for four heartbeats. Default 800 ms.
     /// </summary>
+    /// <remarks>Use the same value on every voter, and at least twice <see cref="Heartbeat"/>.</remarks>
     public TimeSpan ElectionTimeout { get; set; } = TimeSpan.FromMilliseconds(800);
 
     /// <summary>
@@ -192,6 +208,11 @@ public sealed class PaxtorOptions
     public ProcessOptions Processes { get; } = new();
 
     /// <summary>The longest time for leaving the cluster in order. Then the node ends anyway. Default 5 s.</summary>
+    /// <remarks>
+    /// Allow for the time that the node's actors need to stop, since each moves only after it has exited. If a voter's
+    /// disk hangs, shutdown still completes, but the data directory stays in use until the disk responds or the
+    /// process exits.
+    /// </remarks>
     public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
