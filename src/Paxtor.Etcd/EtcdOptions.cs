@@ -6,6 +6,10 @@ namespace Paxtor.Etcd;
 /// <summary>
 /// The settings of the etcd engine: the section <c>Paxtor:Etcd</c> of an application's configuration.
 /// </summary>
+/// <remarks>
+/// The clock of etcd's leader decides when sessions expire. etcd grants no lease shorter than about 1.5 of its election
+/// timeouts, and lengthens a shorter <see cref="PaxtorOptions.SessionTimeToLive"/> to that.
+/// </remarks>
 public sealed class EtcdOptions
 {
     /// <summary>The name of the section in an application's configuration: <c>Paxtor:Etcd</c>.</summary>
@@ -15,6 +19,13 @@ public sealed class EtcdOptions
     /// The client URLs of all members of the cluster, such as <c>https://10.0.0.1:2379</c>. An entry may hold several,
     /// separated by commas. Required.
     /// </summary>
+    /// <remarks>
+    /// <para>List the members themselves: a load balancer or etcd's <c>grpc-proxy</c> may repeat requests. The client
+    /// follows no redirects and uses no HTTP proxy.</para>
+    /// <para>At startup the node waits for all endpoints, to check that they belong to one cluster, so an unresponsive
+    /// one delays it by up to 1.4 s. It then sends its requests to etcd's leader, and tries the other members when the
+    /// leader fails or takes longer than 400 ms.</para>
+    /// </remarks>
     public IList<string> Endpoints { get; } = [];
 
     /// <summary>Where <see cref="Endpoints"/> were read. Null if only code has set them.</summary>
@@ -42,6 +53,10 @@ public sealed class EtcdOptions
     /// The user, if etcd's authentication is on. It needs permission to read and write the keys of <see
     /// cref="Prefix"/>. Default none.
     /// </summary>
+    /// <remarks>
+    /// Give no other user write permission for the prefix, since a writer there can break every lock. Leases have no
+    /// prefix, so any etcd user can revoke a lease that has no keys attached.
+    /// </remarks>
     public string? UserName { get; set; }
 
     /// <summary>The user's password. Default none.</summary>

@@ -17,6 +17,10 @@ public sealed record RaftOptions
     /// The election timeout of a voter in a group where no node was late for some minutes. A voter that has seen delays
     /// waits four times the longest one, and at most <see cref="ElectionTicks"/>. 0: all wait that long. Default 0.
     /// </summary>
+    /// <remarks>
+    /// A fixed short timeout would mistake a long garbage collection or the migration of a virtual machine for a
+    /// failure. A fixed long one would slow every failover.
+    /// </remarks>
     public int CalmElectionTicks { get; init; }
 
     /// <summary>The time between heartbeats of a leader; less than <see cref="ElectionTicks"/>. Default 1.</summary>

@@ -6,6 +6,11 @@ namespace Paxtor.Foundation.Pool;
 /// Keeps nodes alive while the application blocks all threads of the pool. It is one thread for the whole OS process,
 /// and runs <see cref="GuardedWork"/> that the pool has not begun in time.
 /// </summary>
+/// <remarks>
+/// .NET queues timers and socket completions behind all work that waits in the pool, so a starved pool would cost a
+/// node its session. <c>ThreadPool.SetMinThreads</c> does not help, because the application blocks each new thread too.
+/// A thread that only runs the loop would cost every message another thread switch.
+/// </remarks>
 internal static class PoolGuard
 {
     /// <summary>

@@ -138,6 +138,10 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
     /// Returns the note that a leader writes before it revokes a lease. Null if the lease has no session, or if it is
     /// not known which node revokes it.
     /// </summary>
+    /// <remarks>
+    /// The other voters cannot derive this from the revocation: only the leader knows whether the session's own node
+    /// requested it, or another node after a crash.
+    /// </remarks>
     public LogNote? DescribeRevocation(LeaseId id, in RequestOrigin origin)
     {
         if (machine.FindLease(id) is not { } lease || FindSession(lease) is not { } session)

@@ -11,6 +11,8 @@ namespace Paxtor.Quorum.Storage;
 /// <see cref="UnauthorizedAccessException"/> with the text of the operating system. After an error, the state of all
 /// unsynced data is unknown. So the log never repeats such a write: the node ends. A file that is written from its
 /// beginning, such as a snapshot or the next segment, may be tried again.
+/// <para>Synced data must never be lost or rolled back. A disk that returns to an older state, such as a restored VM
+/// image, is outside this model: its voter would contradict votes and entries that it has acknowledged.</para>
 /// </remarks>
 internal interface IDisk : IDisposable
 {

@@ -33,6 +33,10 @@ internal sealed record StoredIdentity
     /// Whether the log or a snapshot may have a list of members. An older program would pass over it and count wrongly.
     /// So it must not open the directory.
     /// </summary>
+    /// <remarks>
+    /// Set by a change of the voters or of their policy, by a restore and by a recovery. From then on the directory
+    /// cannot be downgraded to a release without member lists.
+    /// </remarks>
     public bool HasLists { get; init; }
 
     /// <summary>

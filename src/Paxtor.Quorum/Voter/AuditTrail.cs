@@ -9,6 +9,11 @@ namespace Paxtor.Quorum.Voter;
 /// Logs important changes and denied requests, with the node that made them. The voter that got the request from the
 /// client logs it, after the answer.
 /// </summary>
+/// <remarks>
+/// With a shared secret, a node chooses the name in these lines itself; only a certificate proves it. The text after
+/// "reports:", including the user's name, is the claim of the reporting node. A request that a node rejects because of
+/// its own credential never reaches a voter, and so is not logged here.
+/// </remarks>
 internal sealed partial class AuditTrail(ILogger log, TimeProvider clock)
 {
     /// <summary>The minimum time between two log lines about denied requests of a node.</summary>

@@ -14,6 +14,10 @@ namespace Paxtor.Quorum.Voter;
 /// Changes the members of the quorum, on the leader. It takes the commands of operators, which only set the goal, and
 /// takes one step after the other towards it. The goal stands in the log, so the next leader goes on with it.
 /// </summary>
+/// <remarks>
+/// All new nodes first join as learners, and then one voter changes at a time. Joint consensus could stall halfway, and
+/// every place that counts votes would need a second set of voters.
+/// </remarks>
 internal sealed partial class MembershipLeader(
     QuorumVoterOptions options,
     TimeProvider clock,

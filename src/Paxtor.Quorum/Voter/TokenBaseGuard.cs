@@ -15,6 +15,7 @@ namespace Paxtor.Quorum.Voter;
 /// Only the leader checks this, before it proposes. So voters of different versions apply the same commands. The log is
 /// ahead of the store, so the leader also counts the values that it has admitted in its term, and first applies the
 /// entries of earlier terms.
+/// <para>A leader of a version without this guard does not check the token base, and neither does etcd.</para>
 /// </remarks>
 internal sealed class TokenBaseGuard(RaftNode raft, StoreStateMachine machine, Responder responder)
 {

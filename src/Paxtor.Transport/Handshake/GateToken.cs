@@ -13,6 +13,8 @@ namespace Paxtor.Transport;
 /// node, for some minutes, and once. So a recorded token is useless. It is one label of a host name, in lower-case hex:
 /// 4 bytes of time (Unix seconds), 8 random bytes, and 16 bytes of an HMAC-SHA256 over both and the name of the other
 /// node.
+/// <para>The ClientHello carries tokens instead of the ids of secrets, so that an observer can neither recognize a
+/// secret nor tell whether two clusters share one.</para>
 /// </remarks>
 internal sealed class GateToken(byte[] key, string localName, TimeProvider time)
 {

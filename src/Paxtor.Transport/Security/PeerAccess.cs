@@ -16,6 +16,13 @@ public enum AccessRole
 }
 
 /// <summary>The access of a node. Its certificates prove it.</summary>
+/// <remarks>
+/// <para>The voters enforce the access, whatever the client sends, and so does a node that receives a command. etcd
+/// does not enforce it. A member cannot acquire or release a lock for another node, but it can take over a virtual
+/// actor from one, because that is how actors move at a shutdown.</para>
+/// <para>For a tuple key, the first part must have one of the prefixes. Prefixes limit neither reads, nor starting
+/// actors without a key, nor calls by pid. Virtual actors with other keys are activated on other nodes.</para>
+/// </remarks>
 /// <param name="Role">The role.</param>
 /// <param name="KeyPrefixes">
 /// The node may change only locks and names whose key is a text with one of these prefixes. Null for all keys.

@@ -9,6 +9,10 @@ namespace Paxtor.Transport;
 /// The authentication and encryption between nodes: TLS 1.3 with a shared secret or with certificates of the operator.
 /// Without either, only loopback addresses are allowed.
 /// </summary>
+/// <remarks>
+/// With <see cref="None"/>, every user of the machine can connect with the rights of an operator. The system clock
+/// decides when a certificate expires.
+/// </remarks>
 public abstract class TransportSecurity : IDisposable
 {
     private protected TransportSecurity() { }
@@ -44,6 +48,10 @@ public abstract class TransportSecurity : IDisposable
     /// The ids of the secrets or authorities by which this node accepts others, in the order in which they were given.
     /// An id has eight hexadecimal digits, and tells nothing about a secret.
     /// </summary>
+    /// <remarks>
+    /// An id is 32 bits of a hash, and the same for everyone who has the secret. That is safe to publish, because a
+    /// secret has at least 128 random bits.
+    /// </remarks>
     public virtual IReadOnlyList<string> Accepted => [];
 
     /// <summary>Uses TLS with a secret that all nodes share, or with a credential that was derived from it.</summary>

@@ -16,6 +16,8 @@ namespace Paxtor.Transport;
 /// by <see cref="PoolSwitch"/>. .NET has a setting for the whole process
 /// (DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS), but no public one for a single socket. On platforms without it, such
 /// as Windows, completions need the thread pool.
+/// <para>The process-wide setting is unsafe in an application: if any code blocks in a completion, all its sockets
+/// stall. TLS handshakes can still have to wait for the thread pool.</para>
 /// </remarks>
 internal static class EventThread
 {

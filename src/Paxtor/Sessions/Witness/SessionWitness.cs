@@ -8,6 +8,54 @@ namespace Paxtor.Sessions;
 /// Keeps a witness for each session that has locks or names. When this process ends without notice, the witness lets
 /// two other nodes revoke the lease at once. On the loop, except for its own work.
 /// </summary>
+/// <remarks>
+/// <para><b>Proof that the owner has stopped.</b> A silent owner may only be slow, so its lease may be revoked early
+/// only with a proof that its process will do nothing more. The witness is a child process of the node that runs
+/// <c>witness.sh</c>. It reads <c>/proc</c> until it finds one of two facts:</para>
+/// <list type="number">
+/// <item>The witness has another parent. Linux reparents it only when all threads of the old parent are exiting.</item>
+/// <item>No thread of the node has memory, which a thread loses only by exiting. The witness lists the threads, checks
+/// each, reads the kernel's thread count, and lists them again. Both lists must be equal and as long as that count, so
+/// no thread is missing from them.</item>
+/// </list>
+/// <para>An exiting thread never returns to the program and starts no other thread, so in both cases the program has
+/// run its last instruction. Linux reuses thread ids, but no new thread can hide behind the id of an old one: the main
+/// thread of a .NET program has memory until the whole process exits, and from then on Linux starts no thread in
+/// it.</para>
+/// <para>The proof assumes that <c>/proc</c> is truthful, and that a process that has exited is not revived from a
+/// checkpoint (CRIU). Migrating a whole virtual machine is safe.</para>
+/// <para>Signals and closed sockets or pipes prove nothing, since a live process can cause them too; they only wake the
+/// witness. A pidfd would be a proof, but it fires only after the kernel has freed the process's memory, which is slow
+/// for a large heap.</para>
+/// <para><b>Why no lease is revoked too early.</b></para>
+/// <list type="bullet">
+/// <item>Only the witness sends the notice. The node encrypts it in advance for one connection
+/// (<see cref="NoticeConnection"/>) and passes both to the witness, which therefore needs no credential.</item>
+/// <item>A notice revokes one lease. The receiver (<see cref="CrashNotices"/>) checks that the lease belongs to the
+/// node that opened the connection, and to the same incarnation of it. So a late or duplicate notice revokes nothing
+/// else, and a member cannot prepare one for another node's session.</item>
+/// <item>The lease is revoked through the log, as in a graceful shutdown, so a renewal in flight changes
+/// nothing.</item>
+/// <item>Without a proof nothing is sent, and the lease expires after its TTL. That happens if the node is only paused
+/// or partitioned, if the witness is killed first, or if <c>/proc</c> is missing or shows other processes.</item>
+/// </list>
+/// <para><b>What the proof does not cover.</b> The process has exited, but work that it started may continue. This
+/// matters for resources that do not check fencing tokens; without a witness, the TTL hides most of it.</para>
+/// <list type="bullet">
+/// <item>Requests in flight. A database completes a statement whose client is gone, and Linux still sends what the
+/// process wrote to its sockets and writes its files back to network storage. <c>PaxtorOptions.SessionCrashDelay</c>
+/// allows for that, with or without a notice.</item>
+/// <item>Child processes. The witness waits until they have exited or the lease has expired. If the node is PID 1 of a
+/// container, Linux kills the witness with them, and the lease expires. The witness finds them by
+/// <see cref="WitnessProcess.MarkVariable"/> in their environment, so it misses those of other users, and those that
+/// did not inherit the variable or have overwritten it. It can also miss one that is in <c>exec</c> during the search,
+/// when Linux shows no environment.</item>
+/// <item>Work on other machines, such as the jobs of a pool.</item>
+/// <item>The process's ports and file locks, which Linux may release a fraction of a second later.</item>
+/// </list>
+/// <para>The witness starts with the session's first lock or name, so a node that owns nothing pays nothing for
+/// it.</para>
+/// </remarks>
 /// <param name="network">The network of the node.</param>
 /// <param name="receivers">
 /// Returns the names and endpoints of up to two nodes that may revoke leases. Thread-safe. All nodes should choose the
