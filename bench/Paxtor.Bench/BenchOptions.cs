@@ -17,6 +17,7 @@ internal sealed record BenchOptions
     public int[]? Callers { get; init; }
 
     /// <summary>How long nodes and clients run before they are measured.</summary>
+    /// <remarks>Nodes are several times slower in their first seconds, while the JIT compiles their code.</remarks>
     public TimeSpan Warm { get; init; } = TimeSpan.FromSeconds(12);
 
     /// <summary>The number of client processes among which the suite <c>clients</c> spreads its callers.</summary>

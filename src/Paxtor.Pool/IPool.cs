@@ -4,6 +4,14 @@ using Paxtor.Foundation;
 namespace Paxtor;
 
 /// <summary>A pool of nodes, as seen from one of its members. Thread-safe.</summary>
+/// <remarks>
+/// <para>A job's method can be static or an instance method. The instance is sent with the job, unless it is
+/// <c>JobContext.Service&lt;T&gt;()</c> or a variable of an interface type: both stand for a service of the worker.
+/// Static fields are not sent, and each worker has its own.</para>
+/// <para>Output of a job's child processes and of native code is forwarded like its console output, unless jobs with
+/// different outputs are running on that worker. Then it stays in <c>~/.paxtor.worker.out.HOST</c> there. Further
+/// workers on a host add <c>.2</c> and so on to that name.</para>
+/// </remarks>
 public partial interface IPool
 {
     /// <summary>The pool's name.</summary>
@@ -33,6 +41,11 @@ public partial interface IPool
     /// then, and is not started again unless <see cref="WorkerPool.StartWorkersAsync"/> names its host. An attached
     /// node goes on running.
     /// </summary>
+    /// <remarks>
+    /// A job that is pinned to the node by <see cref="JobOptions.Node"/> is rejected with a
+    /// <see cref="PoolException"/>. After a master failover, the next master completes the drain. If the worker crashes
+    /// meanwhile, its jobs fail or are rerun as usual.
+    /// </remarks>
     /// <param name="node">The name of the node in the pool.</param>
     /// <param name="cancellationToken">Ends the wait. The node is drained all the same.</param>
     /// <exception cref="PoolException">
@@ -55,6 +68,10 @@ public partial interface IPool
     // sent.
 
     /// <summary>Starts a job on the member with the least expected load.</summary>
+    /// <remarks>
+    /// A spawned job is never rerun: <see cref="JobOptions.RunAgainWhenLost"/> and
+    /// <see cref="JobOptions.RunAgainWhenFailed"/> have no effect.
+    /// </remarks>
     /// <param name="job">The method call.</param>
     /// <param name="options">The options. Null for the defaults.</param>
     /// <param name="cancellationToken">
@@ -138,6 +155,12 @@ public partial interface IPool
     /// <summary>
     /// Runs a job on the member with the least expected load, and waits for its end. By then all its output was shown.
     /// </summary>
+    /// <remarks>
+    /// Cancelling <c>cancellationToken</c> ends the call at once, while the job may still be running. Cancelling a
+    /// token that is only an argument in the lambda makes the call wait until the job has stopped, or until the pool
+    /// gives up on it (<see cref="PoolOptions.JobExitTimeout"/>). A job that a member has certainly not started goes to
+    /// another member.
+    /// </remarks>
     /// <param name="job">The method call.</param>
     /// <param name="options">The options. Null for the defaults.</param>
     /// <param name="cancellationToken">Ends the wait, and requests the job's exit.</param>
@@ -190,6 +213,15 @@ public partial interface IPool
     /// order in which the jobs end. A member gets a job only when it has a free processor. A failed job does not end
     /// the others. Leaving the loop, or cancelling, requests the exit of all running jobs.
     /// </summary>
+    /// <remarks>
+    /// <para>An argument that does not depend on the input is serialized once, when the map starts, and a large one is
+    /// sent once per worker. Each job deserializes its own copy, unless the parameter's type is read-only. Then the
+    /// jobs of a worker share one copy of a large argument.</para>
+    /// <para>Read-only types are strings, <c>ReadOnlyMemory&lt;T&gt;</c>, immutable collections and interfaces such as
+    /// <c>IReadOnlyList&lt;T&gt;</c> whose elements are read-only, and classes with only read-only fields of such
+    /// types. For any other type that jobs only read, mark the type or the parameter with
+    /// <c>[ImmutableObject(true)]</c>.</para>
+    /// </remarks>
     /// <typeparam name="TIn">The type of the inputs.</typeparam>
     /// <typeparam name="TOut">The type of the results.</typeparam>
     /// <param name="inputs">The inputs. They are read one at a time, when jobs begin, on any thread.</param>

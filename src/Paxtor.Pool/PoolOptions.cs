@@ -15,6 +15,7 @@ public sealed class PoolOptions
     /// The file with the hosts for workers. By default this is the first file called <c>.hosts.paxtor</c> or
     /// <c>.hosts.erlang</c> in the working directory, then in the home directory, then beside the program.
     /// </summary>
+    /// <remarks>A host that is listed twice gets the workers of both lines.</remarks>
     public string? HostsFile { get; set; }
 
     /// <summary>
@@ -40,12 +41,19 @@ public sealed class PoolOptions
     /// are added to the environment that the remote shell gives, or on this machine to the master's. The default is
     /// none.
     /// </summary>
+    /// <remarks>
+    /// Workers on this machine do not inherit <c>DOTNET_STARTUP_HOOKS</c> or variables that start with <c>PAXTOR</c>.
+    /// </remarks>
     public IReadOnlyDictionary<string, string> Environment { get; set; } = new Dictionary<string, string>();
 
     /// <summary>
     /// The program that runs a command on another host. Its arguments are <see cref="RemoteShellArguments"/>, the host,
     /// and the command. The default is <c>ssh</c>.
     /// </summary>
+    /// <remarks>
+    /// Each worker's connection stays open, so that the master sees the worker exit at once. A worker keeps running if
+    /// only that connection breaks.
+    /// </remarks>
     public string RemoteShell { get; set; } = "ssh";
 
     /// <summary>
@@ -60,12 +68,20 @@ public sealed class PoolOptions
     /// The path of <c>dotnet</c> on the hosts. Null, the default, for the one in the path there, or in the usual
     /// places.
     /// </summary>
+    /// <remarks>
+    /// Workers need an installed runtime even if the program is self-contained, including those on this machine.
+    /// </remarks>
     public string? DotNet { get; set; }
 
     /// <summary>
     /// The name or address by which workers reach the master. The default is <c>localhost</c> if all workers are on
     /// this machine, and otherwise this machine's host name.
     /// </summary>
+    /// <remarks>
+    /// If all workers are on this machine and neither this nor <see cref="Node"/> is set, members authenticate with the
+    /// pool's secret but do not encrypt, since only root can read or change loopback traffic. Set it to
+    /// <c>127.0.0.1</c> to use TLS there too.
+    /// </remarks>
     public string? Host { get; set; }
 
     /// <summary>
@@ -119,12 +135,20 @@ public sealed class PoolOptions
     /// attached. Two of the three processes must work: if two are lost at once, the pool ends. The default is false:
     /// the pool ends with its master.
     /// </summary>
+    /// <remarks>
+    /// <para>A standby starts workers through the remote shell from its own host, which therefore needs the keys. Lost
+    /// standbys are replaced, and those that fail at startup are listed in <see cref="WorkerPool.Report"/>.</para>
+    /// <para>A master that was only paused or partitioned stops when it learns that it was deposed, and
+    /// <see cref="WorkerPool.Stopped"/> completes. A longer <see cref="MasterGrace"/> tolerates longer pauses, but
+    /// slows the failover. Jobs that ran on the lost master fail, and attached nodes stay in the pool.</para>
+    /// </remarks>
     public bool MasterFailover { get; set; }
 
     /// <summary>
     /// The maximum time for the start of one worker. This includes sending the program to its host. The default is 60
     /// s.
     /// </summary>
+    /// <remarks>A worker that takes longer is not admitted to the pool, and exits.</remarks>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -132,5 +156,11 @@ public sealed class PoolOptions
     /// <see cref="JobOptions.Timeout"/>. After it, the programs that the job has started are killed. If the job still
     /// does not end, its worker is replaced when the other jobs there have ended. The default is 5 s.
     /// </summary>
+    /// <remarks>
+    /// <para>On the master and on attached nodes, only the token is cancelled. A job that ignores it there keeps
+    /// running and holds its slots.</para>
+    /// <para>A job's child processes are killed on Linux only. In a container that blocks the <c>personality</c> system
+    /// call, as Docker does by default, they are killed only if no other job is running on the worker.</para>
+    /// </remarks>
     public TimeSpan JobExitTimeout { get; set; } = TimeSpan.FromSeconds(5);
 }

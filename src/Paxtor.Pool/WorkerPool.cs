@@ -13,6 +13,16 @@ namespace Paxtor;
 /// A pool of workers that this program starts. This program is the pool's master. The workers end with it, however it
 /// ends. Dispose of the pool to stop it. Thread-safe.
 /// </summary>
+/// <remarks>
+/// <para>A lost worker is restarted under the same name for as long as the pool runs. The first restart is immediate.
+/// If it is lost again within a minute, the delay doubles from 1 s to 4 s, and while it cannot be started, up to a
+/// minute. Workers that failed in <see cref="StartAsync"/> are not retried.</para>
+/// <para>A worker exits even if its jobs spin or block every thread, and its child processes are killed. A child that
+/// has left the worker's process group is found by the variable <c>PAXTOR_WORKER</c>, on Linux only. It survives if it
+/// has removed that variable, or is in <c>exec</c> during the last search.</para>
+/// <para>These guarantees depend on clocks: after its whole machine was paused, a worker keeps running jobs until its
+/// watchdog next checks.</para>
+/// </remarks>
 [DebuggerDisplay("{Name}: {Report}")]
 public sealed class WorkerPool : JobPool, IAsyncDisposable
 {

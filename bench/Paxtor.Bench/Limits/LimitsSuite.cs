@@ -7,6 +7,10 @@ namespace Paxtor.Bench.Limits;
 /// Takes nodes to their limits under <c>DOTNET_GCHeapHardLimit</c>, and measures their memory. Fails if a node does not
 /// survive. The parts are <c>waiters</c>, <c>actors</c> and <c>store</c>.
 /// </summary>
+/// <remarks>
+/// A voter needs the most memory while it installs a snapshot, because it holds the old store, the snapshot and the new
+/// store at once. Smaller entries than those used here need more heap for the same store size.
+/// </remarks>
 internal sealed class LimitsSuite : ISuite
 {
     private const int Count = 100_000;

@@ -6,6 +6,7 @@ namespace Paxtor;
 /// A job threw an exception. <see cref="Exception.InnerException"/> is that exception with its own properties, if the
 /// caller's program has its type and all its values can be sent. Otherwise it is null.
 /// </summary>
+/// <remarks>It is also thrown if the job completed but its result cannot be sent.</remarks>
 /// <param name="fault">The exception, with its stack on the member.</param>
 /// <param name="pid">The job's process.</param>
 /// <param name="job">The method.</param>

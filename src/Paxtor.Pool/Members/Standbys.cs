@@ -3,6 +3,10 @@ using Paxtor.Pool.Workers;
 namespace Paxtor.Pool.Members;
 
 /// <summary>Keeps the two standbys of a master running, and lets them vote with it. Thread-safe.</summary>
+/// <remarks>
+/// Standbys are separate processes rather than workers because a job can crash any worker, and two such crashes at once
+/// would lose the quorum.
+/// </remarks>
 /// <param name="node">The master's node.</param>
 /// <param name="options">The settings of the pool.</param>
 /// <param name="here">The name of the master's host.</param>

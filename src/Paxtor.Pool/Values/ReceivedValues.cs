@@ -7,6 +7,9 @@ namespace Paxtor.Pool.Values;
 /// Fetches the large arguments of jobs from the nodes that asked for the jobs. Concurrent jobs share a fetch. Keeps the
 /// values that many jobs have. Thread-safe.
 /// </summary>
+/// <remarks>
+/// The worker fetches a value instead of being sent it, because only the worker knows which values it has cached.
+/// </remarks>
 /// <param name="fetch">Reads the value with a hash from a node.</param>
 /// <param name="bytesMax">
 /// The most bytes that are kept while no job uses them. The value that was used last is kept in any case.

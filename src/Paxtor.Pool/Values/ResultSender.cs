@@ -6,6 +6,9 @@ namespace Paxtor.Pool.Values;
 /// Reports the ends of jobs to the node that asked for them. Sends large results in pieces, so that other messages are
 /// not held up. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Results are pushed rather than fetched, so that a worker keeps nothing for a caller that may be gone.
+/// </remarks>
 /// <param name="target">Receives the ends on that node.</param>
 internal sealed class ResultSender(IJobResults target) : IDisposable
 {

@@ -5,6 +5,10 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Paxtor.Compatibility.Api;
 
 /// <summary>Holds the public API against what tests/freeze-release.sh recorded at the last release.</summary>
+/// <remarks>
+/// It covers every library, including the F# one. It fails for a removed member; a changed signature, parameter name,
+/// default value or nullability; a new <c>[Obsolete]</c>; and a new abstract or required member of a released type.
+/// </remarks>
 public sealed class ReleasedApiTests
 {
     private const string Record = "tests/Paxtor.Compatibility.Api/Released/";

@@ -12,6 +12,7 @@ namespace Paxtor.Pool.Jobs;
 /// more jobs. When only such jobs are left on the worker, it ends, and the master starts it again.
 /// Other members go on with a job that they gave up.
 /// </summary>
+/// <remarks>.NET cannot abort running code, so only the worker's exit stops a job that ignores its token.</remarks>
 /// <param name="member">The member.</param>
 /// <param name="report">Reports the outcome of a job that is given up.</param>
 /// <param name="log">The logger.</param>

@@ -10,6 +10,9 @@ namespace Paxtor.Pool.Jobs;
 /// job that needs more than is free. Otherwise that one might never begin. The exception is a job that needs memory
 /// which a paused job holds: the paused job may wait for one behind it. Thread-safe.
 /// </summary>
+/// <remarks>
+/// If an awaiting job released its slots, a worker would start the child processes of all its jobs at once.
+/// </remarks>
 internal sealed class JobSlots
 {
     private readonly Lock gate = new();
