@@ -9,7 +9,7 @@ namespace Paxtor.Bench.Pool;
 /// <summary>
 /// Measures a pool on this machine: starts of jobs, choices of nodes, makespans, jobs with much data, and simulated
 /// placement algorithms.
-/// With <c>--peers</c>, also Erlang's <c>pool</c>. The connections of a pool always use TLS.
+/// With <c>--peers</c>, also Erlang's <c>pool</c>.
 /// </summary>
 internal sealed class PoolSuite : ISuite
 {

@@ -25,7 +25,8 @@ internal static class LockCommand
 
         The command receives its fencing token in PAXTOR_TOKEN. If the lock is lost, the command is terminated. On
         Linux, the command and all processes that it started have exited before another node can acquire the lock, even
-        if paxtor is killed or suspended. Background processes that outlive the command are terminated.
+        if paxtor is killed or suspended. Background processes that outlive the command are terminated, so start
+        daemons through a service manager. Raise --session-margin if the command needs longer to clean up.
 
         Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 69 no quorum; 75 the lock
         is held by another owner, or timed out; 77 access denied for this credential; 78 invalid configuration; 79 the

@@ -23,7 +23,7 @@ internal static class QuorumRecoverCommand
         locks.
 
         If this machine's clock is correct, the new fencing tokens are greater than all earlier ones. Use --above if the
-        clock may be wrong, or if an earlier restore used --above.
+        clock may be wrong, or if the tokens were ever raised, by --above or by 'paxtor tokens raise'.
 
         Exit codes: 0 recovered or shown; 64 usage error; 74 the directory cannot be used, or --lost lists the wrong
         voters; 130 not confirmed.

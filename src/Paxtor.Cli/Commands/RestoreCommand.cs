@@ -17,7 +17,8 @@ internal static class RestoreCommand
         different clusters.
 
         The old cluster must never run again. If this machine's clock is correct, the fencing tokens of the new cluster
-        are greater than all earlier ones. Use --above if the clock may be wrong, or if an earlier restore used --above.
+        are greater than all earlier ones. Use --above if the clock may be wrong, or if the tokens were ever raised,
+        by --above or by 'paxtor tokens raise'.
 
         Exit codes: 0 restored; 64 usage error; 74 the backup or directory cannot be used; 78 invalid configuration.
 

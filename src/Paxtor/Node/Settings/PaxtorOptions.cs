@@ -222,5 +222,9 @@ public sealed class PaxtorOptions
     /// (<see cref="Environment.FailFast(string, Exception)"/>). Nothing else can stop code that still believes it owns
     /// a lock.
     /// </summary>
+    /// <remarks>
+    /// It is also called when an owner with <see cref="OnLost.FailFast"/> does not stop in time, so it must exit the
+    /// process promptly. Otherwise that owner keeps running alongside its successor.
+    /// </remarks>
     public Action<Exception>? OnFatal { get; set; }
 }
