@@ -40,7 +40,8 @@ public sealed partial class RunbookTests
     private static string Link(string title, string page) =>
         $"[{title}]({page}#{title.ToLowerInvariant().Replace(' ', '-')})";
 
-    [GeneratedRegex("\"([^\"]+)\"")]
+    /// <summary>Text in quotation marks, but not a shell's <c>"$…"</c>.</summary>
+    [GeneratedRegex("(?<=\\s)\"([^\"$][^\"]*)\"")]
     private static partial Regex Quote();
 
     /// <summary>Where a long literal continues on the next line.</summary>

@@ -135,7 +135,7 @@ public sealed class RequireFenceTests : IAsyncLifetime
             await using LockHandle held = await node.Locks.AcquireAsync("a", mode);
             using HttpResponseMessage refused = await client.PutAsync("/invoices/1", JsonContent.Create("x"), held);
             Assert.Equal(HttpStatusCode.PreconditionRequired, refused.StatusCode);
-            Assert.Contains($"\"a\" is {mode}", await DetailAsync(refused), StringComparison.Ordinal);
+            Assert.Contains($"\"a\" is held in {mode} mode", await DetailAsync(refused), StringComparison.Ordinal);
             Assert.Empty(written);
             if (mode != LockMode.Upgradeable)
                 continue;

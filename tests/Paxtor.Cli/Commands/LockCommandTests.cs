@@ -240,7 +240,7 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
     }
 
     [Theory]
-    [InlineData(64, "contradict", "--no-wait", "--timeout", "1", "--", "true")]
+    [InlineData(64, "cannot be combined", "--no-wait", "--timeout", "1", "--", "true")]
     [InlineData(64, "--no-quorum", "--no-quorum", "perhaps", "--", "true")]
     [InlineData(78, "--timeout", "--timeout", "-1", "--", "true")]
     public async Task WrongUsage_IsNamed(int expected, string named, params string[] arguments)

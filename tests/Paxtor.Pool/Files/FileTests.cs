@@ -37,7 +37,7 @@ public sealed class FileTests
     public async Task Errors_AreThoseOfFiles()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
-        await Fails<FileNotFoundException>(network, "none", "no file 'none'");
+        await Fails<FileNotFoundException>(network, "none", "'none' does not exist");
         await Fails<UnauthorizedAccessException>(network, "../outside", "is outside of");
         await Fails<UnauthorizedAccessException>(network, "/etc/passwd", "is outside of");
         File.CreateSymbolicLink(Path.Combine(network.Directory, "link"), "/etc");

@@ -30,7 +30,7 @@ public sealed class CodeRefusalTests
     {
         await using JobNetwork network = await JobNetwork.StartAsync(code: static _ => new Refusing());
         Assert.Contains(
-            "its master does not accept jobs",
+            "takes none",
             (
                 await Assert.ThrowsAsync<JobCodeException>(() =>
                     network.Pool.RunAsync(() => Work.Where()).WaitAsync(Wait.Limit)
@@ -39,7 +39,7 @@ public sealed class CodeRefusalTests
             StringComparison.Ordinal
         );
         Assert.Contains(
-            "its master does not accept jobs",
+            "takes none",
             (
                 await Assert.ThrowsAsync<JobCodeException>(async () =>
                     await network.Pool.SpawnAsync(() => Work.Add(1, 2))

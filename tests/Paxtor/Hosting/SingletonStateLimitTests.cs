@@ -21,7 +21,7 @@ public sealed class SingletonStateLimitTests
         await host.StartAsync();
         Exception? error = await refusal.Task.WaitAsync(Wait.Limit);
         await host.StopAsync();
-        Assert.Matches(@"has at least \d\d\d?\W\d{3} bytes", Assert.IsType<LimitReachedException>(error).Message);
+        Assert.Matches(@"is at least \d\d\d?\W\d{3} bytes", Assert.IsType<LimitReachedException>(error).Message);
     }
 
     internal sealed class Hoarder(DurableState<string[]> state, TaskCompletionSource<Exception?> refusal)

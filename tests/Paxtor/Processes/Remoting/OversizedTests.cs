@@ -6,7 +6,7 @@ namespace Paxtor.Tests.Processes.Remoting;
 public sealed class OversizedTests
 {
     private const string Limit = nameof(LimitReachedException);
-    private const string Frame = "at most 16777216. Send";
+    private const string Frame = "limited to 16777216. Send";
 
     /// <summary>What the outcome of a case contains, by the first word of its name.</summary>
     private static readonly Dictionary<string, string[]> Expected = new(StringComparer.Ordinal)
