@@ -165,7 +165,7 @@ internal static class LocksCommand
                 bool isReleased = await ClientAction
                     .RecordedAsync(
                         node,
-                        $"releases the lock {name} of {entry.Pid}",
+                        $"releases the lock {name} held by {entry.Pid}",
                         () => node.Admin.ReleaseLockAsync(name, entry.Token, cancellationToken),
                         cancellationToken
                     )

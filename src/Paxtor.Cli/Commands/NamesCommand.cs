@@ -91,7 +91,7 @@ internal static class NamesCommand
                 int moved = await ClientAction
                     .RecordedAsync(
                         node,
-                        $"moves the actors of {name} to other nodes",
+                        $"moves all actors off {name}",
                         () => node.Admin.MoveNamesAsync(name, cancellationToken),
                         cancellationToken
                     )

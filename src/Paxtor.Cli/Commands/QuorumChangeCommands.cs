@@ -114,7 +114,7 @@ internal static class QuorumChangeCommands
         off.AcceptOnlyFromAmong("off");
         Option<string?> readmit = Time(
             "--readmit-after",
-            "How long a voter may be unreachable before its own node replaces it with an empty data directory."
+            "How long a voter may be unreachable before it is readmitted when it returns with an empty data directory."
         );
         Option<string?> replace = Time(
             "--replace-after",

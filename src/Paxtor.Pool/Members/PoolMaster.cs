@@ -292,7 +292,7 @@ internal sealed partial class PoolMaster
                 new PoolStartFailure(
                     location.Host,
                     location.Node,
-                    "The pool was started for this machine alone. Set PoolOptions.Host to the name by which other hosts reach this one.",
+                    "The pool was started for this machine only. Set PoolOptions.Host to a name that others can reach.",
                     null,
                     []
                 )

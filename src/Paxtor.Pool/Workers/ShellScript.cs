@@ -115,7 +115,7 @@ internal static class ShellScript
             .Append(Error)
             .Append(" there is no dotnet${n:+ at $n}: install the .NET runtime ")
             .Append(Environment.Version.ToString(2));
-        script.Append(", or name the program by PoolOptions.DotNet\"; exit 127; fi; ");
+        script.Append(", or set its path with PoolOptions.DotNet\"; exit 127; fi; ");
         script.Append("b=\"").Append(OutputFile(host)).Append("\"; o=$b; i=1; exec 3<&0; ");
         // Workers that run at the same time have files of their own. So the last lines of a file are those of one
         // worker. The lock ends with this shell. It is on another file, because .NET programs cannot read a file that

@@ -196,7 +196,7 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
         if (!isLive || FindSession(lease) is not { } session)
             return;
         string owned = isLarge
-            ? $" It had {Number(keys, "lock")} (held or awaited) and actors in total."
+            ? $" It had {Number(keys, "key")} for its locks, lock requests and actors."
             : Owned(lease);
         if (joined >= 0)
         {

@@ -507,7 +507,7 @@ internal sealed partial class MembershipLeader(
             return $"{command.Replaced} is not a voter.";
         string by = command.Replacement.Length == 0 ? command.Replaced : command.Replacement;
         if (by == command.Replaced && connections.Voter(replaced.Id) is { IsConnected: true, IsBound: true })
-            return $"{command.Replaced} is healthy. To replace it with another node, specify that node with --by.";
+            return $"{command.Replaced} is connected. To replace it with another node, specify that node with --by.";
         if (by == command.Replaced && replaced.Id == raft.Id)
             return $"{command.Replaced} is the leader. To replace it with another node, specify that node with --by.";
         if (by != command.Replaced && members.Find(by) is { IsVoter: true })

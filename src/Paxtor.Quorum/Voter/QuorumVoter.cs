@@ -448,7 +448,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         foreach (ulong id in raft.Configuration.Voters)
         {
             if (id != raft.Leader && connections.Voter(id) is { IsConnected: true } voter && voter.Term < raft.Term)
-                router.Abandon(voter, $"Another leader was elected while {voter.Name} was unresponsive.");
+                router.Abandon(voter, $"Another leader was elected before {voter.Name} responded.");
         }
     }
 

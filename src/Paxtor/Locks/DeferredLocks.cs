@@ -133,8 +133,8 @@ internal sealed partial class DeferredLocks(ILogger log) : ILocks, IFenceChecker
         catch (TimeoutException e)
         {
             QuorumUnavailableException noQuorum = new(
-                $"The node has not started, so there is no quorum to acquire the lock {key}. It was not acquired, and "
-                    + "this request will not acquire it later.",
+                $"The node has not started and has no quorum, so the lock {key} was not acquired. "
+                    + "This request will not acquire it later.",
                 e
             );
             if (startTimeout == options.Timeout)

@@ -291,8 +291,7 @@ internal abstract class LockRequest : LoopItem
 
     private QuorumUnavailableException WithoutQuorum() =>
         new(
-            $"There is no quorum to acquire the lock {Key}. It was not acquired, and this request will not acquire it "
-                + "later."
+            $"There is no quorum, so the lock {Key} was not acquired. This request will not acquire it later."
         );
 
     private void OnQuorumTimeout()

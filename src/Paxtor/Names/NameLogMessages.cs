@@ -117,8 +117,8 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 360,
         Level = LogLevel.Information,
-        Message = "This node has {Names} virtual actors, and the average of {Nodes} nodes is {Mean:F0}. Idle actors "
-            + "are moving to nodes with fewer."
+        Message = "This node has {Names} virtual actors, and the average across {Nodes} nodes is {Mean:F0}. Idle "
+            + "actors are moving to nodes with fewer."
     )]
     public static partial void Balances(ILogger log, int names, int nodes, double mean);
 

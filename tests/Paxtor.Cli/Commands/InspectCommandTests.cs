@@ -16,7 +16,7 @@ public sealed class InspectCommandTests
         Assert.Equal((0, string.Empty), (code, errors));
         JsonElement view = JsonDocument.Parse(output).RootElement;
         string leader = view.GetProperty("leader").GetString()!;
-        Assert.Equal("3 of 3 voters healthy", view.GetProperty("health").GetString());
+        Assert.Equal("all 3 voters healthy", view.GetProperty("health").GetString());
         Assert.True(view.GetProperty("sessions").GetInt32() >= 1);
         JsonElement[] voters = [.. view.GetProperty("voters").EnumerateArray()];
         Assert.Equal(
@@ -33,13 +33,13 @@ public sealed class InspectCommandTests
         await quorum.KillAsync(gone);
         (code, output, _) = await RunAsync("status", quorum, "--timeout", "10");
         Assert.Equal(0, code);
-        Assert.Contains("quorum with 2 of 3 voters; 0 more can fail", output, StringComparison.Ordinal);
+        Assert.Contains("quorum of 2 of 3 voters; 0 more may fail", output, StringComparison.Ordinal);
         Assert.Contains("unreachable", output, StringComparison.Ordinal);
 
         await quorum.KillAsync((gone + 1) % Cluster.Voters);
         (code, output, _) = await RunAsync("status", quorum, "--timeout", "10");
         Assert.Equal(69, code);
-        Assert.Contains("NO QUORUM: 2 of 3 voters required", output, StringComparison.Ordinal);
+        Assert.Contains("NO QUORUM: 2 of 3 voters are needed", output, StringComparison.Ordinal);
         (code, _, errors) = await Cluster.RunWithoutQuorumAsync("locks", "--quorum", quorum.Address);
         Assert.Equal(69, code);
         Assert.Contains("paxtor status", errors, StringComparison.Ordinal);

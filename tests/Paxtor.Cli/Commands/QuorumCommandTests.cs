@@ -25,7 +25,7 @@ public sealed class QuorumCommandTests
         (code, _, errors) = await RunAsync(["quorum", "replace", "n2", .. here]);
         Assert.Equal(65, code);
         // Any voter can be the leader.
-        Assert.Matches("n2@127.0.0.1 is (healthy|the leader)", errors);
+        Assert.Matches("n2@127.0.0.1 is (connected|the leader)", errors);
 
         await cluster.KillAsync(1);
         Directory.Delete(cluster.DataOf(1), recursive: true);

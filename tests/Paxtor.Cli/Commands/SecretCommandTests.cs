@@ -76,7 +76,7 @@ public sealed class SecretCommandTests : IDisposable
             ["status", "--timeout", "60", .. cluster, viewer]
         );
         Assert.True(code == 0, errors);
-        Assert.Contains("3 of 3 voters healthy", output, StringComparison.Ordinal);
+        Assert.Contains("all 3 voters healthy", output, StringComparison.Ordinal);
         Assert.DoesNotContain("ACCEPTED BY", output, StringComparison.Ordinal);
 
         // The next secret, which no node has yet.

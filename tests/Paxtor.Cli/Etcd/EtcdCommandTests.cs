@@ -60,7 +60,7 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
     public async Task Status_ShowsTheMembersOfEtcd()
     {
         string output = await OutputAsync(["status", .. Engine, "--timeout", "60"]);
-        Assert.Contains("1 of 1 voters healthy; leader m1 of term ", output, StringComparison.Ordinal);
+        Assert.Contains("all 1 voters healthy; leader m1 of term ", output, StringComparison.Ordinal);
         Assert.Contains(etcd.Url, output, StringComparison.Ordinal);
         Assert.DoesNotContain("SESSIONS", output, StringComparison.Ordinal);
     }

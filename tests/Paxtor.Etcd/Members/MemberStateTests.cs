@@ -15,7 +15,7 @@ public sealed class MemberStateTests(FaultyMembers cluster)
         PaxtorNode node = await nodes.StartAsync("a", Deadlines.Hasty);
         // The list of members may come later than their states. A member that has just started has no URL in it.
         ClusterView view = await ViewAsync(node, static v =>
-            v.Health == "3 of 3 voters healthy"
+            v.Health == "all 3 voters healthy"
             && HasOneLeader(v)
             && v.Voters.All(static m => m.Name.StartsWith('m') && m.Endpoint.Length > 0)
         );
@@ -39,7 +39,7 @@ public sealed class MemberStateTests(FaultyMembers cluster)
             // The others name the old leader until they have elected the next one. After a stall, the request to the
             // killed member times out before it is refused.
             view = await ViewAsync(node, v =>
-                v.Health == "quorum with 2 of 3 voters; 0 more can fail"
+                v.Health == "quorum of 2 of 3 voters; 0 more may fail"
                 && v.Leader != killed.Name
                 && HasOneLeader(v)
                 && v.Voters.Any(static m => m.Problem?.Contains("refused", StringComparison.Ordinal) == true)
@@ -51,7 +51,7 @@ public sealed class MemberStateTests(FaultyMembers cluster)
 
             cluster.Members.First(m => m != killed).Kill();
             view = await ViewAsync(node, static v => !v.HasQuorum && v.Voters.Any(static m => m.IsReached));
-            Assert.StartsWith("NO QUORUM: 2 of 3 voters required", view.Health, StringComparison.Ordinal);
+            Assert.StartsWith("NO QUORUM: 2 of 3 voters are needed", view.Health, StringComparison.Ordinal);
             Assert.Single(view.Voters, static v => v is { IsReached: true, Role: "follower", Leader: null });
         }
         finally
@@ -68,7 +68,7 @@ public sealed class MemberStateTests(FaultyMembers cluster)
         await using PaxtorNode node = await PaxtorNode.StartAsync(
             new PaxtorOptions { Name = "a@127.0.0.1" }.UseEtcd(etcd)
         );
-        await ViewAsync(node, static v => v.Health == "3 of 3 voters healthy");
+        await ViewAsync(node, static v => v.Health == "all 3 voters healthy");
         cluster.Members[1].Pause();
         try
         {

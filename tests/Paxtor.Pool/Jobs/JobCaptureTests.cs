@@ -67,7 +67,7 @@ public sealed class JobCaptureTests
         Refused("creates an object", "static method", () => new Order("x", new List<string>()));
         Refused("is passed by reference", "Return the value", () => Work.ByReference(ref number));
         Refused("returns a stream", "MapAsync", () => Work.Count());
-        Refused("cannot be sent back", "a stream belongs to this machine", () => Work.Open());
+        Refused("cannot be sent back", "a stream is local to this machine", () => Work.Open());
         Refused("cannot be sent", "code cannot be sent", () => Work.Echo(function));
         Refused("is called on an object of", "JobContext.Service<Handle>()", () => handle.Length());
         Refused("is private", "Make it internal or public", Work.HiddenCall());

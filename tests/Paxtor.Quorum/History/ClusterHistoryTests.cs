@@ -135,7 +135,7 @@ public sealed class ClusterHistoryTests
         run.For(TimeSpan.FromSeconds(15));
         Assert.All(run.Voters, static v =>
             Assert.Equal(
-                "The session of web1@h expired. It had 100 locks (held or awaited) and actors in total.",
+                "The session of web1@h expired. It had 100 keys for its locks, lock requests and actors.",
                 Texts(v)[^1]
             )
         );

@@ -24,18 +24,18 @@ public sealed class ClusterViewTests
             ]
         );
         Assert.True(view.HasQuorum);
-        Assert.Equal("quorum with 2 of 3 voters; 0 more can fail", view.Health);
+        Assert.Equal("quorum of 2 of 3 voters; 0 more may fail", view.Health);
     }
 
     [Fact]
     public void AllWork_OnlyWithoutAProblemTheyAreHealthy()
     {
         Assert.Equal(
-            "2 of 2 voters healthy",
+            "all 2 voters healthy",
             ClusterView.Of("c", [Working("n1@h", "leader"), Working("n2@h", "follower")]).Health
         );
         Assert.Equal(
-            "quorum with 2 of 2 voters; 0 more can fail",
+            "quorum of 2 of 2 voters; 0 more may fail",
             ClusterView.Of("c", [Working("n1@h", "leader"), Working("n2@h", "follower", "p")]).Health
         );
     }
@@ -44,7 +44,7 @@ public sealed class ClusterViewTests
     public void OneIsReached_ThatKnowsAQuorum()
     {
         ClusterView view = ClusterView.Of("c", [Working("n1@h", "leader"), Gone, Gone]);
-        Assert.Equal("has a quorum, but only 1 of 3 voters are reachable from here", view.Health);
+        Assert.Equal("a quorum, of which only 1 of 3 voters are reached from here", view.Health);
     }
 
     [Fact]

@@ -241,7 +241,8 @@ function health() {
   if (works < all)
     return [spare === 0 ? 'bad' : 'warn', `${works} of ${all} ${many} healthy`,
       `${may} Start or replace ${list(namesOf(voters.filter((voter) => !voter.works)))}.`];
-  return ['', `${all} of ${all} ${all === 1 ? one : many} healthy`, members?.waitsFor ?? may];
+  return ['', `${all} of ${all} ${all === 1 ? one : many} healthy`,
+    members?.waitsFor ? `Waiting for ${members.waitsFor}.` : may];
 }
 
 function drawOverview() {

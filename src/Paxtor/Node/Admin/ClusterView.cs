@@ -45,12 +45,12 @@ internal sealed record ClusterView(
         string health = (healthy >= majority, leading) switch
         {
             _ when clusters > 1 => $"SPLIT BRAIN: the voters belong to {clusters} clusters",
-            (true, _) when healthy == voters.Count && !hasProblem => $"{voters.Count} of {voters.Count} voters healthy",
-            (true, _) => $"quorum with {healthy} of {voters.Count} voters; {healthy - majority} more can fail",
-            (false, not null) => $"has a quorum, but only {healthy} of {voters.Count} voters are reachable from here",
+            (true, _) when healthy == voters.Count && !hasProblem => $"all {voters.Count} voters healthy",
+            (true, _) => $"quorum of {healthy} of {voters.Count} voters; {healthy - majority} more may fail",
+            (false, not null) => $"a quorum, of which only {healthy} of {voters.Count} voters are reached from here",
             _ when voters.Any(static v => v is { IsReached: true, ClusterId: null }) =>
-                $"not bootstrapped yet: bootstrapping requires all {voters.Count} voters, {reached} reachable",
-            _ => $"NO QUORUM: {majority} of {voters.Count} voters required, {reached} reachable, {healthy} healthy",
+                $"not formed yet: the first formation needs all {voters.Count} voters, {reached} reached",
+            _ => $"NO QUORUM: {majority} of {voters.Count} voters are needed, {reached} reached, {healthy} healthy",
         };
         return new ClusterView(
             cluster,

@@ -30,7 +30,7 @@ internal sealed class ContractMethodInfo
         {
             throw Wrong(
                 $"returns {WireTypeNames.Of(result)}",
-                "return Task, ValueTask, one of these with a result, IAsyncEnumerable<T>, or void for a method that is only sent"
+                "return Task, ValueTask, one of these with a result, IAsyncEnumerable<T>, or void for a one-way method"
             );
         }
 
@@ -41,7 +41,7 @@ internal sealed class ContractMethodInfo
         if (info.IsSpecialName)
             throw Wrong("belongs to a property or an event", "write a method instead");
         if (Parameters.Count - Sent.Count > 1)
-            throw Wrong("takes several cancellation tokens", "leave one");
+            throw Wrong("takes multiple cancellation tokens", "keep only one");
         if (
             Parameters.FirstOrDefault(static p =>
                 p.ParameterType.IsByRef || p.ParameterType.IsByRefLike || p.ParameterType.IsPointer

@@ -112,7 +112,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
         {
             if (info.PolymorphismOptions is not { DerivedTypes.Count: > 0 })
                 throw new ContractException(
-                    $"{path}: it is {(type.IsInterface ? "an interface" : "abstract")}, and what stands behind it is open. Name what may by [JsonPolymorphic] and [JsonDerivedType], or send a class."
+                    $"{path}: it is {(type.IsInterface ? "an interface" : "abstract")}, so its concrete type is "
+                        + "unknown. Declare the derived types with [JsonDerivedType], or send a concrete class."
                 );
             return;
         }
@@ -131,7 +132,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
                 || property.IsExtensionData;
             if (!isBack && IsStored(property))
                 throw new ContractException(
-                    $"{inner}: it would be written but not read back. Give it init or set, make it a parameter of the constructor, or mark it with [JsonIgnore]."
+                    $"{inner}: it would be written but not read back. Add an init or set accessor, make it a "
+                        + "constructor parameter, or mark it with [JsonIgnore]."
                 );
             if (isBack)
                 carried++;
@@ -156,7 +158,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
             // Source-generated metadata may not say which constructor it uses. It was checked when it was generated.
             if (made.Count == 0 && !type.IsValueType)
                 throw new ContractException(
-                    $"{path}: it has no public constructor that could be used. Give it one without parameters, a single one with parameters named as its properties, or mark one with [JsonConstructor]."
+                    $"{path}: it has no usable public constructor. Add a parameterless one, keep a single one whose "
+                        + "parameters match its properties, or mark one with [JsonConstructor]."
                 );
             return made;
         }
@@ -166,7 +169,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
             .FirstOrDefault(p => !made.Any(m => m.AssociatedParameter!.Position == p.Position));
         if (loose is not null)
             throw new ContractException(
-                $"{path}: the parameter '{loose.Name}' of its constructor has no property of the same name and type, so it could not be read back."
+                $"{path}: its constructor parameter '{loose.Name}' has no property of the same name and type, "
+                    + "so it could not be read back."
             );
         return made;
     }
@@ -248,7 +252,7 @@ internal static class UnsendableTypes
     {
         Type? open = type.IsGenericType ? type.GetGenericTypeDefinition() : null;
         if (type == typeof(object))
-            return "any object may stand there. Declare what is sent.";
+            return "it can hold any type. Declare a specific type.";
         if (typeof(Delegate).IsAssignableFrom(type) || typeof(Expression).IsAssignableFrom(type))
             return "code cannot be sent. Send the data that it would need.";
         if (
@@ -256,14 +260,14 @@ internal static class UnsendableTypes
             || typeof(TextReader).IsAssignableFrom(type)
             || typeof(TextWriter).IsAssignableFrom(type)
         )
-            return "a stream belongs to this machine. Send its bytes. A method of a process contract can also return IAsyncEnumerable<T>.";
+            return "a stream is local to this machine. Send its bytes, or return IAsyncEnumerable<T> from a contract.";
         if (
             typeof(MemberInfo).IsAssignableFrom(type)
             || typeof(Assembly).IsAssignableFrom(type)
             || typeof(Module).IsAssignableFrom(type)
             || typeof(ParameterInfo).IsAssignableFrom(type)
         )
-            return "types of the program are not sent. Send a name that both sides know.";
+            return "reflection objects cannot be sent. Send a name that both sides know.";
         if (
             typeof(Task).IsAssignableFrom(type)
             || type == typeof(ValueTask)
@@ -271,9 +275,9 @@ internal static class UnsendableTypes
             || type == typeof(CancellationTokenSource)
             || Array.IndexOf(Open, open) >= 0
         )
-            return "it lives on this node only. Send the value itself; a CancellationToken only as a parameter of its own.";
+            return "it is local to this node. Send the value itself; pass a CancellationToken as its own parameter.";
         if (typeof(Exception).IsAssignableFrom(type))
-            return "an exception is not sent as a value. Send a FaultInfo, or ExitReason.Error.";
+            return "an exception cannot be sent as a value. Send a FaultInfo, or ExitReason.Error.";
         if (
             type == typeof(IntPtr)
             || type == typeof(UIntPtr)
@@ -282,7 +286,7 @@ internal static class UnsendableTypes
             || type.IsByRef
             || type.IsByRefLike
         )
-            return "it is an address in memory. Send the value.";
+            return "it is a memory address. Send the value.";
         if (
             typeof(WaitHandle).IsAssignableFrom(type)
             || typeof(System.Runtime.InteropServices.SafeHandle).IsAssignableFrom(type)
@@ -291,11 +295,11 @@ internal static class UnsendableTypes
             || typeof(IProcesses).IsAssignableFrom(type)
             || typeof(ProcessContext).IsAssignableFrom(type)
         )
-            return "it belongs to this node. Send what names it instead.";
+            return "it belongs to this node. Send an identifier instead.";
         if (type.IsInterface && type.IsDefined(typeof(ProcessContractAttribute), inherit: false))
-            return "a proxy is not sent. Send the Pid or ProcessRef, and get the proxy there.";
+            return "a proxy cannot be sent. Send the Pid or ProcessRef, and get the proxy on the receiving side.";
         if (type.IsArray && type.GetArrayRank() > 1)
-            return "an array of several dimensions cannot be carried. Use an array of arrays.";
+            return "multidimensional arrays are not supported. Use a jagged array.";
         return typeof(JsonNode).IsAssignableFrom(type) ? null
             : type.ContainsGenericParameters ? "it is an open generic type."
             : null;

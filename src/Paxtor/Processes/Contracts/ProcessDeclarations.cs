@@ -176,7 +176,8 @@ internal sealed class ProcessDeclarations
         ContractDefinition[] contracts = [.. ContractCatalog.ContractsOf(type).Select(CheckContract)];
         if (contracts.Length > 0 && typeof(IProcessBody).IsAssignableFrom(type))
             throw new ContractException(
-                $"{info} is an IProcessBody and implements the contract {WireTypeNames.Of(contracts[0].Contract)}: a body handles no messages. Remove one of the two interfaces."
+                $"{info} is an IProcessBody, which receives no messages, but implements the contract "
+                    + $"{WireTypeNames.Of(contracts[0].Contract)}. Remove one of the two interfaces."
             );
         CheckState(info);
         return new ProcessDeclaration(info, contracts, names with { });
@@ -189,7 +190,8 @@ internal sealed class ProcessDeclarations
             && info.Type.GetCustomAttribute<ProcessAttribute>(inherit: false)?.Name is not { Length: > 0 }
         )
             throw new ContractException(
-                $"{info} has a {(info.StateType is null ? "reminder" : "durable state")}, which must be found again when the class is renamed: give it a name, [Process(\"…\")]."
+                $"{info} has {(info.StateType is null ? "reminders" : "durable state")}, which would be orphaned if "
+                    + "the class were renamed: give it a stable name with [Process(\"…\")]."
             );
         if (info.StateType is not { } type)
             return;

@@ -43,7 +43,7 @@ internal sealed class RequestServer(
                 if (runtime.ClusterNames is { } names)
                     names.Serve(address, message);
                 else
-                    address.Contract($"{runtime.Node} does not support virtual actors.");
+                    address.Contract($"{runtime.Node} does not host virtual actors.");
                 break;
             case ProcessFrameKind.CountNames:
                 runtime.ClusterNames?.ServeCount(AddressOf(link, RequestId.Find(message)));

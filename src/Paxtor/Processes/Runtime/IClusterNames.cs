@@ -46,12 +46,12 @@ internal interface IClusterNames
 internal interface IProcessTenure
 {
     /// <summary>The exit reason of a process whose name is lost with the session of its node.</summary>
-    static readonly ExitReason LostReason = ExitReason.Custom("its name was lost with the session of its node");
+    static readonly ExitReason LostReason = ExitReason.Custom("the actor was lost with the session of its node");
 
     /// <summary>
     /// The exit reason of a process that ends so that its name can move. Its handler can finish and reply.
     /// </summary>
-    static readonly ExitReason MovesReason = ExitReason.ShutdownWith("its name moves to another node");
+    static readonly ExitReason MovesReason = ExitReason.ShutdownWith("the actor is moving to another node");
 
     LockKey Key { get; }
 

@@ -141,7 +141,7 @@ internal static class SupervisorCallbacks
     public static Func<Supervisor, ProcessContext, ValueTask> Take(Pid supervisor, long number) =>
         Waiting.TryRemove((supervisor, number), out var code)
             ? code
-            : throw new InvalidOperationException("The caller has abandoned the code that the supervisor should run.");
+            : throw new InvalidOperationException("The caller abandoned the delegate that the supervisor was to run.");
 
     /// <summary>Abandons a callback that was not taken.</summary>
     public static void Abandon(Pid supervisor, long number) => Waiting.TryRemove((supervisor, number), out _);

@@ -91,7 +91,7 @@ public sealed class ProcessDeclarationsTests
     [InlineData(typeof(BadStart), "BadStart start argument 'make' → ")]
     [InlineData(typeof(TwoConstructors), "2 public constructors")]
     [InlineData(typeof(NoPublicConstructor), "no public constructor")]
-    [InlineData(typeof(Both), "a body handles no messages")]
+    [InlineData(typeof(Both), "receives no messages")]
     [InlineData(typeof(ICart), "use a class that")]
     [InlineData(typeof(List<>), "use a class that")]
     public void Class_ThatCannotWork_IsRefused(Type type, string message) =>
