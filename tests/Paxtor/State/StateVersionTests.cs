@@ -123,6 +123,6 @@ public sealed class StateVersionTests
         ContractException error = Assert.Throws<ContractException>(() =>
             new Paxtor.Processes.ProcessDeclarations(new ProcessOptions().Add<NamelessLedger>())
         );
-        Assert.Contains("give it a name, [Process(\"…\")]", error.Message, StringComparison.Ordinal);
+        Assert.Contains("give it a stable name with [Process(\"…\")]", error.Message, StringComparison.Ordinal);
     }
 }
