@@ -105,6 +105,23 @@ public sealed class InstallTests(PackedPackages packages)
         );
     }
 
+    /// <summary>NuGet takes NUGET_PACKAGES as it is written, often without a final slash.</summary>
+    [Fact]
+    public async Task Packing_FindsThePrecompiler_InAPackageFolderWithoutAFinalSlash() =>
+        Assert.StartsWith(
+            "/cache/microsoft.netcore.app.crossgen2",
+            await packages.RunAsync(
+                Tree.Root,
+                "dotnet",
+                "msbuild",
+                "src/Paxtor.Raft",
+                "-t:FindPrecompiler",
+                "-getProperty:Crossgen",
+                "-p:NuGetPackageRoot=/cache"
+            ),
+            StringComparison.Ordinal
+        );
+
     private void Write(string file, string text)
     {
         string path = Path.Combine(packages.Folder, file);

@@ -62,7 +62,10 @@ internal static class ClientAction
         catch (Exception e) when (e is PaxtorException or TimeoutException)
         {
             await node
-                .Admin.RecordAsync($"{Environment.UserName} could not complete the action: {e.Message}", cancellationToken)
+                .Admin.RecordAsync(
+                    $"{Environment.UserName} could not complete the action: {e.Message}",
+                    cancellationToken
+                )
                 .ConfigureAwait(false);
             throw;
         }

@@ -290,9 +290,7 @@ internal abstract class LockRequest : LoopItem
             );
 
     private QuorumUnavailableException WithoutQuorum() =>
-        new(
-            $"There is no quorum, so the lock {Key} was not acquired. This request will not acquire it later."
-        );
+        new($"There is no quorum, so the lock {Key} was not acquired. This request will not acquire it later.");
 
     private void OnQuorumTimeout()
     {
