@@ -5,7 +5,8 @@ namespace Repository;
 
 /// <summary>
 /// Follows docs/tutorial.md in one shell: saves each C# block under the path in its first line, runs each shell block,
-/// and compares the output with the text block that follows it. Only the ports and the package feed are the test's own.
+/// and compares the output with the text block that follows it. The test has its own ports and package feed, and
+/// deadlines that outlast a busy machine.
 /// </summary>
 [Collection(nameof(PackedPackages))]
 public sealed partial class TutorialTests(PackedPackages packages)
@@ -24,11 +25,16 @@ public sealed partial class TutorialTests(PackedPackages packages)
             .Replace(":470", $":{PortPrefix()}", StringComparison.Ordinal);
 
         // Errors in a pipe or a loop do not stop a script, so the outputs below are the real check of those.
-        const string prologue = "set -e; trap 'kill -9 $(jobs -p) 2>/dev/null || true; tail n?.log >&2' EXIT\n";
+        const string prologue = """
+            set -e
+            trap 'kill -9 $(jobs -p) 2>/dev/null || true; tail n?.log >&2' EXIT
+            export Paxtor__SessionTimeToLive=00:00:40 Paxtor__RequestTimeout=00:00:15
+
+            """;
+        string limit = (3 * Wait.Limit).TotalSeconds.ToString(CultureInfo.InvariantCulture);
         Directory.CreateDirectory(Path.Combine(packages.Folder, "tutorial"));
-        string[] outputs = (await packages.RunAsync("tutorial", "bash", "-c", prologue + script)).Split(
-            EndOfBlock + "\n"
-        );
+        string output = await packages.RunAsync("tutorial", "timeout", limit, "bash", "-c", prologue + script);
+        string[] outputs = output.Split(EndOfBlock + "\n");
 
         foreach ((int i, CodeBlock block) in blocks.Index().Where(static b => b.Item.Language == "text"))
             Assert.Equal(Varying().Replace(block.Code, "#"), Varying().Replace(outputs[i - 1], "#"));
