@@ -28,7 +28,7 @@ public sealed class ExampleTests
             p => p.StartsWith("page.md(4,", StringComparison.Ordinal) && p.Contains(id, StringComparison.Ordinal)
         );
 
-    /// <summary>The blocks of a page are one module. All pages share one run of the compiler, which is slow to start.</summary>
+    /// <summary>The blocks of a page are one module. All pages share one run of the slow compiler.</summary>
     [Fact]
     public async Task FSharp_Compiles()
     {

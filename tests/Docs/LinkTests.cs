@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Docs;
 
-/// <summary>Links into the checkout have a target, whether they are in a page, a message, a comment or a script.</summary>
+/// <summary>Links into the checkout have a target, whether in a page, a message, a comment or a script.</summary>
 public sealed partial class LinkTests
 {
     private static readonly string[] Folders = ["src", "tests", "samples", "templates", "bench", "deploy"];
