@@ -7,8 +7,19 @@ using Paxtor.Cli.Running;
 if (args is [GuardProcess.Name, var channel])
     return GuardProcess.Run(channel);
 
+PosixSignals.KeepExitCodes();
+ParserConfiguration parser = new();
+if (args is ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
+{
+    args = OwnProcess.Arguments(args);
+    if (FirstProcess.IsThis)
+        return FirstProcess.Run(args);
+    // A word such as @all is data.
+    parser.ResponseFileTokenReplacer = null;
+}
+
 RootCommand root = CommandTree.Create();
-ParseResult parsed = root.Parse(CommandWords.Separate(root, args));
+ParseResult parsed = root.Parse(CommandWords.Separate(root, args), parser);
 if (UnknownOptions.Check(parsed) is { } unknown)
 {
     await Console.Error.WriteLineAsync($"paxtor: {unknown}").ConfigureAwait(false);

@@ -67,9 +67,29 @@ internal static partial class PosixSignals
     public static int Reap(int id, bool waits, out int code)
     {
         int reaped = Libc.WaitForChild(id, out int status, waits ? 0 : NoHang);
-        code = (status & 0x7f) is > 0 and var signal ? ExitCodes.SignalBase + signal : (status >> 8) & 0xff;
+        code = ExitCodeOf(status);
         return reaped;
     }
+
+    /// <summary>Converts a status of <c>waitpid</c> to the exit code that a shell reports.</summary>
+    public static int ExitCodeOf(int status) =>
+        (status & 0x7f) is > 0 and var signal ? ExitCodes.SignalBase + signal : (status >> 8) & 0xff;
+
+    /// <summary>
+    /// Stops ignoring SIGCHLD if the caller did, since the kernel then discards the exit codes of children. For
+    /// <c>Process</c> to work, this must precede the first use of it, of <c>Console</c> and of signals.
+    /// </summary>
+    public static void KeepExitCodes()
+    {
+        const nint Ignored = 1;
+        // In struct sigaction, the handler comes first.
+        Span<nint> action = stackalloc nint[64];
+        if (OperatingSystem.IsLinux() && ChangeAction(Libc.SIGCHLD, 0, action) == 0 && action[0] == Ignored)
+            SetDefault(Libc.SIGCHLD);
+    }
+
+    /// <summary>Gives a signal its default action.</summary>
+    public static void SetDefault(int signal) => _ = SetHandler(signal, 0);
 
     /// <summary>Returns whether a descriptor has data, or has been closed at its other end.</summary>
     public static bool IsReadable(int descriptor)
@@ -90,6 +110,12 @@ internal static partial class PosixSignals
         ];
         _ = Libc.Poll(ref entries[0], 2, -1);
     }
+
+    [LibraryImport("libc", EntryPoint = "sigaction")]
+    private static partial int ChangeAction(int signal, nint action, Span<nint> previous);
+
+    [LibraryImport("libc", EntryPoint = "signal")]
+    private static partial nint SetHandler(int signal, nint handler);
 
     [LibraryImport("libc", EntryPoint = "waitid")]
     private static unsafe partial int WaitAny(int kind, int id, int* about, int options);

@@ -1,30 +1,33 @@
 using System.Diagnostics;
 using System.Reflection;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
 
 /// <summary>Starts this program again, as a node or a worker of the demo.</summary>
 internal static class Self
 {
+    /// <summary>The words that start this program, before its arguments.</summary>
+    public static string[] Words
+    {
+        get
+        {
+            string program = Environment.ProcessPath
+                ?? throw new InvalidOperationException("The path of this program is unknown.");
+            // If the program runs as "dotnet Paxtor.Cli.dll", its path is that of the dotnet host, which expects the
+            // assembly first.
+            return Path.GetFileName(program).ToUpperInvariant() is "DOTNET" or "DOTNET.EXE"
+                ? [program, Assembly.GetExecutingAssembly().Location]
+                : [program];
+        }
+    }
+
     /// <summary>Returns the start information of this program with other arguments.</summary>
     /// <param name="arguments">The arguments.</param>
     public static ProcessStartInfo Start(IEnumerable<string> arguments)
     {
-        string program = Environment.ProcessPath
-            ?? throw new InvalidOperationException("The path of this program is unknown.");
-        ProcessStartInfo info = new(program) { UseShellExecute = false };
-        // If the program runs as "dotnet Paxtor.Cli.dll" (or from a test), its path is that of the dotnet host, which
-        // expects the assembly first.
-        if (
-            !Path.GetFileNameWithoutExtension(program).Equals("Paxtor.Cli", StringComparison.OrdinalIgnoreCase)
-            && !Path.GetFileNameWithoutExtension(program).Equals("paxtor", StringComparison.OrdinalIgnoreCase)
-        )
-        {
-            info.ArgumentList.Add(Assembly.GetExecutingAssembly().Location);
-        }
-
-        foreach (string argument in arguments)
-            info.ArgumentList.Add(argument);
+        string[] words = Words;
+        ProcessStartInfo info = new(words[0], words.Skip(1).Concat(arguments)) { UseShellExecute = false };
         Credentials.RemoveFrom(info);
         return info;
     }
@@ -38,9 +41,5 @@ internal static class Credentials
     public const string Secret = "PAXTOR_SECRET";
     public const string EtcdPassword = "PAXTOR_ETCD_PASSWORD";
 
-    public static void RemoveFrom(ProcessStartInfo start)
-    {
-        start.Environment.Remove(Secret);
-        start.Environment.Remove(EtcdPassword);
-    }
+    public static void RemoveFrom(ProcessStartInfo start) => SecretVariables.RemoveFrom(start.Environment);
 }

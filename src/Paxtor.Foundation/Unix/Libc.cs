@@ -28,7 +28,7 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "kill")]
     public static partial int Kill(int process, int signal);
 
-    [LibraryImport("libc", EntryPoint = "waitpid")]
+    [LibraryImport("libc", EntryPoint = "waitpid", SetLastError = true)]
     public static partial int WaitForChild(int process, out int status, int options);
 
     [LibraryImport("libc", EntryPoint = "setsid")]

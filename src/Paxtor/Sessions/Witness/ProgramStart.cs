@@ -6,7 +6,7 @@ namespace Paxtor.Sessions;
 
 /// <summary>
 /// Starts a program with <c>posix_spawn</c>. Unlike <see cref="System.Diagnostics.Process"/>, it can pass descriptors
-/// and set the signal mask, and the caller reaps the process itself. Linux only.
+/// and set the signal mask, and the caller reaps the process itself. Linux only. Strings are <see cref="OsText"/>.
 /// </summary>
 /// <param name="file">The program. A name without a slash is searched in this process's path.</param>
 /// <param name="arguments">All arguments, beginning with the name that the program sees as its own.</param>
@@ -24,6 +24,7 @@ internal sealed partial class ProgramStart(
     private const int StreamType = 1;
     private const int DuplicateAbove = 1030;
     private const int ReadWrite = 2;
+    private const int InvalidArgument = 22;
     private const short SetsSignals = 0x04 | 0x08;
     private const short SetsSession = 0x80;
 
@@ -44,6 +45,9 @@ internal sealed partial class ProgramStart(
 
     /// <summary>The signals that get their default action even if this process ignores them.</summary>
     public ulong DefaultSignals { get; init; }
+
+    /// <summary>The program's working directory. Null for that of this process.</summary>
+    public string? Directory { get; init; }
 
     /// <summary>Whether the program leads a new session.</summary>
     public bool LeadsSession { get; init; }
@@ -71,12 +75,12 @@ internal sealed partial class ProgramStart(
     /// <exception cref="Win32Exception">The program cannot be started.</exception>
     public unsafe int Run()
     {
+        byte[] path = Text(file);
+        byte[] texts = Join([.. arguments, .. environment], out int[] starts);
         List<int> copies = [];
         byte* actions = (byte*)NativeMemory.AllocZeroed(StructureBytes);
         byte* attributes = (byte*)NativeMemory.AllocZeroed(StructureBytes);
         byte* signals = (byte*)NativeMemory.AllocZeroed(StructureBytes);
-        nint[] argumentTexts = Strings(arguments);
-        nint[] variables = Strings(environment);
         try
         {
             Check(InitActions(actions));
@@ -96,6 +100,8 @@ internal sealed partial class ProgramStart(
                 );
             }
 
+            if (Directory is not null)
+                Check(AddChangeDirectory(actions, Text(Directory)));
             *(ulong*)signals = BlockedSignals;
             Check(SetMask(attributes, signals));
             *(ulong*)signals = DefaultSignals | LibrarySignals;
@@ -103,9 +109,15 @@ internal sealed partial class ProgramStart(
             int flags = SetsSignals | (LeadsSession ? SetsSession : 0);
             Check(SetFlags(attributes, (short)flags));
             int id = 0;
-            fixed (nint* argv = argumentTexts)
-            fixed (nint* envp = variables)
-                Check(Spawn(&id, file, actions, attributes, argv, envp));
+            // Both lists end with null.
+            fixed (nint* pointers = new nint[starts.Length + 2])
+            fixed (byte* first = texts)
+            {
+                for (int i = 0; i < starts.Length; i++)
+                    pointers[i < arguments.Count ? i : i + 1] = (nint)(first + starts[i]);
+                Check(Spawn(&id, path, actions, attributes, pointers, pointers + arguments.Count + 1));
+            }
+
             return id;
         }
         finally
@@ -115,22 +127,27 @@ internal sealed partial class ProgramStart(
             NativeMemory.Free(actions);
             NativeMemory.Free(attributes);
             NativeMemory.Free(signals);
-            foreach (nint text in argumentTexts)
-                Marshal.FreeCoTaskMem(text);
-            foreach (nint text in variables)
-                Marshal.FreeCoTaskMem(text);
             foreach (int copy in copies)
                 _ = Libc.Close(copy);
         }
     }
 
-    /// <summary>Returns the strings as the system expects them: as UTF-8, and with null after the last one.</summary>
-    private static nint[] Strings(IReadOnlyList<string> texts)
+    private static byte[] Text(string text) => Join([text], out _);
+
+    /// <summary>Returns C strings in one block. A string that contains a zero is refused: it would be cut.</summary>
+    private static byte[] Join(string[] texts, out int[] starts)
     {
-        nint[] pointers = new nint[texts.Count + 1];
-        for (int i = 0; i < texts.Count; i++)
-            pointers[i] = Marshal.StringToCoTaskMemUTF8(texts[i]);
-        return pointers;
+        byte[] block = OsText.Encode(string.Join('\0', texts) + "\0");
+        starts = new int[texts.Length];
+        int at = 0;
+        for (int i = 0; i < texts.Length; i++)
+        {
+            starts[i] = at;
+            at += block.AsSpan(at).IndexOf((byte)0) + 1;
+        }
+
+        Check(at == block.Length ? 0 : InvalidArgument);
+        return block;
     }
 
     private static int Copy(int descriptor, int above)
@@ -149,10 +166,10 @@ internal sealed partial class ProgramStart(
     [LibraryImport("libc", EntryPoint = "socketpair", SetLastError = true)]
     private static unsafe partial int SocketPair(int family, int type, int protocol, int* pair);
 
-    [LibraryImport("libc", EntryPoint = "posix_spawnp", StringMarshalling = StringMarshalling.Utf8)]
+    [LibraryImport("libc", EntryPoint = "posix_spawnp")]
     private static unsafe partial int Spawn(
         int* process,
-        string file,
+        ReadOnlySpan<byte> file,
         byte* actions,
         byte* attributes,
         nint* argv,
@@ -170,6 +187,9 @@ internal sealed partial class ProgramStart(
 
     [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_addopen", StringMarshalling = StringMarshalling.Utf8)]
     private static unsafe partial int AddOpen(byte* actions, int descriptor, string path, int flags, uint mode);
+
+    [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_addchdir_np")]
+    private static unsafe partial int AddChangeDirectory(byte* actions, ReadOnlySpan<byte> path);
 
     [LibraryImport("libc", EntryPoint = "posix_spawnattr_init")]
     private static unsafe partial int InitAttributes(byte* attributes);
