@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor;
 
@@ -43,4 +44,13 @@ public sealed record PoolHost(string Name, int? Slots = null)
     /// <see cref="JobOptions.Labels"/>.
     /// </summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
+
+    /// <summary>
+    /// The remote shell of this host. It is used even for <c>localhost</c>, which may be a forwarded port. Null for the
+    /// pool's. Standbys do not learn it.
+    /// </summary>
+    internal RemoteShell? Shell { get; init; }
+
+    /// <summary>Whether its workers start without a remote shell.</summary>
+    internal bool IsHere => Shell is null && WorkerLocation.IsThisMachine(Name);
 }

@@ -15,7 +15,7 @@ public sealed class PoolOptions
     /// The file with the hosts for workers. By default this is the first file called <c>.hosts.paxtor</c> or
     /// <c>.hosts.erlang</c> in the working directory, then in the home directory, then beside the program.
     /// </summary>
-    /// <remarks>A host that is listed twice gets the workers of both lines.</remarks>
+    /// <remarks>A host that is listed twice gets the workers of both lines, and the slots that they state.</remarks>
     public string? HostsFile { get; set; }
 
     /// <summary>

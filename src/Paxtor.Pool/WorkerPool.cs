@@ -68,17 +68,13 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
         _ = Task.Run(WorkerFiles.OfThisProcess, CancellationToken.None);
         PoolOptionsValidator.Check(options);
         IReadOnlyList<PoolHost> hosts = options.Hosts is { } set
-            ? HostsFile.Check(set)
+            ? HostList.Check(set)
             : HostsFile.Read(options.HostsFile);
         // Without a home directory, .NET has no place for certificates either, and its error would be less clear.
-        if (hosts.Any(static h => WorkerLocation.IsThisMachine(h.Name)))
+        if (hosts.Any(static h => h.IsHere))
             _ = UserHome.Directory();
         string here = options.Host
-            ?? (
-                options.Node is null && hosts.All(static h => WorkerLocation.IsThisMachine(h.Name))
-                    ? "localhost"
-                    : System.Net.Dns.GetHostName()
-            );
+            ?? (options.Node is null && hosts.All(static h => h.IsHere) ? "localhost" : System.Net.Dns.GetHostName());
         if (!PoolMaster.IsForThisMachine(options, here))
             TlsWarmUp.Begin();
         PoolMaster started = await PoolMaster
@@ -168,7 +164,7 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(hosts);
-        return master.StartWorkersAsync(HostsFile.Check(hosts), cancellationToken);
+        return master.StartWorkersAsync(HostList.Check(hosts), cancellationToken);
     }
 
     /// <summary>Stops the pool, like <see cref="JobPool.StopAsync"/>.</summary>

@@ -48,9 +48,11 @@ internal static class PoolParsers
         ),
         new(
             "hosts",
-            static input =>
-                Parser.Unless<PoolException>(() => HostsFile.Parse(Encoding.UTF8.GetString(input), "hosts")),
-            "localhost\nuser@w1.example 4\nw2*3\n'erlang'.\n"u8.ToArray()
+            static input => Parser.Unless<PoolException>(() => Hosts(input)),
+            "localhost\nuser@w1.example 4\nw2*3\n'erlang'.\n"u8.ToArray(),
+            "a:4\r\na\r\nme@[fd00::9]:2 Memory=64GB\r@gpu+ssd/4/b\n2/:\nc,d\ne slots=4 workers=2 labels=x,y # z"u8.ToArray(),
+            "% hosts\n'a'. b. \"c\"\n.\n['d',\n e].\nf\n.\n"u8.ToArray(),
+            [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("a\u00a04\r\n")]
         ),
         new("names", Names, "a@host.example"u8.ToArray(), "[::1]:80"u8.ToArray(), "<a@h#5.9>"u8.ToArray()),
         new("secrets", Secrets, Encoding.UTF8.GetBytes(ClusterSecret.New().Reveal())),
@@ -189,6 +191,16 @@ internal static class PoolParsers
             }
         );
         writer.Write(7, new OutputBatch([new OutputPiece(1, true, "text")]));
+    }
+
+    private static void Hosts(byte[] input)
+    {
+        IReadOnlyList<PoolHost> hosts = HostsParser.Parse(
+            HostsFile.ReadText("hosts", () => new MemoryStream(input)),
+            "hosts"
+        );
+        if (hosts.Select(HostList.Problem).FirstOrDefault(static p => p is not null) is { } problem)
+            throw new InvalidOperationException($"A host was accepted that cannot be used: {problem}");
     }
 
     private static void Names(byte[] input)

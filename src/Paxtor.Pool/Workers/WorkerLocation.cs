@@ -17,9 +17,6 @@ internal sealed record WorkerLocation(PoolHost Settings, string Node, bool IsHer
     /// <summary>The name or address of the host, with a user before it if one was set.</summary>
     public string Host => Settings.Name;
 
-    /// <summary>The argument for the remote shell: a host, with a user before it if one was set.</summary>
-    public string Target => Host;
-
     /// <summary>The host in the name of the output file. It has only characters that a file name can contain.</summary>
     public string FileHost => HostOf(Host).Replace(':', '-');
 
@@ -38,7 +35,7 @@ internal sealed record WorkerLocation(PoolHost Settings, string Node, bool IsHer
         Dictionary<string, int> taken = new(StringComparer.OrdinalIgnoreCase);
         foreach (PoolHost host in hosts)
         {
-            bool isHere = IsThisMachine(host.Name);
+            bool isHere = host.IsHere;
             string name = isHere ? here : HostOf(host.Name);
             for (int i = 0; i < host.Workers; i++)
             {
@@ -51,6 +48,14 @@ internal sealed record WorkerLocation(PoolHost Settings, string Node, bool IsHer
             }
         }
     }
+
+    /// <summary>Returns a worker's number on its host, which <see cref="Of"/> has put into its name.</summary>
+    public static int NumberOf(string node, string pool) =>
+        node.Split('@')[0] is var name
+        && name.StartsWith(pool + "-", StringComparison.Ordinal)
+        && int.TryParse(name.AsSpan(pool.Length + 1), out int number)
+            ? number
+            : 1;
 
     /// <summary>Whether a host is this machine. Compares its names and addresses, without asking a server.</summary>
     public static bool IsThisMachine(string host) =>

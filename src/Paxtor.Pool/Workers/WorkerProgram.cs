@@ -83,7 +83,7 @@ internal static class WorkerProgram
         string end;
         await using (node.ConfigureAwait(false))
         {
-            JobPool pool = new(node, resources: settings.Host is { } host ? WorkerResources.ShareOf(host) : null);
+            JobPool pool = new(node, resources: settings.Resources);
             await pool.BeginAsync().ConfigureAwait(false);
             using Standby? standby = settings.IsStandby ? new Standby(node, pool, settings.Credentials) : null;
             try

@@ -12,9 +12,13 @@ internal sealed record WorkerResources(int Slots, long MemoryBytes, IReadOnlyLis
 
     /// <summary>The share of one worker. Called on the host, which knows what it has.</summary>
     /// <param name="host">The settings of the host.</param>
-    public static WorkerResources ShareOf(PoolHost host) =>
+    /// <param name="number">The worker's number on the host. The first workers get the slots that are left over.</param>
+    public static WorkerResources ShareOf(PoolHost host, int number) =>
         new(
-            Math.Max(1, (host.Slots ?? OfThisMachine.Slots) / host.Workers),
+            Math.Max(
+                1,
+                ((host.Slots ?? OfThisMachine.Slots) + host.Workers - 1 - (number - 1) % host.Workers) / host.Workers
+            ),
             (host.MemoryBytes ?? OfThisMachine.MemoryBytes) / host.Workers,
             host.Labels
         );

@@ -21,6 +21,10 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
     /// </summary>
     public int MasterProcess { get; init; }
 
+    /// <summary>The worker's share of its host. Read it on that host.</summary>
+    public WorkerResources? Resources =>
+        Host is null ? null : WorkerResources.ShareOf(Host, WorkerLocation.NumberOf(Name, Credentials.Pool));
+
     public string Write()
     {
         ArrayBufferWriter<byte> buffer = new();

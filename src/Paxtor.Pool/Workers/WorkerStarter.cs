@@ -11,7 +11,7 @@ namespace Paxtor.Pool.Workers;
 internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocation> early) : IAsyncDisposable
 {
     private readonly Lock gate = new();
-    private readonly Dictionary<string, Task> sending = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Host, RemoteShell? Shell), Task> sending = [];
     private readonly PrestartedShells shells = new(early, location => RunHere(options, location));
 
     /// <summary>Ends workers whose shells were started early, and which are not needed.</summary>
@@ -47,7 +47,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
                 // On this machine, this happens only if the cache was emptied just now. The program is never sent here
                 // through the remote shell.
                 if (!location.IsHere)
-                    await SendOnceAsync(location.Target, WorkerFiles.OfThisProcess(), cancellationToken)
+                    await SendOnceAsync(location.Settings, WorkerFiles.OfThisProcess(), cancellationToken)
                         .ConfigureAwait(false);
                 shell = location.IsHere ? RunHere(options, location) : RunThere(location);
                 verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
@@ -88,7 +88,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         string script = ShellScript.WaitForEnd(id);
         return location.IsHere
             ? ShellProcess.Start("sh", ["-c", script])
-            : RunThere(location.Target, script, endsWithMaster: false);
+            : RunThere(location.Settings, script, endsWithMaster: false);
     }
 
     /// <summary>
@@ -113,12 +113,13 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         await shell.Ended.ConfigureAwait(false);
         bool ran = shell.Worker > 0;
         IReadOnlyList<string> lines = shell.LastLines;
+        string remote = ShellOf(location.Settings).Name;
         string reason = verdict switch
         {
             ShellScript.Missing => "The worker program is missing from the cache that it was copied to.",
             null when location.IsHere => $"sh exited with code {shell.ExitCode}.",
-            null when lines.Count > 0 => $"{options.RemoteShell} exited with code {shell.ExitCode}: {lines[^1]}",
-            null => $"{options.RemoteShell} exited with code {shell.ExitCode} before the worker had started.",
+            null when lines.Count > 0 => $"{remote} exited with code {shell.ExitCode}: {lines[^1]}",
+            null => $"{remote} exited with code {shell.ExitCode} before the worker had started.",
             _ when verdict.StartsWith(ShellScript.Error + " ", StringComparison.Ordinal) => verdict[
                 (ShellScript.Error.Length + 1)..
             ],
@@ -159,7 +160,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 
     private ShellProcess RunThere(WorkerLocation location) =>
         RunThere(
-            location.Target,
+            location.Settings,
             ShellScript.Start(
                 WorkerFiles.OfThisProcess().Hash,
                 location.FileHost,
@@ -172,13 +173,18 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
             WorkerEnvironment.Lines(options.Environment)
         );
 
-    private ShellProcess RunThere(string target, string script, string begin = "", bool endsWithMaster = true) =>
-        ShellProcess.Start(
-            options.RemoteShell,
-            [.. options.RemoteShellArguments, target, $"sh -c {ShellScript.Quote(script)}"],
+    private ShellProcess RunThere(PoolHost host, string script, string begin = "", bool endsWithMaster = true)
+    {
+        RemoteShell shell = ShellOf(host);
+        return ShellProcess.Start(
+            shell.Program,
+            [.. shell.Arguments, host.Name, $"sh -c {ShellScript.Quote(script)}"],
             begin: begin,
             endsWithMaster: endsWithMaster && !options.MasterFailover
         );
+    }
+
+    private RemoteShell ShellOf(PoolHost host) => host.Shell ?? new(options.RemoteShell, options.RemoteShellArguments);
 
     /// <summary>Sends the worker its settings.</summary>
     /// <returns>The first message of the shell, if it came before the worker had joined.</returns>
@@ -201,20 +207,20 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
     }
 
     /// <summary>Sends the program to a host once, for all workers that start there.</summary>
-    private Task SendOnceAsync(string target, WorkerFiles files, CancellationToken cancellationToken)
+    private Task SendOnceAsync(PoolHost host, WorkerFiles files, CancellationToken cancellationToken)
     {
         lock (gate)
         {
-            if (!sending.TryGetValue(target, out Task? sent) || sent.IsFaulted || sent.IsCanceled)
-                sending[target] = sent = SendAsync(target, files, cancellationToken);
+            if (!sending.TryGetValue((host.Name, host.Shell), out Task? sent) || sent.IsFaulted || sent.IsCanceled)
+                sending[(host.Name, host.Shell)] = sent = SendAsync(host, files, cancellationToken);
             return sent;
         }
     }
 
     /// <summary>Sends the program to a host.</summary>
-    private async Task SendAsync(string target, WorkerFiles files, CancellationToken cancellationToken)
+    private async Task SendAsync(PoolHost host, WorkerFiles files, CancellationToken cancellationToken)
     {
-        ShellProcess shell = RunThere(target, ShellScript.Unpack(files.Hash));
+        ShellProcess shell = RunThere(host, ShellScript.Unpack(files.Hash));
         await using (shell.ConfigureAwait(false))
         {
             await shell.WriteAsync(input => ProgramCache.WriteTarAsync(files, input)).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using System.Text;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 
@@ -29,7 +30,7 @@ public sealed class HostsFileTests
             """;
         PoolHost[] expected =
         [
-            new("alpha") { Workers = 2 },
+            new("alpha", 2) { Workers = 2 },
             new("beta.example", 3),
             new("gamma", 2),
             new("delta", 2),
@@ -47,10 +48,46 @@ public sealed class HostsFileTests
             },
             new("kappa") { MemoryBytes = 500 << 20 },
         ];
-        Assert.Equivalent(expected, HostsFile.Parse(text.ReplaceLineEndings("\r\n"), "file"), strict: true);
+        Assert.Equivalent(expected, HostsParser.Parse(text.ReplaceLineEndings("\r\n"), "file"), strict: true);
     }
 
     [Theory]
+    [InlineData("a\nA\na", "a x3")]
+    [InlineData("a\na 4", "a 4 x2")]
+    [InlineData("a 4\na", "a 4 x2")]
+    [InlineData("a 3\nb\na:2", "a 5 x2, b")]
+    [InlineData("a\na\na 1\na 1", "a 4 x4")]
+    [InlineData("me@a 2\nMe@a 3\na", "me@a 2, Me@a 3, a")]
+    [InlineData("a:4\nme@b:22\n4/me@c\nd slots=4", "a 4, me@b 22, me@c 4, d 4")]
+    [InlineData("[fd00::9]\n[fd00::8]:4\nme@[::2]:3\nfd00::7:4", "fd00::9, fd00::8 4, me@::2 3, fd00::7:4")]
+    [InlineData("4/:", "localhost 4")]
+    [InlineData("@gpu+ssd/2/a labels=x", "a 2 gpu ssd x")]
+    [InlineData("a,b:2, c,", "a, b 2, c")]
+    [InlineData("a\u00a04\rb\r\n\ufeffc\t2 ", "a 4, b, c 2")]
+    [InlineData("a Workers=2 Memory=1KB\nb memory=1kiB", "a x2 1024, b 1024")]
+    [InlineData("a.example. 4\nb.example. workers=2\nc.example.", "a.example. 4, b.example. x2, c.example")]
+    [InlineData("'a'. 'b'.'c'. \"d\".", "a, b, c, d")]
+    [InlineData("a. b.example. 'c'.", "a, b.example, c")]
+    [InlineData("'a' % one\n\n. 'b'\n.\nc\n.\nd .\ne 4", "a, b, c, d, e 4")]
+    [InlineData("['a',\n b].", "a, b")]
+    public void Parse_FormsOfOtherTools_GiveTheHostsThatAreMeant(string text, string expected) =>
+        Assert.Equal(expected, string.Join(", ", HostsParser.Parse(text, "file").Select(Describe)));
+
+    [Theory]
+    [InlineData("a\nssh -p 2222 b", "line 2: 'ssh -p 2222 b' is a login of GNU parallel. Read this file with --ssh")]
+    [InlineData("..", "line 1: '..' is a login of GNU parallel")]
+    [InlineData("a:2222", "line 1: a number after a colon is a slot count, but 2222 looks like a port")]
+    [InlineData("4/a:22", "line 1: a has two slot counts, 22 and 4")]
+    [InlineData("a 2 slots=2", "line 1: a has two slot counts")]
+    [InlineData("a:", "line 1: '' is not a valid slot count")]
+    [InlineData("a:b:c", "line 1: 'a:b:c' is not a valid host name")]
+    [InlineData("fe80::1%eth0", "line 1: an IPv6 address with a zone")]
+    [InlineData("a,4", "line 1: 'a,4' is not a list of hosts")]
+    [InlineData("a,b 4", "line 1: 'a,b 4' is not a list of hosts")]
+    [InlineData("a\n'b'\n'c'.", "line 2: ''b'' looks like a line of an Erlang hosts file")]
+    [InlineData("{a, 4}.", "line 1: ")]
+    [InlineData("a 4\n.", "line 2: ")]
+    [InlineData("a workers=600\na workers=600", "line 2: 1200 workers on a")]
     [InlineData("alpha beta", "line 1: 'beta' is not a valid slot count")]
     [InlineData("alpha\nalpha 2 3", "line 2: 'alpha 2 3' is not a valid host:")]
     [InlineData("alpha*", "line 1: 'alpha*' is not a valid host:")]
@@ -73,8 +110,43 @@ public sealed class HostsFileTests
     [InlineData("", "file lists no hosts")]
     public void Parse_Malformed_SaysWhichLineAndWhy(string text, string expected)
     {
-        PoolException error = Assert.Throws<PoolException>(() => HostsFile.Parse(text, "file"));
+        PoolException error = Assert.Throws<PoolException>(() => HostsParser.Parse(text, "file"));
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void ReadText_Utf16_NeedsItsMark()
+    {
+        byte[] text = Encoding.Unicode.GetBytes("a 4");
+        Assert.Equal("a 4", HostsFile.ReadText("file", () => new MemoryStream([0xFF, 0xFE, .. text])));
+        PoolException error = Assert.Throws<PoolException>(() =>
+            HostsFile.ReadText("file", () => new MemoryStream(text))
+        );
+        Assert.Contains("file, line 1: a null byte", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Read_FileWithoutALength_StopsAtTheLimit() =>
+        Assert.Contains(
+            "is larger than 1048576 bytes",
+            Assert.Throws<PoolException>(() => HostsFile.Read("/dev/zero")).Message,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
+    public void Slots_ThatDoNotDivideEvenly_AreAllUsed()
+    {
+        IEnumerable<WorkerLocation> workers = WorkerLocation.Of(
+            HostsParser.Parse("me@a 1\na 8 workers=3", "file"),
+            "p-1",
+            "here"
+        );
+        Assert.Equal(
+            [1, 3, 2, 3],
+            workers.Select(static w =>
+                WorkerResources.ShareOf(w.Settings, WorkerLocation.NumberOf(w.Node, "p-1")).Slots
+            )
+        );
     }
 
     [Fact]
@@ -134,4 +206,12 @@ public sealed class HostsFileTests
             Assert.Equal(["filed@localhost", "filed-2@localhost"], pool.Report.Started);
         await workers.GoneAsync();
     }
+
+    private static string Describe(PoolHost host) =>
+        string.Join(
+            ' ',
+            new object?[] { host.Name, host.Slots, host.Workers > 1 ? $"x{host.Workers}" : null, host.MemoryBytes }
+                .OfType<object>()
+                .Concat(host.Labels)
+        );
 }

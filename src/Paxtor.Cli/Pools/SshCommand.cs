@@ -1,0 +1,25 @@
+using System.Buffers;
+using Paxtor.Pool.Workers;
+
+namespace Paxtor.Cli.Pools;
+
+/// <summary>Reads a remote shell that is written as a command line, such as <c>ssh -p 2222</c>.</summary>
+internal static class SshCommand
+{
+    private static readonly SearchValues<char> Special = SearchValues.Create("'\"\\$`~*?[(){};&|<>#");
+
+    /// <summary>
+    /// Returns the program and its arguments. Only ssh itself gets the pool's default options, and after the user's,
+    /// because it keeps the first value of each.
+    /// </summary>
+    /// <param name="line">The command line. Not blank.</param>
+    public static RemoteShell Parse(string line)
+    {
+        string[] words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        IReadOnlyList<string> defaults =
+            Path.GetFileName(words[0]) == "ssh" ? new PoolOptions().RemoteShellArguments : [];
+        return line.AsSpan().ContainsAny(Special) || words[0].Contains('=', StringComparison.Ordinal)
+            ? new RemoteShell("sh", ["-c", $"exec env {line.Trim()} \"$@\"", "sh", .. defaults]) { Name = words[0] }
+            : new RemoteShell(words[0], [.. words[1..], .. defaults]);
+    }
+}

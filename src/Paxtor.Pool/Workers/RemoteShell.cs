@@ -1,0 +1,15 @@
+namespace Paxtor.Pool.Workers;
+
+/// <summary>A program that runs a command on another host. Two are equal if they run the same words.</summary>
+/// <param name="Program">The program.</param>
+/// <param name="Arguments">Its arguments before the host and the command.</param>
+internal sealed record RemoteShell(string Program, IReadOnlyList<string> Arguments)
+{
+    /// <summary>What messages call it.</summary>
+    public string Name { get; init; } = Program;
+
+    public bool Equals(RemoteShell? other) =>
+        Program == other?.Program && Arguments.SequenceEqual(other.Arguments, StringComparer.Ordinal);
+
+    public override int GetHashCode() => StringComparer.Ordinal.GetHashCode(string.Join(' ', [Program, .. Arguments]));
+}
