@@ -75,7 +75,8 @@ public sealed class PoolOptions
 
     /// <summary>
     /// The name or address by which workers reach the master. The default is <c>localhost</c> if all workers are on
-    /// this machine, and otherwise this machine's host name.
+    /// this machine, and otherwise this machine's host name. A worker that cannot connect to that default tries the
+    /// address that its ssh connection comes from.
     /// </summary>
     /// <remarks>
     /// If all workers are on this machine and neither this nor <see cref="Node"/> is set, members authenticate with the
@@ -150,6 +151,20 @@ public sealed class PoolOptions
     /// </summary>
     /// <remarks>A worker that takes longer is not admitted to the pool, and exits.</remarks>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Whether <see cref="WorkerPool.StartAsync"/> waits until every worker runs or has failed. The default is true. If
+    /// false, it returns 1 s after the first worker has started, or up to 5 s while other hosts that have answered are
+    /// still starting. The rest join later, and <see cref="WorkerPool.Report"/> grows.
+    /// </summary>
+    /// <remarks>
+    /// Jobs do not wait for a late worker, even if only it has their <see cref="JobOptions.Labels"/>. With
+    /// <see cref="MasterFailover"/>, the start still waits for the standbys.
+    /// </remarks>
+    public bool WaitForAllWorkers { get; set; } = true;
+
+    /// <summary>Called for each worker whose first start fails or is abandoned, before the pool has stopped.</summary>
+    internal Action<PoolStartFailure>? StartFailed { get; set; }
 
     /// <summary>
     /// The time that a job has to end after its token was cancelled, by its caller or by its

@@ -30,12 +30,23 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
     private static readonly ConcurrentDictionary<string, WorkerPool> Masters = new(StringComparer.Ordinal);
 
     private readonly PoolMaster master;
+    private readonly WorkerStarts starts;
+    private IReadOnlyList<PoolStartFailure> standbyFailures = [];
 
-    private WorkerPool(PoolMaster master)
-        : base(master.Node) => this.master = master;
+    /// <summary>The report, once it changes no more.</summary>
+    private PoolStartReport? report;
 
-    /// <summary>The result of starting the pool's workers.</summary>
-    public PoolStartReport Report { get; private set; } = new([], [], []);
+    private WorkerPool(PoolMaster master, WorkerStarts starts)
+        : base(master.Node) => (this.master, this.starts) = (master, starts);
+
+    /// <summary>
+    /// The result of starting the pool's workers. Without <see cref="PoolOptions.WaitForAllWorkers"/>, the result so
+    /// far.
+    /// </summary>
+    public PoolStartReport Report => report ?? ReportSoFar();
+
+    /// <summary>Completes when every worker of the start runs or has failed.</summary>
+    internal Task AllStarted => starts.All;
 
     /// <summary>Completes when the pool has stopped, whichever member requested it.</summary>
     public Task Stopped => master.Stopped;
@@ -45,7 +56,8 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
 
     /// <summary>
     /// Starts a pool, with a worker on each host in the hosts file. Returns when every worker runs, or has failed.
-    /// Those that failed are in <see cref="Report"/>, and the others run all the same.
+    /// Those that failed are in <see cref="Report"/>, and the others run all the same. To return sooner, see
+    /// <see cref="PoolOptions.WaitForAllWorkers"/>.
     /// </summary>
     /// <param name="options">The settings. Null for the defaults.</param>
     /// <param name="loggerFactory">Creates the loggers of the master. Null to log nothing.</param>
@@ -81,27 +93,23 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
             .StartAsync(options, hosts, here, loggerFactory ?? NullLoggerFactory.Instance, cancellationToken)
             .ConfigureAwait(false);
         using CancellationTokenSource cancelStarts = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<PoolStartReport> starting = Task.FromResult(new PoolStartReport([], [], []));
+        Task starting = Task.CompletedTask;
         try
         {
             // The workers load their program now, and join when the rest of the pool is ready.
-            starting = started.StartWorkersAsync(hosts, cancelStarts.Token);
+            WorkerStarts begun = started.StartWorkers(hosts, cancelStarts.Token);
+            starting = begun.All;
             started.Node.Services.Add(new FileRoot(options.FilesDirectory, options.FileBytesMax));
-            WorkerPool made = new(started);
+            WorkerPool made = new(started, begun);
             await made.BeginAsync(output: options.Output, cancellationToken: cancellationToken).ConfigureAwait(false);
             await started.OpenAsync(made, cancellationToken).ConfigureAwait(false);
             Masters[options.Name] = made;
             _ = ForgetAsync(made);
-            made.Report = await starting.ConfigureAwait(false);
+            await (options.WaitForAllWorkers ? starting : begun.WhenUsableAsync()).ConfigureAwait(false);
             if (options.MasterFailover)
-                made.Report = made.Report with
-                {
-                    Failures =
-                    [
-                        .. made.Report.Failures,
-                        .. await started.WhenGuardedAsync(cancellationToken).ConfigureAwait(false),
-                    ],
-                };
+                made.standbyFailures = await started.WhenGuardedAsync(cancellationToken).ConfigureAwait(false);
+            if (starting.IsCompleted)
+                made.report = made.ReportSoFar();
             cancellationToken.ThrowIfCancellationRequested();
             return made;
         }
@@ -110,7 +118,7 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
 #pragma warning disable CA1849, VSTHRD103, MA0042 // Nothing that is registered there takes long.
             cancelStarts.Cancel();
 #pragma warning restore CA1849, VSTHRD103, MA0042
-            await ((Task)starting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await started.StopAsync().ConfigureAwait(false);
             throw;
         }
@@ -164,11 +172,24 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(hosts);
-        return master.StartWorkersAsync(HostList.Check(hosts), cancellationToken);
+        return StartAllAsync(HostList.Check(hosts));
+
+        async Task<PoolStartReport> StartAllAsync(IReadOnlyList<PoolHost> valid)
+        {
+            WorkerStarts more = master.StartWorkers(valid, cancellationToken);
+            await more.All.ConfigureAwait(false);
+            return more.Report;
+        }
     }
 
     /// <summary>Stops the pool, like <see cref="JobPool.StopAsync"/>.</summary>
     public async ValueTask DisposeAsync() => await master.StopAsync().ConfigureAwait(false);
+
+    private PoolStartReport ReportSoFar()
+    {
+        PoolStartReport workers = starts.Report;
+        return workers with { Failures = [.. workers.Failures, .. standbyFailures] };
+    }
 
     private static async Task ForgetAsync(WorkerPool pool)
     {

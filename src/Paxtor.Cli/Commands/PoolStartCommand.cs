@@ -67,6 +67,7 @@ internal static class PoolStartCommand
                         Name = parsed.GetValue(name)!,
                         Arguments = parsed.GetValue(arguments) ?? [],
                         MasterTakesJobs = false,
+                        WaitForAllWorkers = false,
                     };
                     hosts.Apply(parsed, options);
                     if (parsed.GetValue(grace) is { } seconds)
@@ -116,20 +117,28 @@ internal static class PoolStartCommand
                     .ConfigureAwait(false);
                 await using (pool.ConfigureAwait(false))
                 {
-                    bool isEmpty =
-                        pool.Report.Failures.Count > 0 && pool.Report.Started.Count + pool.Report.TakenIn.Count == 0;
-                    // First, because a script may use the pool as soon as it reads that the pool runs.
-                    if (!isEmpty)
-                        server.Serve(pool);
-                    Print(pool);
-                    if (isEmpty)
+                    PoolStartReport early = pool.Report;
+                    if (early.Failures.Count > 0 && early.Started.Count + early.TakenIn.Count == 0)
+                    {
+                        PrintEnd(pool);
                         return ExitCodes.Failed;
-                    await Task.WhenAny(
-                            ShutdownSignal.WaitAsync(untilInputCloses, cancellationToken),
-                            server.StopAsked,
-                            pool.Stopped
-                        )
-                        .ConfigureAwait(false);
+                    }
+
+                    // First, because a script may use the pool as soon as it reads that the pool runs.
+                    server.Serve(pool);
+                    PrintWorkers(early.Started, early.TakenIn);
+                    Task stop = Task.WhenAny(
+                        ShutdownSignal.WaitAsync(untilInputCloses, cancellationToken),
+                        server.StopAsked,
+                        pool.Stopped
+                    );
+                    // Scripts take the last line to mean that every host has started or failed.
+                    if (await Task.WhenAny(pool.AllStarted, stop).ConfigureAwait(false) == stop)
+                        await pool.DisposeAsync().ConfigureAwait(false);
+                    await pool.AllStarted.ConfigureAwait(false);
+                    PrintWorkers(pool.Report.Started.Except(early.Started), pool.Report.TakenIn.Except(early.TakenIn));
+                    PrintEnd(pool);
+                    await stop.ConfigureAwait(false);
                 }
             }
             catch (PoolException e)
@@ -146,12 +155,16 @@ internal static class PoolStartCommand
         return ExitCodes.Ok;
     }
 
-    private static void Print(WorkerPool pool)
+    private static void PrintWorkers(IEnumerable<string> started, IEnumerable<string> adopted)
     {
-        foreach (string started in pool.Report.Started)
-            Console.Out.WriteLine($"started {started}");
-        foreach (string taken in pool.Report.TakenIn)
-            Console.Out.WriteLine($"adopted {taken}");
+        foreach (string node in started)
+            Console.Out.WriteLine($"started {node}");
+        foreach (string node in adopted)
+            Console.Out.WriteLine($"adopted {node}");
+    }
+
+    private static void PrintEnd(WorkerPool pool)
+    {
         foreach (PoolStartFailure failure in pool.Report.Failures)
         {
             Console.Error.WriteLine($"paxtor: {failure.Node} failed to start: {failure.Reason}");
@@ -161,6 +174,7 @@ internal static class PoolStartCommand
                 Console.Error.WriteLine($"  {line}");
         }
 
-        Console.Out.WriteLine($"The pool {pool.Name} is running. To stop it: paxtor pool stop {pool.Name}");
+        if (!pool.Stopped.IsCompleted)
+            Console.Out.WriteLine($"The pool {pool.Name} is running. To stop it: paxtor pool stop {pool.Name}");
     }
 }

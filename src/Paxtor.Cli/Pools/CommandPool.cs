@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Paxtor.Cli.Pools;
@@ -5,10 +6,21 @@ namespace Paxtor.Cli.Pools;
 /// <summary>Starts the pool of a command that ends with it.</summary>
 internal static class CommandPool
 {
-    /// <summary>Starts the pool, and reports the hosts that failed.</summary>
+    /// <summary>
+    /// Starts the pool, without waiting for slow hosts. Reports each host when it fails, or at the latest when the pool
+    /// stops without it.
+    /// </summary>
     /// <exception cref="PaxtorConfigurationException">No worker could be started, or a setting is wrong.</exception>
     public static async Task<WorkerPool> StartAsync(PoolOptions options, CancellationToken cancellationToken)
     {
+        // The workers of a host usually fail alike.
+        ConcurrentDictionary<(string Host, string Reason), bool> reported = [];
+        options.WaitForAllWorkers = false;
+        options.StartFailed = failure =>
+        {
+            if (!cancellationToken.IsCancellationRequested && reported.TryAdd((failure.Host, failure.Reason), true))
+                Console.Error.WriteLine($"paxtor: {failure.Host} was skipped: {failure.Reason}");
+        };
         WorkerPool pool;
         try
         {
@@ -21,10 +33,6 @@ internal static class CommandPool
             throw new PaxtorConfigurationException(e.Message, e);
         }
 
-        foreach (PoolStartFailure failure in pool.Report.Failures)
-            await Console
-                .Error.WriteLineAsync($"paxtor: {failure.Host} was skipped: {failure.Reason}")
-                .ConfigureAwait(false);
         if (pool.Report.Started.Count > 0)
             return pool;
         await pool.DisposeAsync().ConfigureAwait(false);

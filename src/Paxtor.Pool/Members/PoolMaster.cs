@@ -12,8 +12,6 @@ namespace Paxtor.Pool.Members;
 /// <summary>The master of a pool: its node, the lifelines, and the workers that it started.</summary>
 internal sealed partial class PoolMaster
 {
-    private const int StartsAtOnce = 16;
-
     /// <summary>
     /// The time that workers have to leave in order. After it they are killed, or their lifeline is closed.
     /// </summary>
@@ -84,7 +82,7 @@ internal sealed partial class PoolMaster
     {
         // Not if the application has a cluster: one of its nodes may run there already, and is attached instead.
         WorkerLocation[] early = options.Node is null
-            ? [.. Locations(hosts, options, here).Where(static p => p.IsHere).Take(StartsAtOnce)]
+            ? [.. Locations(hosts, options, here).Where(static p => p.IsHere).Take(WorkerStarts.AtOnce)]
             : [];
         WorkerStarter made = new(options, early);
         PoolNode node;
@@ -148,59 +146,37 @@ internal sealed partial class PoolMaster
             _ = standbys.KeepAsync();
     }
 
-    /// <summary>Starts workers, and attaches nodes that run already.</summary>
-    public async Task<PoolStartReport> StartWorkersAsync(
-        IReadOnlyList<PoolHost> hosts,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Begins to start workers, and to attach nodes that run already.</summary>
+    /// <exception cref="PoolException">The pool is stopping.</exception>
+    public WorkerStarts StartWorkers(IReadOnlyList<PoolHost> hosts, CancellationToken cancellationToken)
     {
-        Task<PoolStartReport> start;
         lock (gate)
         {
             if (stop is not null)
                 throw new PoolException($"The pool {options.Name} is stopping.");
-            start = StartAllAsync(hosts, cancellationToken);
-            starts.Add(start);
+            WorkerStarts begun = new(
+                Locations(hosts, options, here),
+                StartAndKeepAsync,
+                starter.HasAnswered,
+                Node.Time
+            );
+            starts.RemoveWhere(static start => start.IsCompleted);
+            starts.Add(begun.All);
+            return begun;
         }
 
-        try
+        async Task<WorkerStart> StartAndKeepAsync(WorkerLocation location)
         {
-            return await start.ConfigureAwait(false);
+            WorkerStart result = await StartWorkerAsync(location, cancellationToken).ConfigureAwait(false);
+            if (result.Incarnation > 0)
+                Keep(location, result.Incarnation);
+            if (result.Failure is not { } failure)
+                return result;
+            if (IsStopping)
+                failure = failure with { Reason = "It was not ready yet when the pool stopped." };
+            options.StartFailed?.Invoke(failure);
+            return result with { Failure = failure };
         }
-        finally
-        {
-            lock (gate)
-                starts.Remove(start);
-        }
-    }
-
-    private async Task<PoolStartReport> StartAllAsync(
-        IReadOnlyList<PoolHost> hosts,
-        CancellationToken cancellationToken
-    )
-    {
-        // Continues on another thread, because the caller holds the gate.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        WorkerLocation[] locations = [.. Locations(hosts, options, here)];
-        WorkerStart[] results = new WorkerStart[locations.Length];
-        ParallelOptions parallel = new()
-        {
-            MaxDegreeOfParallelism = StartsAtOnce,
-            CancellationToken = CancellationToken.None,
-        };
-        await Parallel
-            .ForAsync(0, locations.Length, parallel, async (i, _) =>
-            {
-                results[i] = await StartWorkerAsync(locations[i], cancellationToken).ConfigureAwait(false);
-                if (results[i].Incarnation is > 0 and var incarnation)
-                    Keep(locations[i], incarnation);
-            })
-            .ConfigureAwait(false);
-        return new PoolStartReport(
-            [.. locations.Where((_, i) => results[i].Incarnation != 0).Select(static p => p.Node)],
-            [.. locations.Where((_, i) => results[i] is (0, null)).Select(static p => p.Node)],
-            [.. results.Where(static r => r.Failure is not null).Select(static r => r.Failure!)]
-        );
     }
 
     /// <summary>Makes a node a member.</summary>

@@ -261,7 +261,8 @@ internal sealed partial class HostsParser(string path)
     private static partial Regex ErlangToken();
 
     [GeneratedRegex(
-        @"\A(@(?<group>[^/+ ]+)(\+(?<group>[^/+ ]+))*/)?((?<slots>[0-9]+)/)?(?<name>[^ *]+)((?> *\* *| +)(?<slots>[^ *]+))?\z"
+        @"\A(@(?<group>[^/+ ]+)(\+(?<group>[^/+ ]+))*/)?((?<slots>[0-9]+)/)?"
+            + @"(?<name>[^ *]+)((?> *\* *| +)(?<slots>[^ *]+))?\z"
     )]
     private static partial Regex Host();
 

@@ -348,7 +348,7 @@ internal sealed class MasterWatchdog : IDisposable
 
     private Socket Connect(Lifeline master)
     {
-        IPAddress[] addresses = Dns.GetHostAddresses(master.Host);
+        IPAddress[] addresses = HostAddresses.Of(master.Host);
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {

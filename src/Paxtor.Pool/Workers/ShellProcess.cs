@@ -190,7 +190,10 @@ internal sealed class ShellProcess : IAsyncDisposable
 
     private async Task ReadAsync()
     {
-        Task said = Task.WhenAll(ReadAsync(process.StandardOutput), ReadAsync(process.StandardError));
+        Task said = Task.WhenAll(
+            ShellLines.ReadAsync(process.StandardOutput.BaseStream, Take),
+            ShellLines.ReadAsync(process.StandardError.BaseStream, Take)
+        );
         await process.WaitForExitAsync().ConfigureAwait(false);
         // A program that the shell has left behind may hold its output open (ssh's ControlPersist does).
         await said.WaitAsync(Drain, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -198,34 +201,18 @@ internal sealed class ShellProcess : IAsyncDisposable
         verdict.TrySetResult(null);
     }
 
-    private async Task ReadAsync(StreamReader reader)
+    private void Take(string line)
     {
-        while (await NextAsync(reader).ConfigureAwait(false) is { } line)
-        {
-            if (!line.StartsWith(ShellScript.Mark + " ", StringComparison.Ordinal))
-                Keep(line);
-            else if (
-                line.AsSpan(ShellScript.Mark.Length + 1) is var said
-                && said.StartsWith(ShellScript.Runs + " ", StringComparison.Ordinal)
-                && int.TryParse(said[(ShellScript.Runs.Length + 1)..], out int id)
-            )
-                Begun(id);
-            else
-                verdict.TrySetResult(said.ToString());
-        }
-    }
-
-    private static async Task<string?> NextAsync(StreamReader reader)
-    {
-        try
-        {
-            return await reader.ReadLineAsync().ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is IOException or ObjectDisposedException or OperationCanceledException)
-        {
-            // The shell was disposed of while another process held its output open.
-            return null;
-        }
+        if (!line.StartsWith(ShellScript.Mark + " ", StringComparison.Ordinal))
+            Keep(line);
+        else if (
+            line.AsSpan(ShellScript.Mark.Length + 1) is var said
+            && said.StartsWith(ShellScript.Runs + " ", StringComparison.Ordinal)
+            && int.TryParse(said[(ShellScript.Runs.Length + 1)..], out int id)
+        )
+            Begun(id);
+        else
+            verdict.TrySetResult(said.ToString());
     }
 
     // The shell's own lines are of no use from now on. Those that follow are the worker's.

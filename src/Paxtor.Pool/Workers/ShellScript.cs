@@ -41,6 +41,14 @@ internal static class ShellScript
     public static string Quote(string word) => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 
     /// <summary>
+    /// Returns the command by which the login shell of another host runs a script. It first ends the line that a login
+    /// script may have begun. Backslashes and exclamation marks stand outside of the quotes, within which fish and csh
+    /// would interpret them.
+    /// </summary>
+    public static string ForLoginShell(string script) =>
+        $"sh -c 'echo; {string.Concat(script.Select(static c => c is '\'' or '\\' or '!' ? $"'\\{c}'" : $"{c}"))}'";
+
+    /// <summary>
     /// Returns the path of a worker's output file, as the shell on its host writes it, after
     /// <see cref="UserHome.Script"/>.
     /// </summary>

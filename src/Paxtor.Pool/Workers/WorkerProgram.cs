@@ -29,7 +29,11 @@ internal static class WorkerProgram
         {
             WorkerSettings settings = WorkerSettings.Read(SettingsInput.ReadLine());
             if (!settings.Credentials.IsLoopbackOnly)
+            {
                 TlsWarmUp.Begin();
+                MasterRoute.Find(settings, Environment.GetEnvironmentVariable("SSH_CONNECTION"));
+            }
+
             if (settings.IsStandby)
                 end = MasterWatchdog.EndThisProcess;
             if (!Posix.BecomeLeader())

@@ -12,7 +12,7 @@ internal sealed record WorkerResources(int Slots, long MemoryBytes, IReadOnlyLis
 
     /// <summary>The share of one worker. Called on the host, which knows what it has.</summary>
     /// <param name="host">The settings of the host.</param>
-    /// <param name="number">The worker's number on the host. The first workers get the slots that are left over.</param>
+    /// <param name="number">The worker's number on the host. The first workers get the remaining slots.</param>
     public static WorkerResources ShareOf(PoolHost host, int number) =>
         new(
             Math.Max(

@@ -21,6 +21,9 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
     /// </summary>
     public int MasterProcess { get; init; }
 
+    /// <summary>Whether nobody has chosen the master's address, so that another one may be tried.</summary>
+    public bool MayGuessMaster { get; init; }
+
     /// <summary>The worker's share of its host. Read it on that host.</summary>
     public WorkerResources? Resources =>
         Host is null ? null : WorkerResources.ShareOf(Host, WorkerLocation.NumberOf(Name, Credentials.Pool));
@@ -46,6 +49,7 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
             json.WriteNumber("startTimeout", Credentials.Limits.StartTimeout.Ticks);
             json.WriteNumber("jobExitTimeout", Credentials.Limits.JobExitTimeout.Ticks);
             json.WriteBoolean("masterFailover", Credentials.Limits.MasterFailover);
+            json.WriteBoolean("guess", MayGuessMaster);
             json.WriteBoolean("standby", IsStandby);
             json.WriteNumber("masterProcess", MasterProcess);
             if (Host is not null)
@@ -90,6 +94,7 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
                 json.TryGetProperty("host", out JsonElement host) ? ReadHost(host) : null
             )
             {
+                MayGuessMaster = json.TryGetProperty("guess", out JsonElement guess) && guess.GetBoolean(),
                 IsStandby = json.GetProperty("standby").GetBoolean(),
                 MasterProcess = json.GetProperty("masterProcess").GetInt32(),
             };

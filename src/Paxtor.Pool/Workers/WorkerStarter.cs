@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Paxtor.Pool.Code;
@@ -12,10 +13,18 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 {
     private readonly Lock gate = new();
     private readonly Dictionary<(string Host, RemoteShell? Shell), Task> sending = [];
+
+    /// <summary>The first shell of each start that is under way.</summary>
+    private readonly ConcurrentDictionary<string, ShellProcess> underWay = new(StringComparer.Ordinal);
+
     private readonly PrestartedShells shells = new(early, location => RunHere(options, location));
 
     /// <summary>Ends workers whose shells were started early, and which are not needed.</summary>
     public ValueTask DisposeAsync() => shells.DisposeAsync();
+
+    /// <summary>Whether a worker is being started, and the shell on its host has answered.</summary>
+    public bool HasAnswered(WorkerLocation location) =>
+        underWay.TryGetValue(location.Node, out ShellProcess? shell) && (shell.Worker > 0 || shell.Verdict.IsCompleted);
 
     /// <summary>Starts a worker, and waits until it has joined.</summary>
     /// <param name="location">The host, and the name of the node.</param>
@@ -33,6 +42,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         ShellProcess? shell = null;
         WorkerSettings settings = new(location.Node, credentials, location.Settings)
         {
+            MayGuessMaster = options.Host is null && !(location.IsHere && options.MasterFailover),
             IsStandby = location.IsStandby,
             MasterProcess = location.IsHere && !options.MasterFailover ? Environment.ProcessId : 0,
         };
@@ -40,6 +50,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         {
             shell = await shells.TakeAsync(location.Node).ConfigureAwait(false)
                 ?? (location.IsHere ? RunHere(options, location) : RunThere(location));
+            underWay[location.Node] = shell;
             string? verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             if (verdict == ShellScript.Missing)
             {
@@ -55,7 +66,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 
             if (joined.IsCompletedSuccessfully)
                 return (shell, null);
-            return (null, await ExplainAsync(shell, location, verdict).ConfigureAwait(false));
+            return (null, await ExplainAsync(shell, location, verdict, cancellationToken).ConfigureAwait(false));
         }
         catch (Exception e) when (e is PoolException or TimeoutException or OperationCanceledException)
         {
@@ -64,6 +75,8 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
                     ? $"It was not ready within {options.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout), or the start was cancelled."
                     : e.Message;
             IReadOnlyList<string> lines = shell?.LastLines ?? [];
+            // A remote shell may be a script, or have a proxy command.
+            shell?.Kill(withChildren: true);
             if (shell is not null)
                 await EndAsync(shell).ConfigureAwait(false);
             return (
@@ -76,6 +89,10 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
                     lines
                 )
             );
+        }
+        finally
+        {
+            underWay.TryRemove(location.Node, out _);
         }
     }
 
@@ -107,10 +124,16 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
     }
 
     /// <summary>Returns the reason of a failure, from the last output of the shell.</summary>
-    private async Task<PoolStartFailure> ExplainAsync(ShellProcess shell, WorkerLocation location, string? verdict)
+    private async Task<PoolStartFailure> ExplainAsync(
+        ShellProcess shell,
+        WorkerLocation location,
+        string? verdict,
+        CancellationToken cancellationToken
+    )
     {
         // The last lines of its output come after the verdict.
-        await shell.Ended.ConfigureAwait(false);
+        await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        shell.Kill(withChildren: true);
         bool ran = shell.Worker > 0;
         IReadOnlyList<string> lines = shell.LastLines;
         string remote = ShellOf(location.Settings).Name;
@@ -123,6 +146,8 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
             _ when verdict.StartsWith(ShellScript.Error + " ", StringComparison.Ordinal) => verdict[
                 (ShellScript.Error.Length + 1)..
             ],
+            _ when lines.Any(static l => l.Contains(WorkerEnd.EndsItself, StringComparison.Ordinal))
+                    && shell.WorkerEnd is { } end => $"The worker {end.Reason}.",
             _ when verdict.StartsWith(ShellScript.Ended + " ", StringComparison.Ordinal) =>
                 $"The worker exited with code {verdict[(ShellScript.Ended.Length + 1)..]}.",
             _ => verdict,
@@ -178,7 +203,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         RemoteShell shell = ShellOf(host);
         return ShellProcess.Start(
             shell.Program,
-            [.. shell.Arguments, host.Name, $"sh -c {ShellScript.Quote(script)}"],
+            [.. shell.Arguments, host.Name, ShellScript.ForLoginShell(script)],
             begin: begin,
             endsWithMaster: endsWithMaster && !options.MasterFailover
         );
@@ -198,6 +223,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         byte[] line = Encoding.UTF8.GetBytes(settings.Write() + "\n");
         await shell
             .WriteAsync(async input => await input.WriteAsync(line, cancellationToken).ConfigureAwait(false))
+            .WaitAsync(cancellationToken)
             .ConfigureAwait(false);
         await Task.WhenAny(joined, shell.Verdict).WaitAsync(cancellationToken).ConfigureAwait(false);
         // The token also cancels the wait for the join. If it does that first, the wait above ends without an error.
@@ -223,8 +249,20 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         ShellProcess shell = RunThere(host, ShellScript.Unpack(files.Hash));
         await using (shell.ConfigureAwait(false))
         {
-            await shell.WriteAsync(input => ProgramCache.WriteTarAsync(files, input)).ConfigureAwait(false);
-            await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                // The write blocks if the host stops reading.
+                await shell
+                    .WriteAsync(input => ProgramCache.WriteTarAsync(files, input))
+                    .WaitAsync(cancellationToken)
+                    .ConfigureAwait(false);
+                await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                shell.Kill(withChildren: true);
+            }
+
             if (shell.ExitCode != 0)
                 throw new PoolException(
                     $"The worker program could not be copied to the host's cache (exit code {shell.ExitCode}): "

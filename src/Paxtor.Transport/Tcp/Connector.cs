@@ -66,7 +66,7 @@ internal static class Connector
     private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
     {
         Task<IPAddress[]> resolution = Task.Factory.StartNew(
-            static name => Dns.GetHostAddresses((string)name!),
+            static name => HostAddresses.Of((string)name!),
             host,
             CancellationToken.None,
             TaskCreationOptions.LongRunning,

@@ -9,6 +9,14 @@ namespace Paxtor.Cli.Tests.Commands;
 /// <summary><c>paxtor pool</c> by the real program, with real workers.</summary>
 public sealed class PoolCommandTests : IDisposable
 {
+    private static readonly string[] OneHostHangs =
+    [
+        "--master-host",
+        "127.0.0.1",
+        "-S",
+        "sh -c 'sleep 1000' 127.0.0.2,:",
+    ];
+
     private readonly TempFolder folder = new();
 
     [Fact]
@@ -126,6 +134,25 @@ public sealed class PoolCommandTests : IDisposable
         await Sample.ReadAsync(start, static l => l.Contains("paxtor pool stop pool", StringComparison.Ordinal));
         Assert.Equal(0, (await RunAsync("pool", "stop")).Code);
     }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task Pool_WithAHostThatHangs_ServesAndStops()
+    {
+        await using ChildProcess start = Start(["pool", "start", .. OneHostHangs]);
+        await Sample.ReadAsync(start, static l => l == "started pool@127.0.0.1");
+        Assert.Equal(0, (await RunAsync("pool", "stop")).Code);
+        (int code, _, string errors) = await start.EndAsync();
+        Assert.Equal(0, code);
+        Assert.Contains("pool@127.0.0.2 failed to start: It was not ready", errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Run_WithAHostThatHangs_UsesTheOtherAndNamesIt() =>
+        Assert.Equal(
+            (0, "hi\n", "paxtor: 127.0.0.2 was skipped: It was not ready yet when the pool stopped.\n"),
+            await RunAsync(["pool", "run", .. OneHostHangs, "echo", "hi"])
+        );
 
     [Fact]
     public async Task Attach_AddsANodeOfTheCluster()

@@ -65,7 +65,7 @@ public sealed class HostsFileTests
     [InlineData("a,b:2, c,", "a, b 2, c")]
     [InlineData("a\u00a04\rb\r\n\ufeffc\t2 ", "a 4, b, c 2")]
     [InlineData("a Workers=2 Memory=1KB\nb memory=1kiB", "a x2 1024, b 1024")]
-    [InlineData("a.example. 4\nb.example. workers=2\nc.example.", "a.example. 4, b.example. x2, c.example")]
+    [InlineData("a.example. 4\nb.example. workers=2\nc.example.", "a.example. 4, b.example x2, c.example")]
     [InlineData("'a'. 'b'.'c'. \"d\".", "a, b, c, d")]
     [InlineData("a. b.example. 'c'.", "a, b.example, c")]
     [InlineData("'a' % one\n\n. 'b'\n.\nc\n.\nd .\ne 4", "a, b, c, d, e 4")]

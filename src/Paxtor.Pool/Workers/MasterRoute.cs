@@ -1,0 +1,91 @@
+using System.Net;
+using System.Net.Sockets;
+using Paxtor.Transport;
+
+namespace Paxtor.Pool.Workers;
+
+/// <summary>
+/// Checks that a starting worker can connect to its master. A machine's own name often means nothing on other hosts, or
+/// resolves to 127.0.1.1. Then the address that the master's ssh connection comes from usually works.
+/// </summary>
+internal static class MasterRoute
+{
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Finds an address of the master, and makes this process use it. Blocks.</summary>
+    /// <param name="settings">The worker's settings.</param>
+    /// <param name="sshConnection">The variable <c>SSH_CONNECTION</c>, which begins with the client's address.</param>
+    /// <exception cref="PoolException">The master cannot be reached. The message says what was tried.</exception>
+    public static void Find(WorkerSettings settings, string? sshConnection)
+    {
+        string endpoint = settings.Credentials.Endpoint;
+        string host = endpoint[..endpoint.LastIndexOf(':')].Trim('[', ']');
+        int port = settings.Credentials.LifelinePort;
+        List<string> failures = [];
+        if (Resolve(host, failures).Any(address => Answers(new IPEndPoint(address, port), failures)))
+            return;
+        if (Guess(settings, sshConnection) is not { } guess || !Answers(new IPEndPoint(guess, port), failures))
+            throw new PoolException(
+                $"The worker cannot connect to the master at {host}, port {port} "
+                    + $"({string.Join("; ", failures.Distinct())}). Set --master-host or PoolOptions.Host to an "
+                    + "address of the master that this host can reach, and allow TCP connections to all its ports."
+            );
+        HostAddresses.Pin(host, guess);
+    }
+
+    private static IPAddress[] Resolve(string host, List<string> failures)
+    {
+        try
+        {
+            return HostAddresses.Of(host);
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            failures.Add($"the name does not resolve there: {e.Message}");
+            return [];
+        }
+    }
+
+    private static IPAddress? Guess(WorkerSettings settings, string? sshConnection)
+    {
+        if (!settings.MayGuessMaster)
+            return null;
+        if (settings.MasterProcess != 0)
+            return IPAddress.Loopback;
+        return IPAddress.TryParse(sshConnection?.Split(' ')[0], out IPAddress? address) ? address : null;
+    }
+
+    private static bool Answers(IPEndPoint endpoint, List<string> failures)
+    {
+        SocketError result = Connect(endpoint);
+        if (result != SocketError.Success)
+            failures.Add($"{endpoint}: {new SocketException((int)result).Message}");
+        return result == SocketError.Success;
+    }
+
+    // Polled, because a timer could fire first on a busy machine although the connection is there.
+    private static SocketError Connect(IPEndPoint endpoint)
+    {
+        Socket? socket = null;
+        try
+        {
+            socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
+            socket.Connect(endpoint);
+            return SocketError.Success;
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
+        {
+            return socket!.Poll(ConnectTimeout, SelectMode.SelectWrite) || socket.Poll(0, SelectMode.SelectError)
+                ? (SocketError)(int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!
+                : SocketError.TimedOut;
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode;
+        }
+        finally
+        {
+            socket?.Dispose();
+        }
+    }
+}

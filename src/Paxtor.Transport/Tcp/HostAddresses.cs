@@ -1,0 +1,20 @@
+using System.Collections.Concurrent;
+using System.Net;
+
+namespace Paxtor.Transport;
+
+/// <summary>Resolves the hosts that this process connects to. Thread-safe.</summary>
+internal static class HostAddresses
+{
+    private static readonly ConcurrentDictionary<string, IPAddress> Pinned = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the addresses of a host. Blocks.</summary>
+    public static IPAddress[] Of(string host) =>
+        Pinned.TryGetValue(host, out IPAddress? address) ? [address] : Dns.GetHostAddresses(host);
+
+    /// <summary>
+    /// Resolves a name to this address from now on, for all nodes in this process. So it is only for a process that
+    /// Paxtor owns, such as a pool's worker.
+    /// </summary>
+    public static void Pin(string host, IPAddress address) => Pinned[host] = address;
+}
