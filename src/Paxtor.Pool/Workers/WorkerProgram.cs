@@ -29,7 +29,11 @@ internal static class WorkerProgram
         {
             WorkerSettings settings = WorkerSettings.Read(SettingsInput.ReadLine());
             if (!settings.Credentials.IsLoopbackOnly)
+            {
                 TlsWarmUp.Begin();
+                MasterRoute.Find(settings, Environment.GetEnvironmentVariable("SSH_CONNECTION"));
+            }
+
             if (settings.IsStandby)
                 end = MasterWatchdog.EndThisProcess;
             if (!Posix.BecomeLeader())
@@ -83,7 +87,7 @@ internal static class WorkerProgram
         string end;
         await using (node.ConfigureAwait(false))
         {
-            JobPool pool = new(node, resources: settings.Host is { } host ? WorkerResources.ShareOf(host) : null);
+            JobPool pool = new(node, resources: settings.Resources);
             await pool.BeginAsync().ConfigureAwait(false);
             using Standby? standby = settings.IsStandby ? new Standby(node, pool, settings.Credentials) : null;
             try
