@@ -1,17 +1,18 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 
 namespace Paxtor.Cli.Commands;
 
 /// <summary>
-/// Separates the options of <c>paxtor pool map</c> and <c>run</c> from the command, whose options are its own:
-/// <c>paxtor pool map -j4 gzip -9 {}</c>. So <c>--</c> is not needed, as with GNU parallel.
+/// Reads the options of <c>paxtor pool map</c> and <c>run</c> as getopt does, up to the command, whose options are its
+/// own: <c>paxtor pool map -kj4 gzip -9 {}</c>. So <c>--</c> is not needed, as with GNU parallel.
 /// </summary>
-internal static class CommandWords
+internal static partial class CommandWords
 {
     /// <summary>The name of every argument that takes a program and its arguments.</summary>
     public const string Name = "command";
 
-    /// <summary>Inserts <c>--</c> before the first word that is no option of the command line.</summary>
+    /// <summary>Returns the command line with each option as <c>--name=value</c>, and <c>--</c> after the last.</summary>
     /// <param name="root">All commands.</param>
     /// <param name="args">The command line.</param>
     public static string[] Separate(RootCommand root, string[] args)
@@ -21,12 +22,30 @@ internal static class CommandWords
         Command command = root
             .Subcommands.Single(static c => c.Name == "pool")
             .Subcommands.Single(c => c.Name == args[1]);
-        int at = 2;
-        while (at < args.Length && ValuesOf(command, args[at]) is { } values)
-            at += 1 + values;
-        return at >= args.Length || args[at] is "--" or "-h" or "-?" or "--help"
-            ? args
-            : [.. args[..at], "--", .. args[at..]];
+        List<(Option Option, string? Value)> given = [];
+        Queue<string> defaults = new(command.Name == PoolMapCommand.Name ? DefaultOptions() : []);
+        Queue<string> words = new(args[2..]);
+        string? unknown = Read(command, defaults, given) ?? defaults.FirstOrDefault();
+        if (unknown is not null)
+        {
+            Output.Warn("the variable PARALLEL has an option that cannot be used:");
+            return [.. args[..2], "--", "-" + unknown[1..]];
+        }
+
+        unknown = Read(command, words, given);
+        if (unknown is not null)
+            return unknown is "-h" or "-?" or "--help" ? [.. args[..2], unknown] : [.. args[..2], "--", unknown];
+        // The last value of an option counts, unless it takes several.
+        IEnumerable<string> options = given
+            .Where((g, i) => g.Option.ValueType.IsArray || given.FindLastIndex(later => later.Option == g.Option) == i)
+            .SelectMany(static g =>
+                (string[])(
+                    g.Value is null ? [g.Option.Name]
+                    : g.Value.Length == 0 ? [g.Option.Name, ""]
+                    : [$"{g.Option.Name}={g.Value}"]
+                )
+            );
+        return words.Count == 0 ? [.. args[..2], .. options] : [.. args[..2], .. options, "--", .. words];
     }
 
     /// <summary>The argument that takes the words.</summary>
@@ -43,31 +62,60 @@ internal static class CommandWords
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(words) is [['-', ..] unknown, ..])
-                parsed.AddError($"Unknown option '{unknown}'. See paxtor pool {command.Name} --help.");
+                parsed.AddError(Foundation.Text.VisibleText.Line(GnuOptions.Refuse(unknown, command)));
         });
 
-    /// <summary>Returns how many words follow an option as its value. Null if it is no option.</summary>
-    private static int? ValuesOf(Command command, string word)
+    /// <summary>GNU parallel's variable. Scripts also use its name for a number, which is no option.</summary>
+    private static IEnumerable<string> DefaultOptions() =>
+        Environment.GetEnvironmentVariable("PARALLEL")?.Trim() is ['-', ..] text
+            ? Word()
+                .Matches(text)
+                .Select(static w => string.Concat(w.Groups["part"].Captures.Select(static c => c.Value)))
+            : [];
+
+    /// <summary>Takes the options from the start of some words.</summary>
+    /// <returns>The first one that does not exist. Null if all do.</returns>
+    private static string? Read(Command command, Queue<string> words, List<(Option, string?)> given)
     {
-        string name = word.Split('=')[0];
-        foreach (Option option in command.Options)
+        while (words.TryPeek(out string? word) && word is ['-', _, ..] && words.Dequeue() != "--")
         {
-            bool takesValue = option.ValueType != typeof(bool);
-            foreach (string alias in option.Aliases.Append(option.Name))
+            if (word[1] == '-')
             {
-                if (name == alias)
-                    return takesValue && name == word ? 1 : 0;
-                // -j4
-                if (
-                    takesValue
-                    && alias.Length == 2
-                    && !word.StartsWith("--", StringComparison.Ordinal)
-                    && word.StartsWith(alias, StringComparison.Ordinal)
-                )
-                    return 0;
+                string[] parts = word.Split('=', 2);
+                string name = GnuOptions.OwnName(GnuOptions.WithoutDashes(parts[0]));
+                if (Find(command, n => n.Length > 2 && GnuOptions.WithoutDashes(n) == name) is not { } option)
+                    return parts[0];
+                Add(option, parts.Length > 1 ? parts[1] : null);
+                continue;
+            }
+
+            for (int at = 1; at < word.Length; at++)
+            {
+                string name = $"-{word[at]}";
+                if (Find(command, n => n == name) is not { } option)
+                    return name;
+                bool takesRest = option.ValueType != typeof(bool) && at + 1 < word.Length;
+                Add(
+                    option,
+                    !takesRest ? null
+                        : word[(at + 1)..] is ['=', _, ..] value ? value[1..]
+                        : word[(at + 1)..]
+                );
+                at = takesRest ? word.Length : at;
             }
         }
 
         return null;
+
+        void Add(Option option, string? value) =>
+            given.Add(
+                (option, value ?? (option.ValueType != typeof(bool) && words.Count > 0 ? words.Dequeue() : null))
+            );
     }
+
+    private static Option? Find(Command command, Func<string, bool> isName) =>
+        command.Options.FirstOrDefault(o => isName(o.Name) || o.Aliases.Any(isName));
+
+    [GeneratedRegex("""('(?<part>[^']*)'|"(?<part>[^"]*)"|\\(?<part>.)|(?<part>\S))+""")]
+    private static partial Regex Word();
 }

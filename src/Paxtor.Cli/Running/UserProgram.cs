@@ -53,6 +53,9 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
     /// <inheritdoc cref="ProgramStart.LeadsSession"/>
     public bool LeadsSession { get; init; }
 
+    /// <summary>Whether <c>sh</c> runs a script without <c>#!</c>. Otherwise that cannot be started.</summary>
+    public bool RunsScripts { get; init; } = true;
+
     /// <summary>Waits until a program has exited, and reaps it.</summary>
     /// <returns>Its exit code; 128 + n if signal n killed it.</returns>
     /// <exception cref="Win32Exception">It is no child of this process, or was reaped already.</exception>
@@ -144,7 +147,7 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
         {
             return Spawn(file, arguments, environment);
         }
-        catch (Win32Exception e) when (e.NativeErrorCode == NotAProgram && IsText(file))
+        catch (Win32Exception e) when (e.NativeErrorCode == NotAProgram && RunsScripts && IsText(file))
         {
             return Spawn("/bin/sh", ["/bin/sh", "--", file, .. arguments.Skip(1)], environment);
         }

@@ -61,7 +61,7 @@ internal static class OutputSurface
                 .Fields("$", typeof(StateLine), null)
                 .Select(field => $"json paxtor state export {field}")
         );
-        new JobLog(folder["jobs.log"], resume: false, failedAgain: false).Dispose();
+        new JobLog(folder["jobs.log"]).Dispose();
         string[] columns = File.ReadAllLines(folder["jobs.log"])[0].Split('\t');
         items.AddRange(columns.Select((name, index) => $"job-log #{index + 1} {name}"));
         return items;

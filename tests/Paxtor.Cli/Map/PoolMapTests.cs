@@ -1,4 +1,4 @@
-namespace Paxtor.Cli.Tests.Commands;
+namespace Paxtor.Cli.Tests.Map;
 
 /// <summary><c>paxtor pool map</c> and <c>run</c> by the real program.</summary>
 public sealed class PoolMapTests : IDisposable

@@ -10,6 +10,9 @@ namespace Paxtor.Cli.Pools;
 /// <param name="IsShare">Whether the limit is a share.</param>
 internal sealed partial record HaltRule(bool Now, string Counted, double Limit, bool IsShare)
 {
+    /// <summary>Whether a map that it ends has succeeded, whatever else has failed.</summary>
+    public bool IsGoal => Counted == "success";
+
     /// <summary>Reads a rule. Null for <c>never</c>.</summary>
     /// <exception cref="PaxtorConfigurationException">It cannot be read.</exception>
     public static HaltRule? Parse(string text)
@@ -20,6 +23,8 @@ internal sealed partial record HaltRule(bool Now, string Counted, double Limit, 
         {
             "1" => "soon,fail=1",
             "2" => "now,fail=1",
+            "-1" => "soon,success=1",
+            "-2" => "now,success=1",
             _ => text,
         };
         if (Format().Match(rule) is not { Success: true } match)
@@ -44,10 +49,11 @@ internal sealed partial record HaltRule(bool Now, string Counted, double Limit, 
             "success" => ended - failed,
             _ => ended,
         };
-        // A share of a few inputs says nothing: GNU parallel waits for three, too.
-        return IsShare ? counted >= 3 && counted * 100.0 >= Limit * total : counted >= Limit;
+        return IsShare ? counted * 100.0 >= Limit * total : counted >= Limit;
     }
 
-    [GeneratedRegex(@"\A(?<when>now|soon),(?<what>fail|success|done)=(?<limit>[1-9][0-9]{0,8})(?<share>%)?\z")]
+    [GeneratedRegex(
+        @"\A(?<when>now|soon),(?<what>fail|success|done)=(?=.*[1-9])(?<limit>[0-9]{1,9}(\.[0-9]{1,9}(?=%))?)(?<share>%)?\z"
+    )]
     private static partial Regex Format();
 }

@@ -1,0 +1,64 @@
+using System.CommandLine;
+using System.Runtime.Versioning;
+using Paxtor.Cli.Pools;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary><c>paxtor pool map</c>: runs a command for each input, as GNU parallel does.</summary>
+internal static class PoolMapCommand
+{
+    /// <summary>The command's name.</summary>
+    public const string Name = "map";
+
+    private const string Description = """
+        Runs a command for each input, on this machine or on other hosts. Its options are those of GNU parallel.
+
+        The inputs are the lines of standard input, the values after ':::', or the lines of the files after '::::'.
+        Commands run in the shell that you call this from, and their output is printed in input order. Each value is
+        quoted for the place where it stands, also inside quotes.
+
+        {}   the input; appended by default                  {/}  a/b.txt -> b.txt     {#}  the input's number
+        {.}  a/b.txt -> a/b                                  {//} a/b.txt -> a         {%}  the slot's number
+        {1}  the first source or column; {-1} the last       {/.} a/b.txt -> b         {2.} and so on
+
+        With --plus: {+/} {+.} {..} {/..} {##} {0#} {:-default} {:2:3} {#prefix} {%suffix} {/old/new} {^^a} {,,A}
+
+        Exit codes: 0 all commands succeeded, or --halt found enough that did; 1 some failed; 64 usage error; 74 all
+        hosts were lost, or output cannot be written; 78 invalid configuration or input, or no usable host; 130
+        interrupted; 141 the output pipe was closed.
+
+        Examples:
+          ls *.png | paxtor pool map convert {} {.}.jpg
+          paxtor pool map --joblog log --resume ./train.sh {1} {2} ::: 1 2 3 ::: slow fast
+          paxtor pool map --pipe --block 10M grep error < big.log
+          paxtor pool map -S a.example,4/b.example --trc {}.gz gzip {} ::: *.log
+        """;
+
+    public static Command Create()
+    {
+        Command command = new(Name, Description);
+        MapFlags flags = new(command);
+        command.SetAction(
+            (parsed, cancellationToken) =>
+                CommandErrors.RunAsync(() =>
+                    OperatingSystem.IsLinux()
+                        ? RunAsync(flags, parsed, cancellationToken)
+                        : throw new PaxtorConfigurationException(
+                            "Commands require Linux. On Windows, run this in the Windows Subsystem for Linux."
+                        )
+                )
+        );
+        return command;
+    }
+
+    [UnsupportedOSPlatform("windows")]
+    private static async Task<int> RunAsync(MapFlags flags, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        // It may wait for a header, or count all inputs. Until this call has returned, a signal kills this process.
+        using MapPlan plan = new(flags, parsed);
+        using CommandMap map = new(plan.Options, cancellationToken);
+        return parsed.GetValue(flags.DryRun)
+            ? map.PrintCommands(cancellationToken)
+            : await map.RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+}

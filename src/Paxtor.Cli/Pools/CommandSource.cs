@@ -1,0 +1,100 @@
+using System.Runtime.Versioning;
+
+namespace Paxtor.Cli.Pools;
+
+/// <summary>Turns the inputs of a map into commands, without those that a job log has. Not thread-safe.</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class CommandSource(CommandMapOptions options)
+{
+    /// <summary>A log does not say how many slots its run had. At least so many are tried.</summary>
+    private const int SlotsTried = 256;
+
+    private int skipped;
+
+    /// <summary>The number of commands to run. Null until all inputs were read.</summary>
+    public int? Count => options.Inputs.Count - Volatile.Read(ref skipped);
+
+    /// <summary>Returns the commands, each with the reason why it must not run, if there is one.</summary>
+    /// <param name="enough">Ends them early.</param>
+    /// <exception cref="PaxtorConfigurationException">The rest of the inputs cannot be read.</exception>
+    public IEnumerable<(ShellCommand Command, string? Refusal)> Take(CancellationToken enough)
+    {
+        int number = 0;
+        foreach (CommandInput input in options.Inputs.Take(enough))
+        {
+            Filling filling = new(input.Values, ++number, options.Total);
+            (string text, string? refusal) = Fill(filling);
+            if (IsCompleted(text, filling))
+            {
+                Interlocked.Increment(ref skipped);
+                continue;
+            }
+
+            ShellCommand command = new(number - skipped - 1, number, text)
+            {
+                Tag = options.Results is null ? options.Tag?.Fill(filling) : null,
+                Data = input.Data,
+                Part = input.Part,
+            };
+            yield return refusal is null ? WithFiles(command, filling, input.Width) : (command, refusal);
+        }
+    }
+
+    private (string Text, string? Refusal) Fill(Filling filling)
+    {
+        try
+        {
+            return (options.Command.Fill(filling), null);
+        }
+        catch (CommandRefusedException e)
+        {
+            // It is only shown and logged. As a comment, it runs nothing where someone pastes it.
+            return ("# " + CompletedCommands.OneLine(options.Command.FillAsGnuParallel(filling)), e.Message);
+        }
+    }
+
+    private (ShellCommand Command, string? Refusal) WithFiles(ShellCommand command, Filling filling, int width)
+    {
+        try
+        {
+            command = options.Files?.AddTo(command, filling) ?? command;
+            return (
+                options.Results is { } results ? command with { Results = results.PathOf(filling, width) } : command,
+                null
+            );
+        }
+        catch (CommandRefusedException e)
+        {
+            return (command, e.Message);
+        }
+    }
+
+    private bool IsCompleted(string text, Filling filling)
+    {
+        if (options.Completed is not { HasMore: true } completed)
+            return false;
+        bool needsNumber = !options.Command.ShowsInput || filling.Values.Length == 0;
+        return Spellings(text, filling)
+            .SelectMany(s =>
+                s.Contains(ShellWords.Slot, StringComparison.Ordinal)
+                    ? Enumerable
+                        .Range(1, Math.Max(options.Jobs, SlotsTried))
+                        .Select(slot => ShellCommand.InSlot(s, slot))
+                    : [s]
+            )
+            .Any(s => completed.Take(s, filling.Number, needsNumber, line => options.Log?.Write(line)));
+    }
+
+    /// <summary>Returns a command as each program writes it to a log.</summary>
+    private IEnumerable<string> Spellings(string text, Filling filling)
+    {
+        yield return text;
+        if (options.Command.Template.Text.Length == 0)
+            yield break;
+        string gnu = options.Command.FillAsGnuParallel(filling);
+        if (gnu != text)
+            yield return gnu;
+        if (options.Command.FillAsOldLogs(filling) is var old && old != text && old != gnu)
+            yield return old;
+    }
+}

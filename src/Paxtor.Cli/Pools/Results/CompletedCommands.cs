@@ -1,0 +1,170 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+
+namespace Paxtor.Cli.Pools;
+
+/// <summary>
+/// The commands in a job log that need not run again. They are compared by their text, so inputs may be added or
+/// reordered, and one that is to run twice must be in the log twice. Keeps 24 bytes for each. Not thread-safe.
+/// </summary>
+internal sealed class CompletedCommands
+{
+    /// <summary>The maximum number of lines.</summary>
+    public const int MaxLines = 50_000_000;
+
+    /// <summary>Enough for the longest command, in which each byte is quoted.</summary>
+    private const int MaxLineBytes = 256 << 20;
+
+    private const int Columns = 9;
+
+    private readonly Entry[] entries;
+    private readonly int count;
+
+    /// <summary>A last line without a line break. A crash may have cut its command short.</summary>
+    private (Entry Entry, string Line)? last;
+
+    /// <param name="log">The log, which is read twice.</param>
+    /// <param name="failedAgain">Whether commands that failed run again.</param>
+    /// <exception cref="InvalidDataException">It is no job log.</exception>
+    public CompletedCommands(Stream log, bool failedAgain)
+    {
+        // The first pass refuses another kind of file before any memory is taken.
+        entries = new Entry[Read(log).Count()];
+        foreach ((Entry entry, string line, bool isWhole) in Read(log).Take(entries.Length))
+        {
+            if (isWhole)
+                entries[count++] = entry;
+            else if (!(entry.HasFailed && failedAgain))
+                last = (entry, line);
+        }
+
+        Array.Sort(entries, 0, count);
+        int kept = 0;
+        for (int i = 0; i < count; i++)
+        {
+            // Of the runs of one command, the last counts.
+            bool isLast =
+                i + 1 == count || (entries[i + 1].Hash, entries[i + 1].Number) != (entries[i].Hash, entries[i].Number);
+            if (isLast && !(entries[i].HasFailed && failedAgain))
+                entries[kept++] = entries[i] with { Line = 0, HasFailed = false };
+        }
+
+        Unmatched = count = kept;
+    }
+
+    /// <summary>The length of the log without a last line that has no line break.</summary>
+    public long WholeBytes { get; private set; }
+
+    /// <summary>The number of its commands that nothing has matched yet.</summary>
+    public int Unmatched { get; private set; }
+
+    /// <summary>Whether any command may still be found.</summary>
+    public bool HasMore => Unmatched > 0 || last is not null;
+
+    /// <summary>Returns a command as a line of the log has it.</summary>
+    public static string OneLine(string command) => command.Replace('\n', ' ');
+
+    /// <summary>Finds a command, and takes it off the list.</summary>
+    /// <param name="command">Its text.</param>
+    /// <param name="number">Its number.</param>
+    /// <param name="needsNumber">Whether the number must match too, since the text does not say what it works on.</param>
+    /// <param name="restore">Writes the last line again, if that turns out to be whole.</param>
+    public bool Take(string command, int number, bool needsNumber, Action<string> restore)
+    {
+        Hash hash = HashOf(command);
+        if (last is var (entry, line) && (entry.Hash, entry.Number) == (hash, number))
+        {
+            last = null;
+            restore(line);
+            return true;
+        }
+
+        int at = FirstFrom(new Entry(hash, needsNumber ? number : 0, 0, false));
+        if (at == count || entries[at].Hash != hash || needsNumber && entries[at].Number != number)
+            return false;
+        // The first of equal entries counts how many of them are taken.
+        int next = at + entries[at].Line;
+        if (next == count || entries[next].Hash != hash || needsNumber && next > at)
+            return false;
+        entries[at].Line++;
+        Unmatched--;
+        return true;
+    }
+
+    // GNU parallel writes a line break as a null byte. A carriage return may belong to the line's end.
+    private static Hash HashOf(string command) =>
+        MemoryMarshal.Read<Hash>(
+            SHA256.HashData(ByteText.ToBytes(OneLine(command).Replace('\0', ' ').TrimEnd('\r', ' ')))
+        );
+
+    private static bool IsNumber(string text, out int number) =>
+        int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out number);
+
+    private static InvalidDataException NoLog(long number, string line) =>
+        new(
+            line is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
+                ? "it is UTF-16. Save it as UTF-8"
+                : $"line {number} lacks the {Columns} tab-separated columns of a job log: "
+                    + $"'{Commands.Output.Shorten(ByteText.ToText(line))}'. Name another file, or remove that line"
+        );
+
+    private int FirstFrom(Entry wanted)
+    {
+        (int low, int high) = (0, count);
+        while (low < high)
+        {
+            int middle = low + ((high - low) / 2);
+            (low, high) = entries[middle].CompareTo(wanted) < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    private IEnumerable<(Entry Entry, string Line, bool IsWhole)> Read(Stream log)
+    {
+        (log.Position, WholeBytes) = (0, 0);
+        int number = 0;
+        bool isLog = false;
+        foreach ((string raw, bool isWhole) in InputLines.Split(InputLines.Chunks(log), "\n", "the log", MaxLineBytes))
+        {
+            if (++number > MaxLines)
+                throw new InvalidDataException(
+                    $"it has more than {MaxLines} lines. Split the inputs into several runs"
+                );
+            WholeBytes += isWhole ? raw.Length + 1 : 0;
+            string line = (raw is ['\xEF', '\xBB', '\xBF', .. var rest] ? rest : raw).TrimEnd('\r');
+            string[] fields = line.Split('\t', Columns);
+            if (
+                fields.Length == Columns
+                && IsNumber(fields[0], out int seq)
+                && seq >= 0
+                && IsNumber(fields[6], out int code)
+                && IsNumber(fields[7], out int signal)
+            )
+                yield return (new Entry(HashOf(fields[8]), seq, number, (code, signal) != (0, 0)), line, isWhole);
+            else if (string.IsNullOrWhiteSpace(line))
+                continue;
+            else if (line.TrimEnd() != JobLog.Heading && (isWhole || !IsTorn(line, fields[0], isLog)))
+                throw NoLog(number, line);
+            isLog = true;
+        }
+    }
+
+    /// <summary>Whether a crash or a full disk has left this start of a line.</summary>
+    private static bool IsTorn(string line, string first, bool isLog) =>
+        isLog
+            ? first.TrimEnd('\0').All(char.IsAsciiDigit)
+            : line.Contains('\t', StringComparison.Ordinal)
+                && JobLog.Heading.StartsWith(line, StringComparison.Ordinal);
+
+    [StructLayout(LayoutKind.Sequential, Pack = 4)]
+    private readonly record struct Hash(long High, int Low);
+
+    [StructLayout(LayoutKind.Sequential, Pack = 4)]
+    private record struct Entry(Hash Hash, int Number, int Line, bool HasFailed) : IComparable<Entry>
+    {
+        public readonly int CompareTo(Entry other) =>
+            (Hash.High, Hash.Low, Number, Line).CompareTo((other.Hash.High, other.Hash.Low, other.Number, other.Line));
+    }
+}

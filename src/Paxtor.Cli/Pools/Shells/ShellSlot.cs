@@ -1,0 +1,224 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Runtime.Versioning;
+using Paxtor.Cli.Running;
+
+namespace Paxtor.Cli.Pools;
+
+/// <summary>
+/// Runs one command at a time, each in a session of its own, which the terminal's signals do not reach. A command that
+/// is only a program with its arguments needs no shell. Not thread-safe.
+/// </summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class ShellSlot : IDisposable
+{
+    /// <summary>Linux limits each argument of a program, so a longer command reaches the shell as a file.</summary>
+    private const int MaxArgumentBytes = (128 << 10) - 1;
+
+    /// <summary>Words that a shell runs by itself, even where a program of that name exists.</summary>
+    private const string BuiltIn =
+        " [ alias bg cd command echo enable eval exec exit false fc fg getopts hash jobs kill let login logout newgrp "
+        + "print printf pwd read set test time times true type ulimit umask unalias wait watch which ";
+
+    private readonly byte[] buffer = new byte[1 << 16];
+    private readonly Dictionary<string, string> variables = new(StringComparer.Ordinal);
+    private readonly ShellSettings settings;
+    private readonly ProcessGroupGuard? guard;
+    private readonly bool readsWords;
+    private EchoShell? echo;
+
+    /// <param name="settings">How commands run.</param>
+    /// <param name="number">The number of the slot.</param>
+    /// <param name="guard">Is told the process group of each command.</param>
+    public ShellSlot(ShellSettings settings, int number, ProcessGroupGuard? guard = null)
+    {
+        (this.settings, Number, this.guard) = (settings, number, guard);
+        foreach ((string name, string value) in settings.Variables)
+            variables[ByteText.ToOs(name)] = ByteText.ToOs(value);
+        variables[ShellCommand.SlotVariable] = variables["PARALLEL_JOBSLOT"] = number.ToString(
+            CultureInfo.InvariantCulture
+        );
+        // A start-up file may define any word as a function.
+        readsWords =
+            ShellWords.DialectOf(settings.Shell) is Dialect.Posix or Dialect.Bash
+            && !(
+                Placeholder.NameOf(settings.Shell) == "bash"
+                && Environment.GetEnvironmentVariable("BASH_ENV") is { Length: > 0 }
+            );
+    }
+
+    /// <summary>The most slots that the limit of open files allows.</summary>
+    public static int MaxCount
+    {
+        get
+        {
+            const int PerSlot = 12;
+            const int Reserve = 32;
+            long limit = Descriptor.Limit;
+            int open =
+                limit < 1 << 16 && Directory.Exists("/proc/self/fd")
+                    ? Directory.GetFileSystemEntries("/proc/self/fd").Length
+                    : 0;
+            return (int)Math.Max(1, (limit - open - Reserve) / PerSlot);
+        }
+    }
+
+    public int Number { get; }
+
+    /// <summary>Runs a command until it succeeds, or has failed often enough. Blocks.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="directory">Its working directory. Null for that of this process.</param>
+    /// <param name="output">Takes its output.</param>
+    /// <param name="cancellationToken">Terminates the command with its children.</param>
+    /// <exception cref="OperationCanceledException">It was cancelled.</exception>
+    /// <exception cref="IOException">Its output cannot be kept, or the machine can start no more processes.</exception>
+    /// <exception cref="PaxtorConfigurationException">The shell cannot be started.</exception>
+    public CommandEnd Run(
+        ShellCommand command,
+        string? directory,
+        ICommandOutput output,
+        CancellationToken cancellationToken
+    )
+    {
+        string text = ShellCommand.InSlot(command.Text, Number);
+        variables["PARALLEL_SEQ"] = command.Number.ToString(CultureInfo.InvariantCulture);
+        TimeProvider time = TimeProvider.System;
+        for (int tries = 1; ; tries++)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            output.Begin(Number);
+            if (settings.IsVerbose)
+                output.Write(isError: false, ByteText.ToBytes(text + "\n"));
+            DateTimeOffset started = time.GetUtcNow();
+            long began = time.GetTimestamp();
+            (int code, bool timedOut) = RunOnce(command, text, directory, output, cancellationToken);
+            CommandEnd end = new(code, timedOut, started, time.GetElapsedTime(began), Number)
+            {
+                Sent = (command.Data?.Length ?? 0) + (command.Part?.Length ?? 0),
+            };
+            if (end.IsGood || tries >= settings.Tries)
+                return end;
+        }
+    }
+
+    public void Dispose() => echo?.Dispose();
+
+    private static IEnumerable<ReadOnlyMemory<byte>> InputOf(ShellCommand command)
+    {
+        yield return command.Data;
+        if (command.Part is not { } part)
+            yield break;
+        using FileStream file = Descriptor.OpenRead(part.Path);
+        file.Position = part.Start;
+        byte[] piece = new byte[1 << 16];
+        for (long left = part.Length; left > 0; left -= piece.Length)
+        {
+            int count = (int)Math.Min(left, piece.Length);
+            if (file.ReadAtLeast(piece.AsSpan(0, count), count, throwOnEndOfStream: false) < count)
+                throw new IOException($"{part.Path} became shorter while it was read");
+            yield return piece.AsMemory(0, count);
+        }
+    }
+
+    private (int Code, bool TimedOut) RunOnce(
+        ShellCommand command,
+        string text,
+        string? directory,
+        ICommandOutput output,
+        CancellationToken cancellationToken
+    )
+    {
+        List<string>? words = readsWords ? ShellWords.Split(text) : null;
+        if (words is not [var program, ..] || IsFunction(program))
+            words = null;
+        try
+        {
+            if (words is ["echo", ..] && text.Length <= EchoShell.MaxBytes)
+            {
+                echo ??= WithShell(shell => new EchoShell(shell, variables));
+                output.Write(isError: false, echo.Run(text));
+                return (0, false);
+            }
+
+            using CommandPipes pipes = new();
+            int id = Start(text, words, directory, pipes.Open(command.Data is not null, !settings.SharesTerminal));
+            guard?.Note(Number, id);
+            GroupStopper stopper = new(id, settings.Timeout, cancellationToken);
+            int code;
+            using (stopper)
+                code = pipes.Serve(id, InputOf(command), output, buffer);
+            if (stopper.WasStopped && !stopper.TimedOut)
+                cancellationToken.ThrowIfCancellationRequested();
+            return (code, stopper.TimedOut);
+        }
+        catch (Win32Exception e)
+        {
+            throw new IOException(
+                $"a command cannot be run: {e.Message.TrimEnd('.')}. If a limit is reached, lower --jobs",
+                e
+            );
+        }
+        finally
+        {
+            if (words is not ["echo", ..] || text.Length > EchoShell.MaxBytes)
+                guard?.Note(Number, 0);
+        }
+    }
+
+    private bool IsFunction(string name) =>
+        $"BASH_FUNC_{name}%%" is var variable
+        && (variables.ContainsKey(variable) || Environment.GetEnvironmentVariable(variable) is not null);
+
+    private int Start(string text, List<string>? words, string? directory, (int From, int To)[] descriptors)
+    {
+        if (words is not null && !BuiltIn.Contains($" {words[0]} ", StringComparison.Ordinal))
+        {
+            try
+            {
+                return Run(words.ConvertAll(ByteText.ToOs), descriptors);
+            }
+            catch (Win32Exception)
+            {
+                // The shell knows the word, or says what is wrong with it.
+            }
+        }
+
+        if (text.Length <= MaxArgumentBytes)
+            return WithShell(shell =>
+                Run([shell, "-c", ByteText.ToOs(text is ['-' or '+', ..] ? " " + text : text)], descriptors)
+            );
+        using Descriptor script = Descriptor.InMemory("a long command");
+        script.Write(ByteText.ToBytes(text + "\n"));
+        return WithShell(shell => Run([shell, "/dev/fd/9"], [.. descriptors, (script.Number, 9)]));
+
+        int Run(List<string> arguments, (int, int)[] streams) =>
+            new UserProgram(arguments)
+            {
+                Variables = variables,
+                Descriptors = streams,
+                Directory = directory,
+                LeadsSession = true,
+                RunsScripts = false,
+            }.Start();
+    }
+
+    /// <summary>Starts the shell. Another host may have it in another directory.</summary>
+    private T WithShell<T>(Func<string, T> start)
+    {
+        const int NoSuchFile = 2;
+        const int Denied = 13;
+        try
+        {
+            return start(
+                guard is not null || File.Exists(settings.Shell) ? settings.Shell : Placeholder.NameOf(settings.Shell)
+            );
+        }
+        catch (Win32Exception e) when (e.NativeErrorCode is NoSuchFile or Denied)
+        {
+            throw new PaxtorConfigurationException(
+                $"The shell '{settings.Shell}' cannot be started: {e.Message}. Choose another with --shell, such as sh.",
+                e
+            );
+        }
+    }
+}
