@@ -22,8 +22,7 @@ internal static class ExitCodes
     public const int Absent = 66;
 
     /// <summary>
-    /// There is no quorum (with <c>--no-quorum fail</c> or <c>return</c>). The request did not get the lock, and never
-    /// will.
+    /// There is no quorum. The request did not get the lock, and never will.
     /// </summary>
     public const int NoQuorum = 69;
 

@@ -18,7 +18,20 @@ if (args is ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
     parser.ResponseFileTokenReplacer = null;
 }
 
+if (args is [LockCommand.Name, ..] or ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
+    TerminalMode.Keep();
+
 RootCommand root = CommandTree.Create();
+try
+{
+    if (args is [LockCommand.Name, ..])
+        args = LockWords.Rewrite(root, args, OwnProcess.Arguments(args));
+}
+catch (FormatException e)
+{
+    return Output.Fail(ExitCodes.Usage, e.Message);
+}
+
 ParseResult parsed = root.Parse(CommandWords.Separate(root, args), parser);
 if (UnknownOptions.Check(parsed) is { } unknown)
 {

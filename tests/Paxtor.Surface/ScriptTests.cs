@@ -81,8 +81,6 @@ public sealed class ScriptTests
     [InlineData("lock key ls --all -l")]
     [InlineData("lock -- --key ls --all")]
     [InlineData("lock -Zk3_x9 -- true")]
-    [InlineData("lock --odd-key -- true")]
-    [InlineData("lock -a -- true")]
     [InlineData("locks --Zk3_x9")]
     [InlineData("locks -- --key")]
     [InlineData("locks -1")]

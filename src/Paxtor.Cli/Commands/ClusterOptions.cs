@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using Paxtor.Cli.Running;
 
@@ -59,6 +60,7 @@ internal sealed class ClusterOptions
         Description =
             "Session TTL: this node loses its locks and actors this long after its last contact. Default: 10.",
         HelpName = "seconds",
+        CustomParser = ParseSeconds,
     };
     private readonly Option<double?> sessionMargin = new("--session-margin")
     {
@@ -66,6 +68,7 @@ internal sealed class ClusterOptions
             "Safety margin for clock drift: "
             + "this node stops using its locks and actors this long before its session expires. Default: 1.",
         HelpName = "seconds",
+        CustomParser = ParseSeconds,
     };
 
     private bool isClient;
@@ -150,6 +153,25 @@ internal sealed class ClusterOptions
             );
         return options;
     }
+
+    /// <summary>Parses the value of an option that is a number of seconds.</summary>
+    public static double? ParseSeconds(ArgumentResult result)
+    {
+        string text = result.Tokens[0].Value;
+        double? seconds = ParseNumber(text);
+        if (seconds is null)
+            result.AddError(
+                $"{((OptionResult)result.Parent!).Option.Name} is '{text}'; expected seconds, such as 2.5."
+            );
+        return seconds;
+    }
+
+    /// <summary>A point is a decimal point in every culture: the parser would read 0.5 as 5 under de-DE.</summary>
+    public static double? ParseNumber(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
+        || double.TryParse(text, NumberStyles.Float, CultureInfo.CurrentCulture, out number)
+            ? number
+            : null;
 
     /// <summary>Returns a time that was given in seconds.</summary>
     /// <exception cref="PaxtorConfigurationException">The time is negative, or longer than a year.</exception>

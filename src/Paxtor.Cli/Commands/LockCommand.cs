@@ -20,6 +20,15 @@ internal static class LockCommand
     /// <summary>The command's name.</summary>
     public const string Name = "lock";
 
+    // The options that LockWords treats specially.
+    public const string Key = "--key";
+    public const string Line = "--command";
+    public const string NoWait = "--no-wait";
+    public const string Timeout = "--timeout";
+    public const string Shared = "--shared";
+    public const string Exclusive = "--exclusive";
+    public const string ConflictExitCode = "--conflict-exit-code";
+
     private const string Description = """
         Runs a command while holding a distributed lock.
 
@@ -28,12 +37,17 @@ internal static class LockCommand
         if paxtor is killed or suspended. Background processes that outlive the command are terminated, so start
         daemons through a service manager. Raise --session-margin if the command needs longer to clean up.
 
-        Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 69 no quorum; 75 the lock
-        is held by another owner, or timed out; 77 access denied for this credential; 78 invalid configuration; 79 the
+        The options of flock(1) work, and '--' is optional: paxtor's options end at the first word after the key. -n is
+        --no-wait, unless a node name such as web@host follows: then it is --name, and needs a key and '--' after it.
+        Give a key that looks like an option as --key=KEY.
+
+        Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 69 no quorum, also at the
+        timeout; 75 another owner holds the lock; 77 access denied for this credential; 78 invalid configuration; 79 the
         lock was lost and the command was terminated; 126 the command cannot be executed; 127 the command was not found.
 
         Examples:
           paxtor lock nightly-report --no-wait -- ./report.sh --all
+          paxtor lock -w 30 backup -c 'pg_dump shop | gzip > shop.gz'
           paxtor lock nightly-report --engine etcd --endpoints https://10.0.0.1:2379 -- ./report.sh
         """;
 
@@ -57,27 +71,66 @@ internal static class LockCommand
             Arity = ArgumentArity.OneOrMore,
             HelpName = "-- COMMAND",
         };
-        Option<bool> noWait = new("--no-wait") { Description = "If the lock is held, exit with code 75 at once." };
-        Option<double?> timeout = new("--timeout", "-t")
+        Option<bool> noWait = new(NoWait, "--nonblock", "--nonblocking", "--nb")
         {
-            Description = "Wait at most this many seconds, then exit with code 75.",
-            HelpName = "seconds",
+            Description = "Also -n. Do not wait: exit with code 75 if the lock is held, or 69 without a quorum.",
         };
+        Option<double?> timeout = new(Timeout, "-t", "-w", "--wait")
+        {
+            Description = "Wait at most this many seconds, then exit with code 75, or 69 without a quorum.",
+            HelpName = "seconds",
+            CustomParser = ClusterOptions.ParseSeconds,
+        };
+        Option<int?> conflict = new(ConflictExitCode, "-E")
+        {
+            Description = "The exit code to use instead of 75, from 0 to 255. With 0, no message is printed.",
+            HelpName = "code",
+        };
+        Option<bool> shared = new(Shared, "-s") { Description = "Take a shared lock, which others may hold too." };
+        Option<bool> exclusive = new(Exclusive, "-x", "-e") { Description = "Take an exclusive lock (the default)." };
+        Option<string> line = new(Line, "-c")
+        {
+            Description = "Run this line with $SHELL, or /bin/sh, instead of COMMAND.",
+            HelpName = "line",
+        };
+        Option<string> anyKey = new(Key) { Description = "The key, instead of KEY.", HelpName = "key" };
+        Option<bool> close = new("--close", "-o") { Description = "No effect: the command inherits no lock." };
         Option<NoQuorum> noQuorum = new("--no-quorum")
         {
             Description =
-                "What to do without a quorum: 'retry' indefinitely (the default); 'fail' or 'return' exit with code "
-                + "69 within 2 s, 'return' silently.",
-            DefaultValueFactory = static _ => NoQuorum.Retry,
+                "What to do without a quorum: 'retry' until the timeout; 'fail' or 'return' exit with code 69 within "
+                + "2 s, 'return' silently. Default: retry; fail with --no-wait.",
             HelpName = "retry|fail|return",
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Warning);
-        Command result = new(Name, Description) { key, command, noWait, timeout, noQuorum, log };
+        Command result = new(Name, Description)
+        {
+            key,
+            command,
+            noWait,
+            timeout,
+            conflict,
+            shared,
+            exclusive,
+            line,
+            anyKey,
+            close,
+            noQuorum,
+            log,
+        };
         cluster.AddTo(result);
         engine.AddTo(result);
+        conflict.Validators.Add(static given =>
+        {
+            if (given.Tokens is [var code] && !byte.TryParse(code.Value, CultureInfo.InvariantCulture, out _))
+                given.AddError($"{ConflictExitCode} is '{code.Value}'; expected an exit code from 0 to 255.");
+        });
         result.Validators.Add(parsed =>
         {
-            if (parsed.GetValue(noWait) && parsed.GetValue(timeout) is not null)
+            // LockWords has replaced those on the command line.
+            if (parsed.GetResult(line) is not null || parsed.GetResult(anyKey) is not null)
+                parsed.AddError($"{Line} and {Key} cannot be in a response file.");
+            if (parsed.GetValue(noWait) && parsed.GetResult(timeout) is not null)
                 parsed.AddError("--no-wait and --timeout cannot be combined: --no-wait does not wait at all.");
         });
         result.SetAction(
@@ -89,9 +142,16 @@ internal static class LockCommand
                         // The node then frees the lock only after the handle is disposed, when the command is gone.
                         OnLost = OperatingSystem.IsLinux() ? OnLost.FailFast : OnLost.Fence,
                         Block = !parsed.GetValue(noWait),
-                        NoQuorum = parsed.GetValue(noQuorum),
+                        Mode =
+                            parsed.GetValue(shared) && !parsed.GetValue(exclusive)
+                                ? LockMode.Shared
+                                : LockMode.Exclusive,
+                        NoQuorum =
+                            parsed.GetValue(noWait) && parsed.GetResult(noQuorum) is null
+                                ? NoQuorum.Fail
+                                : parsed.GetValue(noQuorum),
                         Timeout = parsed.GetValue(timeout) is { } seconds
-                            ? ClusterOptions.Seconds("--timeout", seconds)
+                            ? ClusterOptions.Seconds(Timeout, seconds)
                             : null,
                     };
                     using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
@@ -102,6 +162,7 @@ internal static class LockCommand
                             parsed.GetRequiredValue(key),
                             parsed.GetRequiredValue(command),
                             options,
+                            parsed.GetValue(conflict) ?? ExitCodes.Busy,
                             logging,
                             cancellationToken
                         )
@@ -111,11 +172,25 @@ internal static class LockCommand
         return result;
     }
 
+    /// <summary>Whether a long option is flock's, and has this name for that reason alone.</summary>
+    public static bool IsOfFlock(string name) =>
+        name
+            is "--nonblock"
+                or "--nonblocking"
+                or "--nb"
+                or "--wait"
+                or "--close"
+                or Line
+                or Shared
+                or Exclusive
+                or ConflictExitCode;
+
     private static async Task<int> RunAsync(
         PaxtorOptions node,
         string key,
         string[] command,
         LockOptions options,
+        int conflictCode,
         ILoggerFactory logging,
         CancellationToken cancellationToken
     )
@@ -143,13 +218,14 @@ internal static class LockCommand
                     );
                 answer = await asked.ConfigureAwait(false);
             }
-            catch (TimeoutException)
+            catch (TimeoutException e)
             {
-                return Output.Fail(
-                    ExitCodes.Busy,
+                string message =
                     $"'{VisibleText.Line(key)}' could not be locked within "
-                        + $"{options.Timeout!.Value.TotalSeconds.ToString(CultureInfo.InvariantCulture)} s"
-                );
+                    + $"{options.Timeout!.Value.TotalSeconds.ToString(CultureInfo.InvariantCulture)} s";
+                return e.InnerException is not QuorumUnavailableException ? Conflict(message)
+                    : options.NoQuorum == NoQuorum.Return ? ExitCodes.NoQuorum
+                    : Output.Fail(ExitCodes.NoQuorum, $"{message}: there is no quorum");
             }
             catch (QuorumUnavailableException e)
             {
@@ -166,7 +242,7 @@ internal static class LockCommand
                 .WaitAsync(MaxWarningDelay, TimeProvider.System, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!answer.IsAcquired)
-                return Output.Fail(ExitCodes.Busy, $"'{VisibleText.Line(key)}' is held by {answer.Holder}");
+                return Conflict($"'{VisibleText.Line(key)}' is held by {answer.Holder}");
             LockHandle held = answer.Handle;
             await using (held.ConfigureAwait(false))
             {
@@ -187,11 +263,14 @@ internal static class LockCommand
                     )
                     : guard.RunAsync(command, environment, (LockHold)held, grace, fatal.Task, cancellationToken);
                 int code = await run.ConfigureAwait(false);
-                if (code == ExitCodes.LockLost)
-                    Output.Fail(code, $"'{VisibleText.Line(key)}' was lost; the command was terminated");
-                return code;
+                return code == GuardedCommand.Lost
+                    ? Output.Fail(ExitCodes.LockLost, $"'{VisibleText.Line(key)}' was lost; the command was terminated")
+                    : code;
             }
         }
+
+        int Conflict(string message) =>
+            conflictCode == ExitCodes.Ok ? conflictCode : Output.Fail(conflictCode, message);
     }
 
     /// <summary>

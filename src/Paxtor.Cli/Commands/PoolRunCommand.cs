@@ -43,10 +43,9 @@ internal static class PoolRunCommand
                         given is [var line] && line.Contains(' ', StringComparison.Ordinal)
                             ? ["sh", "-c", line]
                             : given;
+                    Dictionary<string, string> variables = new(StringComparer.Ordinal);
                     if (!hosts.AreNamed(parsed))
-                        return await new GuardedCommand(program, new Dictionary<string, string>(StringComparer.Ordinal))
-                            .RunAsync(CancellationToken.None, TimeSpan.Zero, TimeProvider.System, cancellationToken)
-                            .ConfigureAwait(false);
+                        return await LocalCommand.RunAsync(program, variables, cancellationToken).ConfigureAwait(false);
                     PoolOptions options = new() { Name = Name };
                     hosts.Apply(parsed, options);
                     byte[]? bytes = null;
@@ -58,7 +57,7 @@ internal static class PoolRunCommand
                     }
 
                     return await RemoteCommand
-                        .RunAsync(options, program, bytes, cancellationToken)
+                        .RunAsync(options, program, variables, bytes, cancellationToken)
                         .ConfigureAwait(false);
                 })
         );

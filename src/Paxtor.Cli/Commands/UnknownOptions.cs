@@ -27,9 +27,6 @@ internal static class UnknownOptions
         [
             .. parsed.Tokens.TakeWhile(static t => t.Type != TokenType.DoubleDash).Where(positional.Contains),
         ];
-        // In `paxtor lock "$key" -- command`, the one word can only be the key, whatever it looks like.
-        if (path is [_, { Command.Name: "lock" }] && words.Length == 1)
-            return null;
         Token? unknown = words.FirstOrDefault(t => LooksLikeOption(t.Value, parsed.CommandResult.Command));
         if (unknown is null)
             return null;
@@ -45,7 +42,7 @@ internal static class UnknownOptions
     /// Matches <c>--name</c>, <c>-x</c>, <c>-x4</c>, and a long option that lacks a dash. Other words are data: a
     /// negative number, or a random key in Base64url.
     /// </summary>
-    private static bool LooksLikeOption(string word, Command command) =>
+    public static bool LooksLikeOption(string word, Command command) =>
         word switch
         {
             ['-', '-', ..] => word.Split('=')[0].Replace("-", "") is { Length: > 0 } name

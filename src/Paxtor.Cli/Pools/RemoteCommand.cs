@@ -1,4 +1,5 @@
-using System.Diagnostics;
+using System.ComponentModel;
+using System.IO.Pipes;
 using System.Text;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
@@ -11,6 +12,7 @@ internal static class RemoteCommand
     /// <summary>Starts a pool, runs the command, and stops the pool.</summary>
     /// <param name="options">The pool.</param>
     /// <param name="program">The program and its arguments.</param>
+    /// <param name="variables">More variables for it.</param>
     /// <param name="input">The standard input of the command. Null for none.</param>
     /// <param name="cancellationToken">Ends the command.</param>
     /// <returns>The exit code of the command.</returns>
@@ -18,6 +20,7 @@ internal static class RemoteCommand
     public static async Task<int> RunAsync(
         PoolOptions options,
         string[] program,
+        IReadOnlyDictionary<string, string> variables,
         byte[]? input,
         CancellationToken cancellationToken
     )
@@ -28,10 +31,13 @@ internal static class RemoteCommand
             using ByteWriter output = new(Console.OpenStandardOutput());
             using ByteWriter errors = new(Console.OpenStandardError());
             string directory = Environment.CurrentDirectory;
+            // As bytes, because a job's strings must be valid Unicode.
+            byte[][] words = [.. program.Select(OsText.Encode)];
+            byte[][] settings = [.. variables.Select(static v => OsText.Encode($"{v.Key}={v.Value}"))];
             try
             {
                 return await pool.RunAsync(
-                        () => RunProgramAsync(program, input, directory, CancellationToken.None),
+                        () => RunProgramAsync(words, settings, input, directory, CancellationToken.None),
                         new JobOptions { Output = output, Error = errors },
                         cancellationToken
                     )
@@ -47,34 +53,60 @@ internal static class RemoteCommand
 
     /// <summary>Runs a program on a worker. This is a job.</summary>
     public static async Task<int> RunProgramAsync(
-        string[] program,
+        byte[][] program,
+        byte[][] variables,
         byte[]? input,
         string directory,
         CancellationToken cancellationToken
     )
     {
-        ProcessStartInfo info = new("setsid", program)
+        string[] words = [.. program.Select(static word => OsText.Decode(word))];
+        using AnonymousPipeServerStream inputPipe = new(PipeDirection.Out);
+        using AnonymousPipeServerStream output = new(PipeDirection.In);
+        using AnonymousPipeServerStream errors = new(PipeDirection.In);
+        AnonymousPipeServerStream[] pipes = [inputPipe, output, errors];
+        int id;
+        try
         {
-            UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = DirectoryHere(directory),
-        };
-        using Process process = Process.Start(info)!;
-        using (cancellationToken.UnsafeRegister(_ => PosixSignals.Send(-process.Id, Libc.SIGTERM), null))
+            id = new UserProgram(words)
+            {
+                Variables = variables
+                    .Select(static variable => OsText.Decode(variable).Split('=', 2))
+                    .ToDictionary(static pair => pair[0], static pair => pair[1], StringComparer.Ordinal),
+                Descriptors =
+                [
+                    .. pipes.Select(static (pipe, i) => ((int)pipe.ClientSafePipeHandle.DangerousGetHandle(), i)),
+                ],
+                Directory = DirectoryHere(directory) is { Length: > 0 } here ? here : null,
+                LeadsSession = true,
+            }.Start();
+        }
+        catch (Win32Exception e)
+        {
+            byte[] message = OsText.Encode(GuardedCommand.CannotRunMessage(words[0], e.Message));
+            await Console.Error.WriteLineAsync(Encoding.Latin1.GetString(message)).ConfigureAwait(false);
+            return GuardedCommand.CannotRunCode(e.NativeErrorCode);
+        }
+        finally
+        {
+            foreach (AnonymousPipeServerStream pipe in pipes)
+                pipe.DisposeLocalCopyOfClientHandle();
+        }
+
+        Task<int> exited = UserProgram.WaitAsync(id);
+        using (cancellationToken.UnsafeRegister(_ => PosixSignals.Send(-id, Libc.SIGTERM), null))
         {
             await Task.WhenAll(
-                    ShowAsync(process.StandardOutput.BaseStream, Console.Out),
-                    ShowAsync(process.StandardError.BaseStream, Console.Error),
-                    WriteAsync(process.StandardInput.BaseStream, input ?? [])
+                    ShowAsync(output, Console.Out),
+                    ShowAsync(errors, Console.Error),
+                    WriteAsync(inputPipe, input ?? []),
+                    exited
                 )
                 .ConfigureAwait(false);
-            await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
         cancellationToken.ThrowIfCancellationRequested();
-        return process.ExitCode;
+        return await exited.ConfigureAwait(false);
     }
 
     /// <summary>

@@ -18,14 +18,7 @@ internal static class FirstProcess
     public static int Run(string[] args)
     {
         TaskCompletionSource<int> child = new();
-        using SignalRelay relay = new(
-            (signal, isFromTerminal) =>
-            {
-                if (!isFromTerminal)
-                    _ = child.Task.ContinueWith(id => PosixSignals.Send(id.Result, signal), TaskScheduler.Default);
-            },
-            CancellationToken.None
-        );
+        using SignalRelay relay = SignalRelay.To(child.Task, CancellationToken.None);
         // The relay has made .NET install its handler, which it does only once.
         PosixSignals.SetDefault(Libc.SIGCHLD);
         string[] words = [.. Self.Words, .. args];

@@ -6,7 +6,7 @@ namespace Paxtor.Cli.Running;
 
 /// <summary>
 /// Runs a command as a child of this process, and relays signals to it. If its lock is lost, the command gets SIGTERM
-/// and then SIGKILL, with its descendants. On Linux, a command under a lock runs with a <see cref="CommandGuard"/>.
+/// and then SIGKILL, with its descendants. Linux has <see cref="CommandGuard"/> and <see cref="LocalCommand"/> instead.
 /// </summary>
 /// <remarks>
 /// Without a guard, the command survives if this process is killed or stopped, and its background processes survive its
@@ -14,12 +14,17 @@ namespace Paxtor.Cli.Running;
 /// </remarks>
 internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> environment)
 {
+    /// <summary>The result if the lock was lost. It is not 79, which a command may also exit with.</summary>
+    public const int Lost = int.MinValue;
+
+    private const int NoSuchFile = 2;
+
     /// <summary>Runs the command to its end.</summary>
     /// <param name="lost">Cancelled when the lock is lost.</param>
     /// <param name="killAfter">The time from the loss to SIGKILL. It must be shorter than the session's margin.</param>
     /// <param name="time">The clock.</param>
     /// <param name="stop">Cancelled when this program must stop, also before the command can get signals.</param>
-    /// <returns>The exit code to end with.</returns>
+    /// <returns>The exit code to end with, or <see cref="Lost"/>.</returns>
     /// <exception cref="OperationCanceledException">
     /// This program had to stop before the command was started.
     /// </exception>
@@ -31,9 +36,10 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
     )
     {
         stop.ThrowIfCancellationRequested();
-        using Process process = new() { StartInfo = StartInfo(command, environment) };
+        using Process process = new();
         try
         {
+            process.StartInfo = StartInfo();
             process.Start();
         }
         catch (Win32Exception e)
@@ -71,27 +77,27 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
         // It may have ended by SIGTERM and left children behind, which would go on without the lock.
         await onLost.DisposeAsync().ConfigureAwait(false);
         KillAll(process);
-        return ExitCodes.LockLost;
+        return Lost;
     }
 
     /// <summary>Says that a command cannot be started, and returns the exit code for that.</summary>
     public static int CannotRun(string program, int error, string reason)
     {
-        Console.Error.WriteLine($"paxtor: cannot run '{program}': {reason}");
-        return error == 2 ? ExitCodes.NotFound : ExitCodes.CannotRun;
+        Console.Error.WriteLine(CannotRunMessage(program, reason));
+        return CannotRunCode(error);
     }
+
+    public static string CannotRunMessage(string program, string reason) => $"paxtor: cannot run '{program}': {reason}";
+
+    public static int CannotRunCode(int error) => error == NoSuchFile ? ExitCodes.NotFound : ExitCodes.CannotRun;
 
     /// <summary>
     /// Describes a command with this program's environment: without credentials, and with more variables.
     /// </summary>
-    public static ProcessStartInfo StartInfo(
-        IReadOnlyList<string> command,
-        IReadOnlyDictionary<string, string> environment
-    )
+    private ProcessStartInfo StartInfo()
     {
-        ProcessStartInfo info = new(command[0]) { UseShellExecute = false };
-        for (int i = 1; i < command.Count; i++)
-            info.ArgumentList.Add(command[i]);
+        string program = ProgramPath.Find(command[0]) ?? throw new Win32Exception(NoSuchFile);
+        ProcessStartInfo info = new(Path.GetFullPath(program), command.Skip(1)) { UseShellExecute = false };
         Credentials.RemoveFrom(info);
         foreach ((string name, string value) in environment)
             info.Environment[name] = value;

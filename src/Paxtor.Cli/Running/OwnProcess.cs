@@ -6,8 +6,8 @@ using Paxtor.Foundation.Unix;
 namespace Paxtor.Cli.Running;
 
 /// <summary>
-/// The arguments and the environment of this process as <see cref="OsText"/>. .NET's own copies have lost the bytes that
-/// are not UTF-8.
+/// The arguments and the environment of this process as <see cref="OsText"/>. .NET's own copies have lost the bytes
+/// that are not UTF-8.
 /// </summary>
 internal static class OwnProcess
 {

@@ -53,6 +53,17 @@ internal sealed partial class SignalRelay : IDisposable
                 }));
     }
 
+    /// <summary>Relays signals to a child in this process group, and holds them back until it has started.</summary>
+    public static SignalRelay To(Task<int> child, CancellationToken stop) =>
+        new(
+            (signal, isFromTerminal) =>
+            {
+                if (!isFromTerminal || !child.IsCompleted)
+                    _ = child.ContinueWith(id => PosixSignals.Send(id.Result, signal), TaskScheduler.Default);
+            },
+            stop
+        );
+
     public void Dispose()
     {
         onStop.Dispose();

@@ -15,12 +15,15 @@ namespace Paxtor.Cli.Running;
 /// <param name="arguments">The program and its arguments.</param>
 internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
 {
+    private const string Shell = "/bin/sh";
     private const int NoSuchFile = 2;
     private const int NotAProgram = 8;
     private const int Denied = 13;
     private const int Exists = 0;
     private const int Executable = 1;
     private const int NoHang = 1;
+
+    private static readonly bool CanChangeDirectory = ProgramStart.CanChangeDirectory;
 
     private static readonly Lazy<string[]> OwnVariables = new(static () =>
         [.. OwnProcess.Variables().Where(static variable => !SecretVariables.Contains(NameOf(variable)))]
@@ -61,6 +64,15 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
         _ = Reap(pid, 0, out int code);
         return code;
     }
+
+    /// <summary>Runs <see cref="Wait"/> on a thread of its own.</summary>
+    public static Task<int> WaitAsync(int pid) =>
+        Task.Factory.StartNew(
+            () => Wait(pid),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
 
     /// <summary>Reaps a program if it has exited. See <see cref="Wait"/>.</summary>
     public static bool TryWait(int pid, out int code) => Reap(pid, NoHang, out code);
@@ -146,18 +158,27 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
         }
         catch (Win32Exception e) when (e.NativeErrorCode == NotAProgram && IsText(file))
         {
-            return Spawn("/bin/sh", ["/bin/sh", "--", file, .. arguments.Skip(1)], environment);
+            return Spawn(Shell, [Shell, "--", file, .. arguments.Skip(1)], environment);
         }
     }
 
-    private int Spawn(string file, IReadOnlyList<string> words, IReadOnlyList<string> environment) =>
-        new ProgramStart(file, words, environment)
+    private int Spawn(string file, IReadOnlyList<string> words, IReadOnlyList<string> environment)
+    {
+        string? directory = Directory;
+        if (directory is not null && !CanChangeDirectory)
+        {
+            words = [Shell, "-c", "cd -- \"$0\" && exec \"$@\"", directory, file, .. words.Skip(1)];
+            (file, directory) = (Shell, null);
+        }
+
+        return new ProgramStart(file, words, environment)
         {
             Descriptors = Descriptors,
-            Directory = Directory,
+            Directory = directory,
             LeadsSession = LeadsSession,
             DefaultSignals = DefaultSignals,
         }.Run();
+    }
 
     /// <summary>A program for another processor must not be run as a script.</summary>
     private bool IsText(string file)

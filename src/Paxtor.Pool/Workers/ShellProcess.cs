@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
+using Paxtor.Foundation.Unix;
 using Paxtor.Pool.Members;
 using Paxtor.Sessions;
 
@@ -95,7 +96,8 @@ internal sealed class ShellProcess : IAsyncDisposable
         bool endsWithMaster = false
     )
     {
-        ProcessStartInfo info = new(program, arguments)
+        string file = ProgramPath.Find(program) ?? Path.Combine(AppContext.BaseDirectory, program);
+        ProcessStartInfo info = new(file, arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -111,6 +113,7 @@ internal sealed class ShellProcess : IAsyncDisposable
                 .ToArray()
         )
             info.Environment.Remove(name);
+        SecretVariables.RemoveFrom(info.Environment);
         if (endsWithMaster)
             info.Environment[WitnessProcess.MarkVariable] = WitnessProcess.Mark;
 

@@ -136,7 +136,7 @@ internal static class ShellScript
         foreach (string argument in options.Arguments)
             script.Append(' ').Append(Quote(argument));
         script
-            .Append(" <&3 2>>\"$o\" 4>&- & p=$!; exec 3<&- </dev/null 2>/dev/null; echo ")
+            .Append(" <&3 3<&- 2>>\"$o\" 4>&- & p=$!; exec 3<&- </dev/null 2>/dev/null; echo ")
             .Append(Mark)
             .Append(' ')
             .Append(Runs)

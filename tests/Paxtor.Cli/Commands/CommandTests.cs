@@ -24,6 +24,21 @@ public sealed class CommandTests
         Assert.Contains("quorum", errors, StringComparison.OrdinalIgnoreCase);
     }
 
+    [Fact]
+    public async Task LockWithoutQuorum_NoWaitAndTimeout_EndWith69_OnBothEngines()
+    {
+        int[] ports = [.. OwnPorts.Take(3)];
+        string voters = $"-q {string.Join(',', ports.Select(static (p, i) => $"n{i + 1}@127.0.0.1:{p}"))}";
+        string etcd = $"--engine etcd --endpoints http://127.0.0.1:{ports[0]}";
+        string[] lines = [$"{voters} -n", $"{voters} -w 0.1", $"{etcd} -n", $"{etcd} -w 0.1"];
+        Assert.All(
+            await Task.WhenAll(
+                lines.Select(static line => ChildProcess.RunAsync("Paxtor.Cli", $"lock {line} -E 0 k true".Split(' ')))
+            ),
+            static result => Assert.Equal(69, result.Code)
+        );
+    }
+
     [Theory]
     [InlineData("", 69, "within 5 s")]
     [InlineData("1", 69, "within 1 s")]

@@ -138,10 +138,7 @@ public sealed class KeySearchTests : IAsyncLifetime
         await cluster.ExpectAsync(66, "paxtor locks release 42", "Use --value '42'");
         using TempFolder folder = new();
         string awaitsWarning = $"until grep -q \"owner of 42\" {folder["errors"]}; do sleep 0.1; done";
-        await cluster.ExpectAsync(
-            0,
-            $"paxtor lock 42 --no-wait -- timeout 60 sh -c '{awaitsWarning}' 2> {folder["errors"]}"
-        );
+        await cluster.ExpectAsync(0, $"paxtor lock 42 -- timeout 60 sh -c '{awaitsWarning}' 2> {folder["errors"]}");
         Assert.False(held.Lost.IsCancellationRequested);
     }
 

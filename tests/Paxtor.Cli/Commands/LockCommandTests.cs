@@ -60,7 +60,7 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
     public async Task NoWait_WhileHeld_EndsWith75_AndNamesTheHolder()
     {
         await using ChildProcess holder = await HoldAsync("held");
-        (int code, _, string errors) = await RunAsync("held", "--no-wait", "--", "true");
+        (int code, _, string errors) = await RunAsync("held", "--no-wait", "--no-quorum", "retry", "--", "true");
         Assert.Equal(75, code);
         Assert.Contains("holder@127.0.0.1", errors, StringComparison.Ordinal);
     }
@@ -72,6 +72,14 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
         (int code, _, string errors) = await RunAsync("slow", "--timeout", "0.3", "--", "true");
         Assert.Equal(75, code);
         Assert.Contains("0.3 s", errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Shared_AdmitsReaders_AndAWriterGetsItsConflictCode()
+    {
+        await using ChildProcess reader = await HoldAsync("read", "-s");
+        Assert.Equal((0, "too\n", ""), await RunAsync("read", "-s", "-c", "echo too"));
+        Assert.Equal(9, (await RunAsync("read", "-xnE9", "--no-quorum", "retry", "true")).Code);
     }
 
     [Fact]
@@ -114,7 +122,7 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
         Assert.Equal("ready", await run.LineAsync());
         run.Signal(Signals.SIGTERM);
         Assert.Equal("told", await run.LineAsync());
-        Assert.Equal(75, (await RunAsync("slow-to-end", "--no-wait", "--", "true")).Code);
+        Assert.Equal(75, (await RunAsync("slow-to-end", "--no-wait", "--no-quorum", "retry", "--", "true")).Code);
         (int code, string output, _) = await run.EndAsync();
         Assert.Equal((7, ""), (code, output));
     }
@@ -236,7 +244,7 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
         (int code, _, string errors) = await RunAsync("nothing", "--", "/no/such/program");
         Assert.Equal(127, code);
         Assert.Contains("/no/such/program", errors, StringComparison.Ordinal);
-        Assert.Equal(0, (await RunAsync("nothing", "--no-wait", "--", "true")).Code);
+        Assert.Equal(0, (await RunAsync("nothing", "--no-wait", "--no-quorum", "retry", "--", "true")).Code);
     }
 
     [Theory]

@@ -59,7 +59,7 @@ public sealed class LockGuardTests(LocalQuorum quorum) : IClassFixture<LocalQuor
             Assert.NotSame(exited, await Task.WhenAny(exited, job.PrintsAsync($"got {signal}")));
         }
 
-        Assert.Equal(75, (await RunAsync("lock", job.Key, "--no-wait", "--", "true")).Code);
+        Assert.Equal(75, (await RunAsync("lock", job.Key, "--no-wait", "--no-quorum", "retry", "--", "true")).Code);
     }
 
     [Theory]

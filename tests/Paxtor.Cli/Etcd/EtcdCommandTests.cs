@@ -35,7 +35,16 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         )
         {
             first = Token(await holder.LineAsync());
-            (int code, _, string errors) = await RunAsync(["lock", "report", .. Engine, "--no-wait", "--", "true"]);
+            (int code, _, string errors) = await RunAsync([
+                "lock",
+                "report",
+                .. Engine,
+                "--no-wait",
+                "--no-quorum",
+                "retry",
+                "--",
+                "true",
+            ]);
             Assert.Equal(75, code);
             Assert.Contains("holder@127.0.0.1", errors, StringComparison.Ordinal);
             JsonElement listed = JsonDocument.Parse(await OutputAsync(["locks", .. Engine, "--json"])).RootElement[0];
@@ -51,8 +60,19 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
 
         // Free at once, and with a greater token.
         Assert.True(
-            Token(await OutputAsync(["lock", "report", .. Engine, "--no-wait", "--", "printenv", "PAXTOR_TOKEN"]))
-                > first
+            Token(
+                await OutputAsync([
+                    "lock",
+                    "report",
+                    .. Engine,
+                    "--no-wait",
+                    "--no-quorum",
+                    "retry",
+                    "--",
+                    "printenv",
+                    "PAXTOR_TOKEN",
+                ])
+            ) > first
         );
     }
 

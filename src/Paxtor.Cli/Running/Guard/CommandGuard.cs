@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Time;
@@ -65,7 +64,7 @@ internal sealed class CommandGuard : IDisposable
     /// Completes when the node has ended and frees nothing any more. Only then may a process outlast this call.
     /// </param>
     /// <param name="stop">Cancelled when this program must stop, also before the command can get signals.</param>
-    /// <returns>The exit code to end with.</returns>
+    /// <returns>The exit code to end with, or <see cref="GuardedCommand.Lost"/>.</returns>
     /// <exception cref="OperationCanceledException">
     /// This program had to stop before the command was started.
     /// </exception>
@@ -93,7 +92,7 @@ internal sealed class CommandGuard : IDisposable
         lock (gate)
         {
             Update(held, grace);
-            channel!.SendCommand(command, Variables(GuardedCommand.StartInfo(command, environment)));
+            channel!.SendCommand(command, new UserProgram(command) { Variables = environment }.AllVariables());
             isSupervising = true;
         }
 
@@ -108,7 +107,7 @@ internal sealed class CommandGuard : IDisposable
         if (gone.IsCompleted)
             return await gone.ConfigureAwait(false);
         Say("the lock was lost, but a process that the command started is still running and cannot be killed");
-        return ExitCodes.LockLost;
+        return GuardedCommand.Lost;
     }
 
     /// <summary>Ends the guard, unless it still has a process to kill.</summary>
@@ -125,16 +124,16 @@ internal sealed class CommandGuard : IDisposable
 
     private static ProgramStart GuardStart(int socket)
     {
-        string program = Environment.ProcessPath!;
-        string[] assembly = Path.GetFileName(program) == "dotnet" ? [typeof(CommandGuard).Assembly.Location] : [];
-        ProcessStartInfo own = new();
-        Credentials.RemoveFrom(own);
         // Otherwise a guard that is killed leaves files in the temporary folder.
-        own.Environment["DOTNET_EnableDiagnostics"] = "0";
+        const string Diagnostics = "DOTNET_EnableDiagnostics=";
+        string[] words = Self.Words;
         return new ProgramStart(
-            program,
-            [GuardProcess.Name, .. assembly, GuardProcess.Name, socket.ToString(CultureInfo.InvariantCulture)],
-            [.. Variables(own)]
+            words[0],
+            [GuardProcess.Name, .. words[1..], GuardProcess.Name, socket.ToString(CultureInfo.InvariantCulture)],
+            [
+                .. UserProgram.Inherited.Where(static v => !v.StartsWith(Diagnostics, StringComparison.Ordinal)),
+                Diagnostics + "0",
+            ]
         )
         {
             // The socket keeps its number, since any other may be a descriptor that the command must inherit.
@@ -145,9 +144,6 @@ internal sealed class CommandGuard : IDisposable
             DefaultSignals = ProgramStart.SetOf(Libc.SIGCHLD),
         };
     }
-
-    private static IEnumerable<string> Variables(ProcessStartInfo start) =>
-        start.Environment.Select(static variable => $"{variable.Key}={variable.Value}");
 
     private static int NoGuard(string program, string reason) =>
         GuardedCommand.CannotRun(

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
@@ -18,7 +17,7 @@ internal sealed class GuardChannel(int descriptor) : IDisposable
     /// <summary>Sends <see cref="GuardMessageKind.Start"/> and the command.</summary>
     public void SendCommand(IReadOnlyList<string> arguments, IEnumerable<string> environment)
     {
-        byte[] texts = Encoding.UTF8.GetBytes(string.Join('\0', arguments.Concat(environment)));
+        byte[] texts = OsText.Encode(string.Join('\0', arguments.Concat(environment)));
         Send(GuardMessageKind.Start, arguments.Count, texts.Length);
         Write(texts);
     }
@@ -40,7 +39,7 @@ internal sealed class GuardChannel(int descriptor) : IDisposable
         byte[] bytes = new byte[start.Second];
         if (!Read(bytes))
             return false;
-        string[] texts = Encoding.UTF8.GetString(bytes).Split('\0');
+        string[] texts = OsText.Decode(bytes).Split('\0');
         (arguments, environment) = (texts[..(int)start.First], texts[(int)start.First..]);
         return true;
     }

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Globalization;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 
@@ -86,7 +85,7 @@ internal sealed class GuardProcess(GuardChannel channel)
         alarm.Set(lostAt);
         if (Now >= lostAt || isWrapperGone)
         {
-            channel.Send(GuardMessageKind.Gone, ExitCodes.LockLost);
+            channel.Send(GuardMessageKind.Gone, GuardedCommand.Lost);
             return false;
         }
 
@@ -117,18 +116,9 @@ internal sealed class GuardProcess(GuardChannel channel)
     /// </remarks>
     private int StartInWrappersGroup()
     {
-        int id = new ProgramStart(Find(arguments[0]), arguments, environment).Run();
+        int id = new UserProgram(arguments).Start(environment);
         _ = Libc.NewSession();
         return id;
-    }
-
-    /// <summary>Looks for a program where .NET does on other systems, before the path is searched.</summary>
-    private static string Find(string program)
-    {
-        string beside = Path.Combine(Path.GetDirectoryName(Environment.ProcessPath)!, program);
-        return File.Exists(beside) ? beside
-            : File.Exists(program) ? Path.Combine(Environment.CurrentDirectory, program)
-            : program;
     }
 
     private void Supervise()
@@ -194,7 +184,7 @@ internal sealed class GuardProcess(GuardChannel channel)
         while ((id = PosixSignals.Reap(-1, waits: false, out int code)) > 0)
         {
             if (id == command && exitCode is null)
-                (exitCode, exitedAt) = (isLost ? ExitCodes.LockLost : code, Now);
+                (exitCode, exitedAt) = (isLost ? GuardedCommand.Lost : code, Now);
         }
 
         return id == 0;

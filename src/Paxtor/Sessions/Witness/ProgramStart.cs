@@ -20,6 +20,7 @@ internal sealed partial class ProgramStart(
     /// <summary>Stands for <c>/dev/null</c> in <see cref="Descriptors"/>.</summary>
     public const int Null = -1;
 
+    private const string ChangeDirectoryFunction = "posix_spawn_file_actions_addchdir_np";
     private const int UnixFamily = 1;
     private const int StreamType = 1;
     private const int DuplicateAbove = 1030;
@@ -45,6 +46,10 @@ internal sealed partial class ProgramStart(
 
     /// <summary>The signals that get their default action even if this process ignores them.</summary>
     public ulong DefaultSignals { get; init; }
+
+    /// <summary>Whether <see cref="Directory"/> may be set. It needs glibc 2.29.</summary>
+    public static bool CanChangeDirectory =>
+        NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), ChangeDirectoryFunction, out _);
 
     /// <summary>The program's working directory. Null for that of this process.</summary>
     public string? Directory { get; init; }
@@ -188,7 +193,7 @@ internal sealed partial class ProgramStart(
     [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_addopen", StringMarshalling = StringMarshalling.Utf8)]
     private static unsafe partial int AddOpen(byte* actions, int descriptor, string path, int flags, uint mode);
 
-    [LibraryImport("libc", EntryPoint = "posix_spawn_file_actions_addchdir_np")]
+    [LibraryImport("libc", EntryPoint = ChangeDirectoryFunction)]
     private static unsafe partial int AddChangeDirectory(byte* actions, ReadOnlySpan<byte> path);
 
     [LibraryImport("libc", EntryPoint = "posix_spawnattr_init")]

@@ -1,0 +1,38 @@
+using System.ComponentModel;
+
+namespace Paxtor.Cli.Running;
+
+/// <summary>Runs a command in this program's place: with its input, output and signals.</summary>
+internal static class LocalCommand
+{
+    /// <summary>Runs the command to its end, and returns the exit code to end with.</summary>
+    /// <param name="command">The program and its arguments.</param>
+    /// <param name="variables">More variables for it.</param>
+    /// <param name="stop">Cancelled when this program must stop, also before the command can get signals.</param>
+    public static async Task<int> RunAsync(
+        string[] command,
+        IReadOnlyDictionary<string, string> variables,
+        CancellationToken stop
+    )
+    {
+        if (!OperatingSystem.IsLinux())
+            return await new GuardedCommand(command, variables)
+                .RunAsync(CancellationToken.None, TimeSpan.Zero, TimeProvider.System, stop)
+                .ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+        TaskCompletionSource<int> started = new();
+        using SignalRelay relay = SignalRelay.To(started.Task, stop);
+        int id;
+        try
+        {
+            id = new UserProgram(command) { Variables = variables }.Start();
+        }
+        catch (Win32Exception e)
+        {
+            return GuardedCommand.CannotRun(command[0], e.NativeErrorCode, e.Message);
+        }
+
+        started.SetResult(id);
+        return await UserProgram.WaitAsync(id).ConfigureAwait(false);
+    }
+}
