@@ -208,7 +208,7 @@ internal static class LockCommand
             Task warned;
             try
             {
-                Task<LockResult> asked = started.Locks.LockAsync(key, options, cancellationToken);
+                Task<LockResult> asked = AskAsync(started, key, options, cancellationToken);
                 warned = WarnOfTwinAsync(started, key);
                 // A node that cannot go on may never reply.
                 if (await Task.WhenAny(asked, fatal.Task).ConfigureAwait(false) == fatal.Task)
@@ -271,6 +271,33 @@ internal static class LockCommand
 
         int Conflict(string message) =>
             conflictCode == ExitCodes.Ok ? conflictCode : Output.Fail(conflictCode, message);
+    }
+
+    /// <summary>
+    /// Requests the lock. A short timeout can pass before the new node has connected, which would look like a missing
+    /// quorum. So one more try follows, which waits for a quorum's answer but not for other owners.
+    /// </summary>
+    private static async Task<LockResult> AskAsync(
+        PaxtorNode node,
+        string key,
+        LockOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await node.Locks.LockAsync(key, options, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeoutException e)
+            when (e.InnerException is QuorumUnavailableException
+                && options.Timeout > TimeSpan.Zero
+                && options.Timeout < LockService.QuorumTimeout
+            )
+        {
+            return await node
+                .Locks.LockAsync(key, options with { Timeout = TimeSpan.Zero }, cancellationToken)
+                .ConfigureAwait(false);
+        }
     }
 
     /// <summary>

@@ -66,12 +66,12 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
     }
 
     [Fact]
-    public async Task Timeout_WhileHeld_EndsWith75()
+    public async Task Timeout_WhileHeld_EndsWith75_EvenIfItPassesWhileConnecting()
     {
         await using ChildProcess holder = await HoldAsync("slow");
-        (int code, _, string errors) = await RunAsync("slow", "--timeout", "0.3", "--", "true");
+        (int code, _, string errors) = await RunAsync("slow", "--timeout", "0.001", "--", "true");
         Assert.Equal(75, code);
-        Assert.Contains("0.3 s", errors, StringComparison.Ordinal);
+        Assert.Contains("0.001 s", errors, StringComparison.Ordinal);
     }
 
     [Fact]
