@@ -55,6 +55,11 @@ internal static class PoolParsers
             "% hosts\n'a'. b. \"c\"\n.\n['d',\n e].\nf\n.\n"u8.ToArray(),
             [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("a\u00a04\r\n")]
         ),
+        new(
+            "logins",
+            static input => Parser.Unless<PoolException>(() => Logins(input)),
+            "a,4/me@b:22\n2/:\n@x+y/6//bin/rsh -J c,,d e # f\n@x\n[::2]:1,::3p2\nssh -i 'a key' g\n-\n"u8.ToArray()
+        ),
         new("names", Names, "a@host.example"u8.ToArray(), "[::1]:80"u8.ToArray(), "<a@h#5.9>"u8.ToArray()),
         new("secrets", Secrets, Encoding.UTF8.GetBytes(ClusterSecret.New().Reveal())),
     ];
@@ -202,6 +207,14 @@ internal static class PoolParsers
         );
         if (hosts.Select(HostList.Problem).FirstOrDefault(static p => p is not null) is { } problem)
             throw new InvalidOperationException($"A host was accepted that cannot be used: {problem}");
+    }
+
+    private static void Logins(byte[] input)
+    {
+        string text = Encoding.UTF8.GetString(input);
+        SshLogins logins = new(null, new RemoteShell("ssh", []), _ => text);
+        logins.AddFile("-");
+        HostList.Check(logins.Hosts);
     }
 
     private static void Names(byte[] input)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Paxtor.Cli.Pools;
 using Paxtor.Node;
 using Paxtor.Pool.Workers;
 using Paxtor.Transport;

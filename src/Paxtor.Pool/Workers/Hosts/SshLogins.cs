@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Paxtor.Node;
-using Paxtor.Pool.Workers;
 
-namespace Paxtor.Cli.Pools;
+namespace Paxtor.Pool.Workers;
 
 /// <summary>
 /// Reads hosts as GNU parallel names them: <c>[@group+group/][slots/][command ][user@]host[:port]</c>. <c>:</c> is this

@@ -1,7 +1,6 @@
 using System.Buffers;
-using Paxtor.Pool.Workers;
 
-namespace Paxtor.Cli.Pools;
+namespace Paxtor.Pool.Workers;
 
 /// <summary>Reads a remote shell that is written as a command line, such as <c>ssh -p 2222</c>.</summary>
 internal static class SshCommand

@@ -54,12 +54,13 @@ internal static class HostsFile
     /// <exception cref="PoolException">It cannot be read, is too large, or is no text.</exception>
     public static string ReadText(string path, Func<Stream> open)
     {
-        byte[] bytes = GC.AllocateUninitializedArray<byte>(MaxBytes + 1);
-        int count;
+        using MemoryStream bytes = new();
         try
         {
             using Stream stream = open();
-            count = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            Span<byte> piece = stackalloc byte[4096];
+            while (bytes.Length <= MaxBytes && stream.Read(piece) is > 0 and var count)
+                bytes.Write(piece[..count]);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -67,9 +68,10 @@ internal static class HostsFile
             throw new PoolException($"The hosts file {path} cannot be read: {reason}", e);
         }
 
-        if (count > MaxBytes)
+        if (bytes.Length > MaxBytes)
             throw new PoolException($"{path} is larger than {MaxBytes} bytes, so it is not a hosts file.");
-        using StreamReader reader = new(new MemoryStream(bytes, 0, count), Encoding.UTF8);
+        bytes.Position = 0;
+        using StreamReader reader = new(bytes, Encoding.UTF8);
         string text = reader.ReadToEnd();
         return text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and var at
             ? throw new PoolException(
