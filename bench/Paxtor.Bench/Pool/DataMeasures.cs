@@ -11,6 +11,7 @@ namespace Paxtor.Bench.Pool;
 internal sealed class DataMeasures(WorkerPool pool)
 {
     private const int Jobs = 400;
+    private const int ShortJobs = 200_000;
     private const int TableEntries = 250_000;
     private const int TableBytes = 5_000_000;
     private const int LargeBytes = 200_000_000;
@@ -31,6 +32,22 @@ internal sealed class DataMeasures(WorkerPool pool)
         byte[] large = new byte[LargeBytes];
         if (isChosen("data-none"))
             yield return await measures.MapAsync("without a table", pool.MapAsync(inputs, x => PoolJobs.Echo(x)));
+        for (int i = 0; i < 4 && isChosen("data-short"); i++)
+        {
+            // A collection and a lazy sequence are read in different ways.
+            IEnumerable<int> range = Enumerable.Range(0, ShortJobs);
+            yield return await measures.MapAsync(
+                "of a collection",
+                pool.MapAsync(range, x => PoolJobs.Echo(x)),
+                ShortJobs
+            );
+            yield return await measures.MapAsync(
+                "of a lazy sequence",
+                pool.MapAsync(range.Where(static x => x >= 0), x => PoolJobs.Echo(x)),
+                ShortJobs
+            );
+        }
+
         if (isChosen("data-bytes"))
             yield return await measures.MapAsync(
                 "with 5 MB of bytes",
@@ -59,8 +76,8 @@ internal sealed class DataMeasures(WorkerPool pool)
             yield return await measures.SlowReaderAsync();
     }
 
-    private Task<ProcessRow> MapAsync<T>(string what, IAsyncEnumerable<JobResult<int, T>> results) =>
-        TimeAsync($"{Jobs} jobs {what}", Jobs, async () =>
+    private Task<ProcessRow> MapAsync<T>(string what, IAsyncEnumerable<JobResult<int, T>> results, int jobs = Jobs) =>
+        TimeAsync($"{jobs} jobs {what}", jobs, async () =>
         {
             await foreach (JobResult<int, T> result in results)
                 _ = result.Result;
