@@ -21,6 +21,11 @@ public static class PoolCalls
             caller.Call("IPool.RunAsync", () => pool.RunAsync(() => Twice(1)));
             caller.Read("IPool.MapAsync", () => pool.MapAsync(Enumerable.Range(0, 3), i => Twice(i)));
             caller.Read("IPool.MapAsync", () => pool.MapAsync(Enumerable.Range(0, 30), i => Twice(i)), items: 1);
+            caller.Read(
+                "PoolMapExtensions.MapAsync",
+                () => pool.MapAsync(AsyncEnumerable.Range(0, 30), i => Twice(i)),
+                items: 1
+            );
             caller.Call("IPool.SpawnAsync", () => pool.SpawnAsync(() => Twice(1)));
             SpawnLinked(caller, pool);
             inJob = caller;

@@ -488,7 +488,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors);
             foreach (string node in Placer.RefusingMembers(template.Method) ?? [])
                 slots.Refuse(node);
-            MapRun<TIn, TOut> run = new(this, template, inputs, asked, slots, output);
+            MapRun<TIn, TOut> run = new(this, template, inputs, asked, slots, output, log);
             await using (run.ConfigureAwait(false))
             {
                 while (await run.NextAsync(cancellationToken).ConfigureAwait(false) is { } result)

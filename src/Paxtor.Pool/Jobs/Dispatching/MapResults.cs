@@ -13,6 +13,9 @@ internal sealed class MapResults<TIn, TOut>
     /// <summary>The memory above which no more jobs begin.</summary>
     public const long BytesMax = 128 << 20;
 
+    /// <summary>The memory of running jobs above which none is sent ahead of a free slot.</summary>
+    public const long AheadBytesMax = 32 << 20;
+
     /// <summary>The memory of a result without input and value.</summary>
     private const int ResultBytes = 256;
     private readonly Queue<(JobResult<TIn, TOut> Result, long Bytes)> waiting = new();
@@ -25,6 +28,11 @@ internal sealed class MapResults<TIn, TOut>
     /// </summary>
     /// <param name="running">The number of jobs that run. Their results are expected to be of the usual size.</param>
     public bool HasRoom(int running) => waiting.Count == 0 || waitingBytes + (running * meanBytes) < BytesMax;
+
+    /// <summary>Whether a job may be sent ahead of a free slot.</summary>
+    /// <param name="running">The number of jobs that run. Their results are expected to be of the usual size.</param>
+    /// <param name="inputBytes">The memory of their inputs.</param>
+    public bool HasRoomAhead(int running, long inputBytes) => Math.Max(inputBytes, running * meanBytes) < AheadBytesMax;
 
     /// <param name="result">The result.</param>
     /// <param name="bytes">The memory of its input and its value.</param>

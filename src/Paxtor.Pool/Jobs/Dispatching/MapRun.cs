@@ -1,12 +1,19 @@
+using System.Runtime.ExceptionServices;
+using Microsoft.Extensions.Logging;
+
 namespace Paxtor.Pool.Jobs;
 
 /// <summary>
 /// Runs one map. Starts a job for an input whenever a slot is free, and keeps the results until the caller reads them.
+/// An input is read only when a slot is free, but does not hold that slot while the source waits.
 /// </summary>
 /// <typeparam name="TIn">The type of the inputs.</typeparam>
 /// <typeparam name="TOut">The type of the results.</typeparam>
 internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
 {
+    /// <summary>The memory of a job that waits to run again, without its input and its error.</summary>
+    private const int RepeatBytes = 1024;
+
     // How often the map looks whether a lost worker is still expected to come back.
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
     private readonly Lock gate = new();
@@ -18,13 +25,15 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     private readonly CancellationTokenSource ending = new();
     private readonly JobDispatcher jobs;
     private readonly JobTemplate<TIn> template;
-    private readonly IEnumerator<TIn> inputs;
+    private readonly MapInputs<TIn> inputs;
     private readonly MapOptions options;
     private readonly MapSlots slots;
     private readonly (string Node, long Number, bool IsOwn) output;
     private readonly int? total;
     private TaskCompletionSource wake = New();
-    private TaskCompletionSource? idle;
+
+    /// <summary>The input that was read and has no slot yet.</summary>
+    private Item? unplaced;
     private Exception? failure;
 
     /// <summary>The last reason why a member does not run these jobs.</summary>
@@ -33,9 +42,16 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     private int ended;
     private int failed;
     private int waitingToRepeat;
+    private long repeatBytes;
+
+    /// <summary>The memory of the inputs of running jobs. Changed outside of the lock.</summary>
+    private long runningBytes;
     private bool pumping;
-    private bool asked;
+    private bool reading;
     private bool exhausted;
+
+    /// <summary>Whether no job begins until the reader asks for a result.</summary>
+    private bool waitsForReader = true;
 
     public MapRun(
         JobDispatcher jobs,
@@ -43,7 +59,8 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         IEnumerable<TIn> inputs,
         MapOptions options,
         MapSlots slots,
-        (string Node, long Number, bool IsOwn) output
+        (string Node, long Number, bool IsOwn) output,
+        ILogger log
     )
     {
         this.jobs = jobs;
@@ -52,12 +69,15 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         this.slots = slots;
         this.output = output;
         total = inputs.TryGetNonEnumeratedCount(out int count) ? count : null;
-        this.inputs = inputs.GetEnumerator();
+        this.inputs = new MapInputs<TIn>(inputs, Accept, EndInputs, Pump, log);
         _ = FollowMembersAsync();
     }
 
-    private sealed record Item(int Index, TIn Input, CapturedJob Job, JobTries Tries)
+    private sealed record Item(int Index, TIn Input, CapturedJob Job, JobTries Tries, long ReadBytes)
     {
+        /// <summary>The memory of the input. The job may get only a part of it.</summary>
+        public long InputBytes => Math.Max(ReadBytes, Job.SentBytes);
+
         /// <summary>The error of the last start.</summary>
         public Exception? Error { get; set; }
 
@@ -67,7 +87,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         /// <summary>How long the job ran then. Null if that is unknown.</summary>
         public TimeSpan? Ran { get; set; }
 
-        /// <summary>The memory of the result.</summary>
+        /// <summary>The memory of the result or the error.</summary>
         public long ResultBytes { get; set; }
     }
 
@@ -77,14 +97,21 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Pump();
             Task woken;
             lock (gate)
             {
-                if (results.TryTake(out JobResult<TIn, TOut>? result))
+                results.TryTake(out JobResult<TIn, TOut>? result);
+                if (waitsForReader && results.HasRoom(slots.Running))
+                {
+                    // Not on the reader's thread, which would get no results while inputs keep coming.
+                    waitsForReader = false;
+                    ThreadPool.QueueUserWorkItem(static run => run.Pump(), this, preferLocal: false);
+                }
+
+                if (result is not null)
                     return result;
                 if (failure is not null)
-                    throw failure;
+                    ExceptionDispatchInfo.Throw(failure);
                 if (exhausted && again.Count == 0 && slots.Running == 0 && waitingToRepeat == 0)
                     return null;
                 woken = wake.Task;
@@ -100,73 +127,77 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Ends the map. Waits until the current input is read, because an enumerator is not thread-safe.
-    /// </summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Ends the map.</summary>
+    public ValueTask DisposeAsync()
     {
         // The exit of running jobs is requested, and not awaited.
 #pragma warning disable VSTHRD103, CA1849, MA0042 // The asynchronous one is banned here.
         ending.Cancel();
 #pragma warning restore VSTHRD103, CA1849, MA0042
-        Task pumped;
-        lock (gate)
-        {
-            // A thread that pumps from now on sees that the map is ending, and reads no input.
-            idle ??= New();
-            if (!pumping)
-                idle.TrySetResult();
-            pumped = idle.Task;
-        }
-
-        await pumped.ConfigureAwait(false);
-        inputs.Dispose();
+        return inputs.DisposeAsync();
     }
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>
-    /// Begins jobs while there are free slots and inputs. Only one thread at a time, because the inputs are the
-    /// application's code.
+    /// Begins jobs and requests inputs while there are free slots. Only one thread at a time. So an input is serialized
+    /// before the next one is read, and a source may reuse its buffer.
     /// </summary>
     private void Pump()
     {
         lock (gate)
         {
-            asked = true;
             if (pumping)
                 return;
             pumping = true;
         }
 
-        while (true)
+        try
         {
-            JobPlacement? placement = null;
-            Item? item = null;
-            lock (gate)
+            while (Step())
             {
-                if (!ending.IsCancellationRequested && failure is null && results.HasRoom(slots.Running))
-                    placement = Take(out item);
-                if (placement is null)
-                {
-                    if (!asked)
-                    {
-                        pumping = false;
-                        idle?.TrySetResult();
-                        return;
-                    }
-
-                    asked = false;
-                    continue;
-                }
+                // Until nothing can begin.
             }
-
-            Begin(item, placement);
+        }
+#pragma warning disable CA1031 // It is thrown to the reader of the results.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            lock (gate)
+                Fail(e);
         }
     }
 
-    /// <summary>Takes a free slot. Null if no job can begin now.</summary>
-    /// <param name="item">The job that runs again. Null for the next input.</param>
+    /// <summary>Begins a job, or requests an input.</summary>
+    /// <returns>False if neither is possible now. Then this thread no longer pumps.</returns>
+    private bool Step()
+    {
+        JobPlacement? placement;
+        Item? item;
+        lock (gate)
+        {
+            waitsForReader = !results.HasRoom(slots.Running);
+            if (waitsForReader || ending.IsCancellationRequested || failure is not null)
+                return pumping = false;
+            slots.SendsAhead = results.HasRoomAhead(slots.Running, Volatile.Read(ref runningBytes));
+            placement = Take(out item);
+            if (placement is null && !BeginReading())
+                return pumping = false;
+        }
+
+        if (placement is null)
+        {
+            inputs.Request();
+            return true;
+        }
+
+        item!.Tries.Begin();
+        (item.Last, item.Ran) = (placement, null);
+        _ = RunAsync(item, placement);
+        return true;
+    }
+
+    /// <summary>Takes a free slot for a job that waits for one. Null if no job can begin now.</summary>
     private JobPlacement? Take(out Item? item)
     {
         // Another job does not wait for the worker that this one needs.
@@ -176,13 +207,23 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             return placement;
         }
 
-        item = null;
-        if (exhausted && again.Count == 0)
-            return null;
-        placement = exhausted ? null : slots.Take();
-        if (placement is null && slots.Running == 0 && !jobs.Placer.ExpectsWorkers)
-            GiveUp();
+        item = unplaced;
+        placement = item is null ? null : slots.Take();
+        if (placement is not null)
+            unplaced = null;
         return placement;
+    }
+
+    /// <summary>Decides whether to read the next input, when no job can begin.</summary>
+    private bool BeginReading()
+    {
+        bool isDue = unplaced is null && !reading && !exhausted;
+        // Jobs that wait to run again have no slots, so the slots alone would not limit them.
+        if (isDue && repeatBytes < MapResults<TIn, TOut>.BytesMax && slots.HasFree())
+            return reading = true;
+        if ((isDue || unplaced is not null || again.Count > 0) && slots.Running == 0 && !jobs.Placer.ExpectsWorkers)
+            GiveUp();
+        return false;
     }
 
     /// <summary>Ends what no member will run.</summary>
@@ -220,60 +261,45 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         }
     }
 
-    private void Begin(Item? item, JobPlacement placement)
+    private void Accept(TIn input, long bytes)
     {
-        try
-        {
-            item ??= Read();
-        }
-#pragma warning disable CA1031 // It is thrown to the reader of the results.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            lock (gate)
-                Fail(e);
-        }
-
-        if (item is null)
-        {
-            placement.Failed();
-            lock (gate)
-            {
-                exhausted = true;
-                slots.Return(placement.Node, null);
-                wake.TrySetResult();
-            }
-
-            return;
-        }
-
-        item.Tries.Begin();
-        (item.Last, item.Ran) = (placement, null);
-        _ = RunAsync(item, placement);
+        Item item = new(next++, input, template.With(input), new JobTries(jobs, options), bytes);
+        lock (gate)
+            (unplaced, reading) = (item, false);
     }
 
-    private Item? Read()
+    private void EndInputs(Exception? error)
     {
-        if (exhausted || !inputs.MoveNext())
-            return null;
-        TIn input = inputs.Current;
-        return new Item(next++, input, template.With(input), new JobTries(jobs, options));
+        lock (gate)
+        {
+            (exhausted, reading) = (true, false);
+            failure ??= error;
+            wake.TrySetResult();
+        }
     }
 
     private async Task RunAsync(Item item, JobPlacement placement)
     {
         Exception? error = null;
         TOut result = default!;
+        long bytes = 0;
         try
         {
-            // The input may have been read while the map was ending.
             ending.Token.ThrowIfCancellationRequested();
-            JobOutcome outcome = await jobs.RunOnAsync(placement, item.Job, item.Tries, output, ending.Token)
-                .ConfigureAwait(false);
+            ValueTask<JobOutcome> running = jobs.RunOnAsync(placement, item.Job, item.Tries, output, ending.Token);
+            // The input is serialized by now, so its size is known.
+            Interlocked.Add(ref runningBytes, bytes = item.InputBytes);
+            JobOutcome outcome = await running.ConfigureAwait(false);
             item.Ran = outcome.Ran;
             long before = GC.GetAllocatedBytesForCurrentThread();
-            result = (TOut)jobs.ResultOf(item.Job, outcome)!;
-            item.ResultBytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            try
+            {
+                result = (TOut)jobs.ResultOf(item.Job, outcome)!;
+            }
+            finally
+            {
+                item.ResultBytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            }
         }
 #pragma warning disable CA1031 // It is the job's result.
         catch (Exception e)
@@ -282,6 +308,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             error = e;
         }
 
+        Interlocked.Add(ref runningBytes, -bytes);
         placement.Failed();
         End(item, placement.Node, result, error);
         Pump();
@@ -323,6 +350,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             if (error is not null && item.Tries.ShallRepeat(node, error))
             {
                 waitingToRepeat++;
+                repeatBytes += item.InputBytes + item.ResultBytes + RepeatBytes;
                 _ = RepeatAsync(item, node, error);
                 return;
             }
@@ -347,7 +375,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
 
         results.Add(
             new JobResult<TIn, TOut>(item.Index, item.Input, item.Last?.Node, item.Tries.Count, result, error),
-            item.Job.SentBytes + item.ResultBytes
+            item.InputBytes + item.ResultBytes
         );
         wake.TrySetResult();
         if (options.Progress is not null)
@@ -406,6 +434,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         lock (gate)
         {
             waitingToRepeat--;
+            repeatBytes -= item.InputBytes + item.ResultBytes + RepeatBytes;
             item.Error = error;
             if (last is null)
                 again.Enqueue(item);

@@ -49,6 +49,12 @@ internal sealed class MapSlots(
     private bool read;
     private double meanMs = double.MaxValue;
 
+    /// <summary>The number of jobs whose times are in the mean, as far as it limits those that are sent ahead.</summary>
+    private int measured;
+
+    /// <summary>Whether short jobs may be sent ahead.</summary>
+    public bool SendsAhead { get; set; } = true;
+
     /// <summary>The number of jobs that members have.</summary>
     public int Running { get; private set; }
 
@@ -69,6 +75,15 @@ internal sealed class MapSlots(
         read = false;
         refused.Clear();
         unreachable.Clear();
+    }
+
+    /// <summary>Whether <see cref="Take"/> would find a slot now.</summary>
+    public bool HasFree()
+    {
+        if (Running >= max)
+            return false;
+        Read();
+        return Best(null) is not null;
     }
 
     /// <summary>Takes a free slot of a member. Null if there is none.</summary>
@@ -141,6 +156,7 @@ internal sealed class MapSlots(
         if (ran is not { } span)
             return;
         unreachable.Remove(node);
+        measured = Math.Min(measured + 1, AheadMax + 2);
         meanMs = meanMs == double.MaxValue ? span.TotalMilliseconds : (meanMs * 0.9) + (span.TotalMilliseconds * 0.1);
     }
 
@@ -173,10 +189,11 @@ internal sealed class MapSlots(
 
     private int Ahead(int cores)
     {
-        if (meanMs == double.MaxValue)
+        if (measured == 0 || !SendsAhead)
             return 0;
         double aMs = cores / Math.Max(meanMs, 0.001);
-        return (int)Math.Min(AheadMax, AheadMs * aMs) + (OneAheadMs * aMs >= 1 ? 1 : 0);
+        // The shortest jobs end first, such as one that fails at once. So a few of them say little about the others.
+        return Math.Min(measured - 1, (int)Math.Min(AheadMax, AheadMs * aMs) + (OneAheadMs * aMs >= 1 ? 1 : 0));
     }
 
     private void Read()
