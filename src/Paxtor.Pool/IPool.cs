@@ -8,9 +8,11 @@ namespace Paxtor;
 /// <para>A job's method can be static or an instance method. The instance is sent with the job, unless it is
 /// <c>JobContext.Service&lt;T&gt;()</c> or a variable of an interface type: both stand for a service of the worker.
 /// Static fields are not sent, and each worker has its own.</para>
+/// <para>A job runs in a read-only copy of the culture, and in the UI culture, of the code that starts it. A member
+/// that does not have them refuses the job, with a <see cref="JobCodeException"/>.</para>
 /// <para>Output of a job's child processes and of native code is forwarded like its console output, unless jobs with
-/// different outputs are running on that worker. Then it stays in <c>~/.paxtor.worker.out.HOST</c> there. Further
-/// workers on a host add <c>.2</c> and so on to that name.</para>
+/// different outputs are running on that worker. Then it goes to <c>~/.paxtor.worker.out.HOST</c> there, like all
+/// that is printed outside jobs. Further workers on a host add <c>.2</c> and so on to that name.</para>
 /// </remarks>
 public partial interface IPool
 {
@@ -224,7 +226,11 @@ public partial interface IPool
     /// </remarks>
     /// <typeparam name="TIn">The type of the inputs.</typeparam>
     /// <typeparam name="TOut">The type of the results.</typeparam>
-    /// <param name="inputs">The inputs. They are read one at a time, when jobs begin, on any thread.</param>
+    /// <param name="inputs">
+    /// The inputs. They are read one at a time, when a slot is free, on any thread. They may block: results arrive
+    /// meanwhile. If the map ends while they block, it waits at most 200 ms; the input that comes then is dropped, and
+    /// the enumerator is disposed of.
+    /// </param>
     /// <param name="job">The method call.</param>
     /// <param name="options">The options. Null for the defaults.</param>
     /// <param name="cancellationToken">Ends the enumeration and the running jobs.</param>

@@ -46,6 +46,7 @@ internal static class PoolParsers
             static input => Parser.Unless<PoolException>(() => WorkerSettings.Read(Encoding.UTF8.GetString(input))),
             Encoding.UTF8.GetBytes(Settings.Write())
         ),
+        new("cultures", Cultures, CultureFormat.Write(new("") { NumberFormat = { NumberGroupSizes = [3, 2] } }, "")),
         new(
             "hosts",
             static input =>
@@ -136,6 +137,9 @@ internal static class PoolParsers
             // As in JobRunner.
         }
     }
+
+    private static void Cultures(byte[] input) =>
+        Guard(() => Parser.Unless<JobCodeException>(() => CultureFormat.Read(input, "a@h")));
 
     private static byte[] Call(MethodInfo method) =>
         Parser.Written(w => w.Bytes(1, JobMethod.Of(method, null, ReceiverKind.None).Descriptor));

@@ -177,6 +177,9 @@ internal sealed record CapturedJob(
     /// <summary>Stands for an argument that another part of the call contains.</summary>
     public static readonly object Elsewhere = new();
 
+    /// <summary>The cultures of the code that starts the job.</summary>
+    public JobCulture Culture { get; init; } = JobCulture.Current;
+
     /// <summary>The part of the call that it has in common with other jobs. Null for none.</summary>
     public EncodedCall? Shared { get; init; }
 

@@ -45,6 +45,9 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
     /// <summary>See <see cref="JobOptions.Timeout"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 
+    /// <summary>The cultures of the code that started it. Null from a member that does not send them.</summary>
+    public JobCulture? Culture { get; init; }
+
     /// <summary>
     /// Whether this program started the job itself. Never read from a message: a job from the network belongs to
     /// another member, whatever the message says.
@@ -84,6 +87,8 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
             writer.Write(11, MayBeGivenBack);
         if (Timeout is { } timeout)
             writer.Write(20, timeout);
+        if (Culture is not null)
+            writer.Write(21, Culture.Bytes);
     }
 
     static JobRequest IBuiltInPayload<JobRequest>.Read(PayloadReader reader)
@@ -100,6 +105,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
         bool isAlone = false;
         bool mayBeGivenBack = false;
         TimeSpan? timeout = null;
+        byte[]? culture = null;
         while (reader.Next(out int field))
         {
             switch (field)
@@ -140,6 +146,9 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
                 case 20:
                     timeout = reader.Read<TimeSpan>();
                     break;
+                case 21:
+                    culture = reader.Read<byte[]?>();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -164,6 +173,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
             IsAlone = isAlone,
             MayBeGivenBack = mayBeGivenBack,
             Timeout = timeout,
+            Culture = culture is null ? null : JobCulture.Of(culture),
         };
     }
 }

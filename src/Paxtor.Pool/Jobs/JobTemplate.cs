@@ -10,6 +10,7 @@ namespace Paxtor.Pool.Jobs;
 internal sealed class JobTemplate<TIn>
 {
     private readonly IPayloadSerializer serializer;
+    private readonly JobCulture culture = JobCulture.Current;
     private readonly MethodCallExpression call;
     private readonly CapturedJob? fixedPart;
     private readonly Func<TIn, object?>? receiver;
@@ -58,6 +59,7 @@ internal sealed class JobTemplate<TIn>
         return job with
         {
             Arguments = arguments,
+            Culture = culture,
         };
     }
 

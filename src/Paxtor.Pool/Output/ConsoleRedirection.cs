@@ -5,8 +5,8 @@ namespace Paxtor.Pool.Output;
 
 /// <summary>
 /// Replaces <see cref="Console.Out"/> and <see cref="Console.Error"/>. What a job prints there is sent to the member
-/// where the job was started. All other output goes to the writers that were there before. Installed once in a process,
-/// when it runs its first job.
+/// where the job was started. All other output goes to a worker's output file, and on other nodes to the writers that
+/// were there before. Installed once in a process, when it runs its first job.
 /// </summary>
 internal static class ConsoleRedirection
 {
@@ -36,11 +36,14 @@ internal static class ConsoleRedirection
     }
 }
 
-/// <summary>Sends what a job prints to the output of the job. Writes all other text to the original writer.</summary>
+/// <summary>Sends what a job prints to the output of the job. Other text is the node's own output.</summary>
 /// <param name="isError">Whether it replaces <see cref="Console.Error"/>.</param>
 /// <param name="real">The original writer.</param>
 internal sealed class JobWriter(bool isError, TextWriter real) : TextWriter(real.FormatProvider)
 {
+    /// <summary>Whether the last text of a job did not end its line. The console's lock guards it.</summary>
+    private bool isInLine;
+
     public override Encoding Encoding => real.Encoding;
 
     [AllowNull]
@@ -60,15 +63,29 @@ internal sealed class JobWriter(bool isError, TextWriter real) : TextWriter(real
     {
         if (buffer.IsEmpty)
             return;
-        if (JobContext.Current is { } job)
+        if (OutputOfJob() is not { } output)
         {
-            // What a program has printed before comes first.
-            ProgramOutput.OfThisProcess?.Send();
-            job.Output.Write(isError, buffer);
+            if (ProgramOutput.OfThisProcess is null)
+                real.Write(buffer);
+            else
+                ProgramOutput.WriteToNode(new string(buffer));
+        }
+        else if (output.HasEnded && ProgramOutput.OfThisProcess is not null)
+        {
+            // A thread that a job has left behind. It may print for later jobs, as that of a console logger does, so
+            // the caller gets a copy.
+            ProgramOutput.WriteToNode(new string(buffer));
+            if (!output.IsNearlyFull)
+                output.Write(isError, buffer);
         }
         else
         {
-            real.Write(buffer);
+            if (!isInLine && output.IsNearlyFull)
+                WaitForRoom(output);
+            // What a program has printed before comes first.
+            ProgramOutput.OfThisProcess?.Send();
+            output.Write(isError, buffer);
+            isInLine = buffer[^1] != '\n';
         }
     }
 
@@ -78,19 +95,52 @@ internal sealed class JobWriter(bool isError, TextWriter real) : TextWriter(real
 
     public override void WriteLine(ReadOnlySpan<char> buffer)
     {
-        if (JobContext.Current is null)
+        JobOutput? output = OutputOfJob();
+        if (output is null && ProgramOutput.OfThisProcess is null)
         {
             real.WriteLine(buffer);
-            return;
         }
-
-        Write(buffer);
-        WriteLine();
+        else if (output is null or { HasEnded: true })
+        {
+            // In one piece, because programs append to the output file as well.
+            Write(string.Concat(buffer, real.NewLine));
+        }
+        else
+        {
+            Write(buffer);
+            WriteLine();
+        }
     }
 
     public override void Flush()
     {
-        if (JobContext.Current is null)
+        if (OutputOfJob() is null)
             real.Flush();
+    }
+
+    private static JobOutput? OutputOfJob() => JobContext.Current is { IsStartup: false } job ? job.Output : null;
+
+    /// <summary>
+    /// Waits without the lock that the console puts around this writer. Otherwise a job whose output is read slowly
+    /// would block all other code that prints.
+    /// </summary>
+    private void WaitForRoom(JobOutput output)
+    {
+        TextWriter console = isError ? Console.Error : Console.Out;
+        if (!Monitor.IsEntered(console))
+            return;
+        // Another job may take the room before this one has the lock again.
+        while (output.IsNearlyFull)
+        {
+            Monitor.Exit(console);
+            try
+            {
+                output.WaitForRoom();
+            }
+            finally
+            {
+                Monitor.Enter(console);
+            }
+        }
     }
 }

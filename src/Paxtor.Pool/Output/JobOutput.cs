@@ -13,6 +13,15 @@ internal abstract class JobOutput(string node, long number)
 
     public long Number { get; } = number;
 
+    /// <summary>Whether the job has ended. Threads and timers that it has started may still print.</summary>
+    public bool HasEnded { get; set; }
+
+    /// <summary>Whether so much text waits to be shown that a long line would block.</summary>
+    public virtual bool IsNearlyFull => false;
+
+    /// <summary>Blocks while <see cref="IsNearlyFull"/>.</summary>
+    public virtual void WaitForRoom() { }
+
     /// <summary>
     /// Takes text. Blocks while too much text waits to be shown. If a job prints char by char, the first half of a
     /// surrogate pair waits for its other half.

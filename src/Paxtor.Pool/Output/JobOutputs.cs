@@ -126,6 +126,10 @@ internal sealed class RemoteOutput(OutputPipe pipe, string node, long number) : 
 {
     private long end;
 
+    public override bool IsNearlyFull => pipe.IsNearlyFull;
+
+    public override void WaitForRoom() => pipe.WaitForRoom();
+
     protected override void Take(bool isError, ReadOnlySpan<char> text)
     {
         long position = pipe.Append(Number, isError, text);

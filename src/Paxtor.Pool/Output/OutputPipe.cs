@@ -49,6 +49,19 @@ internal sealed partial class OutputPipe
         this.log = log;
     }
 
+    /// <summary>Whether there is no room for another piece.</summary>
+    public bool IsNearlyFull => Volatile.Read(ref appended) - Volatile.Read(ref shown) > WaitingMax - PieceMax;
+
+    /// <summary>Blocks while <see cref="IsNearlyFull"/>.</summary>
+    public void WaitForRoom()
+    {
+        lock (gate)
+        {
+            while (IsNearlyFull)
+                Monitor.Wait(gate);
+        }
+    }
+
     /// <summary>Takes text. Blocks while too much waits.</summary>
     /// <returns>The position after it, for <see cref="FlushAsync"/>.</returns>
     public long Append(long toNumber, bool error, ReadOnlySpan<char> value)

@@ -6,12 +6,18 @@ namespace Paxtor.Pool.Output;
 
 /// <summary>
 /// Shows what the programs of a worker's jobs print, and what native code prints. They write to the standard output and
-/// error of the worker's process, which are files. New text there is sent to the output of the jobs that run. If these
-/// have several outputs, it is not known to which one the text belongs, and it stays in the worker's output file.
+/// error of the worker's process, which are files. New text there is sent to the output of the jobs that run. If no job
+/// runs, or the jobs have several outputs, it goes to the worker's output file.
 /// </summary>
 internal sealed class ProgramOutput
 {
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>
+    /// After so long without a job, the next one first looks for text that is not its own. Doing that between all short
+    /// jobs would double their system calls.
+    /// </summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock gate = new();
 
@@ -23,7 +29,9 @@ internal sealed class ProgramOutput
 
     private readonly PrintedText[] texts;
     private readonly ITimer timer;
-    private bool isWatching;
+
+    /// <summary>The time stamp at which the last job ended.</summary>
+    private long endedAt;
 
     /// <summary>Whether a thread may have read text that it has not sent yet.</summary>
     private volatile bool isSending;
@@ -32,6 +40,9 @@ internal sealed class ProgramOutput
     {
         this.texts = texts;
         timer = TimeProvider.System.CreateTimer(_ => Watch(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        timer.Change(Every, Timeout.InfiniteTimeSpan);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => Save();
+        AppDomain.CurrentDomain.UnhandledException += (_, _) => Save();
     }
 
     /// <summary>Null on nodes that are not workers. What programs print there goes to the output of the node.</summary>
@@ -78,15 +89,16 @@ internal sealed class ProgramOutput
     /// <summary>Records that a job begins.</summary>
     public void Begin(JobOutput output)
     {
+        bool wasIdle;
+        lock (gate)
+            wasIdle = running.Count == 0 && TimeProvider.System.GetElapsedTime(endedAt) > Pause;
+        if (wasIdle)
+            Send();
         lock (gate)
         {
             // It stays the same while jobs have it, so that each of them awaits the text of all.
             (JobOutput? first, int jobs) = running.GetValueOrDefault((output.Node, output.Number));
             running[(output.Node, output.Number)] = (first ?? output, jobs + 1);
-            if (isWatching)
-                return;
-            isWatching = true;
-            timer.Change(Every, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -102,6 +114,8 @@ internal sealed class ProgramOutput
                 running.Remove((output.Node, output.Number));
             else
                 running[(output.Node, output.Number)] = (shown, jobs - 1);
+            if (running.Count == 0)
+                endedAt = TimeProvider.System.GetTimestamp();
         }
 
         // Another job with this output may have been the one that sent the text.
@@ -109,15 +123,28 @@ internal sealed class ProgramOutput
             await shown.FlushAsync().ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Writes what was not sent yet to the output file, because the process exits. Gives up if another thread waits
+    /// for the reader of a job's output.
+    /// </summary>
+    public void Save()
+    {
+        if (!reading.TryEnter(Every))
+            return;
+        try
+        {
+            MoveTo(null);
+        }
+        finally
+        {
+            reading.Exit();
+        }
+    }
+
     private void Watch()
     {
         Send();
-        lock (gate)
-        {
-            isWatching = running.Count > 0;
-            if (isWatching)
-                timer.Change(Every, Timeout.InfiniteTimeSpan);
-        }
+        timer.Change(Every, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Sends what was printed since the last call.</summary>
@@ -132,18 +159,23 @@ internal sealed class ProgramOutput
             JobOutput? output;
             lock (gate)
                 output = running.Count == 1 ? running.Values.First().Output : null;
-            foreach (PrintedText text in texts)
-            {
-                while (text.Read() is { Length: > 0 } more)
-                {
-                    if (output is not null)
-                        output.Write(text.IsError, more);
-                    else if (!text.IsError)
-                        WriteToNode(new string(more));
-                }
-            }
-
+            MoveTo(output);
             isSending = false;
+        }
+    }
+
+    /// <param name="output">The output of jobs. Null for the output file, where standard error is already.</param>
+    private void MoveTo(JobOutput? output)
+    {
+        foreach (PrintedText text in texts)
+        {
+            while (text.Read() is { Length: > 0 } more)
+            {
+                if (output is not null)
+                    output.Write(text.IsError, more);
+                else if (!text.IsError)
+                    WriteToNode(new string(more));
+            }
         }
     }
 }
@@ -175,7 +207,7 @@ internal sealed class PrintedText
 
     public bool IsError { get; }
 
-    public bool HasMore => RandomAccess.GetLength(file) > Volatile.Read(ref position);
+    public bool HasMore => RandomAccess.GetLength(file) != Volatile.Read(ref position);
 
     /// <summary>Writes text that <see cref="Read"/> leaves out.</summary>
     public void Append(string text)
@@ -215,6 +247,14 @@ internal sealed class PrintedText
         lock (own)
         {
             long end = RandomAccess.GetLength(file);
+            // A program that writes to /dev/stdout opens the file again, and truncates it.
+            if (end < position)
+            {
+                Volatile.Write(ref position, freedTo = 0);
+                while (own.TryPeek(out (long Start, long End) lost) && lost.End > end)
+                    own.Dequeue();
+            }
+
             while (own.TryPeek(out (long Start, long End) text))
             {
                 if (text.Start > position)
@@ -227,7 +267,7 @@ internal sealed class PrintedText
                 own.Dequeue();
             }
 
-            return (int)Math.Min(bytes.Length, end - position);
+            return (int)Math.Clamp(end - position, 0, bytes.Length);
         }
     }
 }

@@ -15,6 +15,7 @@ internal static partial class Posix
     private const int ReadPersonality = -1;
     private const int ReadOnly = 0;
     private const int SetFlags = 4;
+    private const int DuplicateUntilExec = 1030;
     private const int Append = 0x400;
     private const int FromCurrent = 1;
     private const int KeepSize = 1;
@@ -53,20 +54,21 @@ internal static partial class Posix
     public static bool Exists(int process) => Libc.Kill(process, 0) == 0;
 
     /// <summary>Redirects standard output to standard error.</summary>
-    /// <returns>A descriptor of the former standard output.</returns>
+    /// <returns>A descriptor of the former standard output, which programs do not inherit.</returns>
     /// <exception cref="IOException">Standard output or standard error is closed.</exception>
     public static int OutputToError()
     {
-        int old = Duplicate(1);
+        int old = Libc.ControlFile(1, DuplicateUntilExec, 3);
         if (old < 0 || DuplicateTo(2, 1) < 0)
             throw new IOException("Standard output cannot be redirected.");
         return old;
     }
 
-    /// <summary>Redirects standard output to a file.</summary>
+    /// <summary>Redirects standard output to the end of a file.</summary>
     /// <exception cref="IOException">Standard output is closed.</exception>
     public static void OutputTo(SafeFileHandle file)
     {
+        _ = Libc.ControlFile(file, SetFlags, Append);
         if (DuplicateTo((int)file.DangerousGetHandle(), 1) < 0)
             throw new IOException("Standard output cannot be redirected.");
     }
@@ -138,9 +140,6 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "fallocate")]
     private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);
-
-    [LibraryImport("libc", EntryPoint = "dup")]
-    private static partial int Duplicate(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "dup2")]
     private static partial int DuplicateTo(int from, int to);

@@ -202,7 +202,7 @@ internal sealed class ShellProcess : IAsyncDisposable
     {
         while (await NextAsync(reader).ConfigureAwait(false) is { } line)
         {
-            if (!line.StartsWith(ShellScript.Mark + " ", StringComparison.Ordinal))
+            if (WorkerEnd is not null || !line.StartsWith(ShellScript.Mark + " ", StringComparison.Ordinal))
                 Keep(line);
             else if (
                 line.AsSpan(ShellScript.Mark.Length + 1) is var said

@@ -27,7 +27,7 @@ internal sealed class WorkerFiles
     /// <summary>The name of the assembly to start.</summary>
     public static string Program => Launcher + ".dll";
 
-    /// <summary>The name of the file that says which runtime the program needs.</summary>
+    /// <summary>The name of the file that says which runtime the program needs, and has its switches.</summary>
     public static string RuntimeConfigName => Launcher + ".runtimeconfig.json";
 
     /// <summary>The assemblies: the name of each file on the worker, and its path here.</summary>
@@ -86,43 +86,10 @@ internal sealed class WorkerFiles
                 open.Enqueue(reference);
         }
 
-        byte[] config = Encoding.UTF8.GetBytes(RuntimeConfigText());
+        byte[] config = WorkerRuntimeConfig.OfThisProcess();
         (string, string)[] files = [.. found.Select(static f => (f.Key, f.Value))];
         return new WorkerFiles(files, config, HashOf(files, config));
     }
-
-    /// <summary>
-    /// Requires the runtime version of this process, or a later patch of it. The compiler takes no measurements,
-    /// because most jobs are loops, which it sees running anyway.
-    /// </summary>
-    private static string RuntimeConfigText()
-    {
-        Version version = Environment.Version;
-        bool invariant = Switch(
-            "System.Globalization.Invariant",
-            Environment.GetEnvironmentVariable("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT") is "1" or "true"
-        );
-        return $$"""
-            {
-              "runtimeOptions": {
-                "tfm": "net{{version.Major}}.{{version.Minor}}",
-                "framework": { "name": "Microsoft.NETCore.App", "version": "{{version.Major}}.{{version.Minor}}.0" },
-                "configProperties": { "System.Runtime.TieredPGO": false, "System.Globalization.Invariant": {{Text(
-                invariant
-            )}}, "System.Globalization.PredefinedCulturesOnly": {{Text(
-                Switch("System.Globalization.PredefinedCulturesOnly", invariant)
-            )}} }
-              }
-            }
-
-            """;
-    }
-
-    /// <summary>Jobs must handle cultures as the master would.</summary>
-    private static bool Switch(string name, bool otherwise) =>
-        AppContext.TryGetSwitch(name, out bool value) ? value : otherwise;
-
-    private static string Text(bool value) => value ? "true" : "false";
 
     private static string[] References(string path)
     {

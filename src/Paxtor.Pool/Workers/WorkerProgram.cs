@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
@@ -30,6 +31,8 @@ internal static class WorkerProgram
             WorkerSettings settings = WorkerSettings.Read(SettingsInput.ReadLine());
             if (!settings.Credentials.IsLoopbackOnly)
                 TlsWarmUp.Begin();
+            settings.Culture?.Check(settings.Name);
+            settings.Culture?.MakeDefault();
             if (settings.IsStandby)
                 end = MasterWatchdog.EndThisProcess;
             if (!Posix.BecomeLeader())
@@ -103,6 +106,7 @@ internal static class WorkerProgram
             }
         }
 
+        ProgramOutput.OfThisProcess?.Save();
         watchdog.End(end);
         return 0;
     }
@@ -165,7 +169,9 @@ internal sealed class WorkerLoggerFactory(string node) : ILoggerFactory
         {
             if (!IsEnabled(logLevel))
                 return;
-            string at = TimeProvider.System.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'");
+            string at = TimeProvider
+                .System.GetUtcNow()
+                .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
             ProgramOutput.WriteToNode(
                 $"{at} {node} {logLevel} {category}: {formatter(state, exception)}{(exception is null ? "" : Environment.NewLine + exception)}{Environment.NewLine}"
             );

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using Paxtor.Foundation.Wire;
+using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Members;
 
 namespace Paxtor.Pool.Workers;
@@ -20,6 +22,9 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
     /// The process id of the master, if its end ends the worker and both are on one machine. Otherwise 0.
     /// </summary>
     public int MasterProcess { get; init; }
+
+    /// <summary>The default cultures of its process. Null for a node that is attached.</summary>
+    public JobCulture? Culture { get; init; }
 
     public string Write()
     {
@@ -44,6 +49,8 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
             json.WriteBoolean("masterFailover", Credentials.Limits.MasterFailover);
             json.WriteBoolean("standby", IsStandby);
             json.WriteNumber("masterProcess", MasterProcess);
+            if (Culture is not null)
+                json.WriteBase64String("culture", Culture.Bytes);
             if (Host is not null)
                 WriteHost(json, Host);
             json.WriteEndObject();
@@ -86,12 +93,21 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
                 json.TryGetProperty("host", out JsonElement host) ? ReadHost(host) : null
             )
             {
+                Culture = json.TryGetProperty("culture", out JsonElement culture)
+                    ? JobCulture.Of(culture.GetBytesFromBase64())
+                    : null,
                 IsStandby = json.GetProperty("standby").GetBoolean(),
                 MasterProcess = json.GetProperty("masterProcess").GetInt32(),
             };
         }
         catch (Exception e)
-            when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+            when (e
+                    is JsonException
+                        or KeyNotFoundException
+                        or InvalidOperationException
+                        or FormatException
+                        or WireFormatException
+            )
         {
             throw new PoolException("Standard input does not contain worker settings.");
         }

@@ -11,6 +11,7 @@ namespace Paxtor.Pool.Workers;
 internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocation> early) : IAsyncDisposable
 {
     private readonly Lock gate = new();
+    private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
     private readonly Dictionary<string, Task> sending = new(StringComparer.Ordinal);
     private readonly PrestartedShells shells = new(early, location => RunHere(options, location));
 
@@ -33,6 +34,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         ShellProcess? shell = null;
         WorkerSettings settings = new(location.Node, credentials, location.Settings)
         {
+            Culture = culture,
             IsStandby = location.IsStandby,
             MasterProcess = location.IsHere && !options.MasterFailover ? Environment.ProcessId : 0,
         };

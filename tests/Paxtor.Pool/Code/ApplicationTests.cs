@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
 using Paxtor.Pool.Tests.Kit;
 
 namespace Paxtor.Pool.Tests.Code;
@@ -16,10 +17,7 @@ public sealed class ApplicationTests(ITestOutputHelper output)
     {
         using TempFolder folder = new();
         string directory = folder["my app"];
-        Copy(Built("PoolApp"), directory);
-        // Precompiled, as they are in the packages.
-        foreach (string assembly in Directory.GetFiles(directory, "Paxtor*.dll"))
-            File.Copy(Path.Combine(AppContext.BaseDirectory, Path.GetFileName(assembly)), assembly, overwrite: true);
+        CopyApplication(directory);
         // A native library that no worker finds by itself: one of the runtime's, under another name.
         File.Copy(
             Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "libSystem.IO.Compression.Native.so"),
@@ -62,6 +60,57 @@ public sealed class ApplicationTests(ITestOutputHelper output)
         );
         Assert.Equal(["beside: 64", "spin begun", "spin: True", "stopped"], lines[19..].Order(StringComparer.Ordinal));
         Assert.Equal("through", await File.ReadAllTextAsync(Path.Combine(directory, "from-job.txt")));
+    }
+
+    [Fact]
+    public async Task Jobs_HaveTheCultureAndTheSwitchesOfTheProgram()
+    {
+        using TempFolder folder = new();
+        string directory = folder["app"];
+        CopyApplication(directory);
+        string path = Path.Combine(directory, "PoolApp.runtimeconfig.json");
+        JsonNode config = JsonNode.Parse(await File.ReadAllTextAsync(path))!;
+        config["runtimeOptions"]!["configProperties"] = new JsonObject
+        {
+            ["App.Switch"] = true,
+            ["App.Text"] = "a\"b",
+            ["App.Number"] = 42,
+            ["System.Text.Json.JsonSerializer.IsReflectionEnabledByDefault"] = false,
+            ["System.GC.Concurrent"] = false,
+            ["System.GC.HeapHardLimit"] = 1 << 30,
+            ["APP_PATHS"] = directory,
+        };
+        await File.WriteAllTextAsync(path, config.ToJsonString());
+        await using ChildProcess process = ChildProcess.Start(
+            "dotnet",
+            [Path.Combine(directory, "PoolApp.dll"), "surroundings"],
+            start =>
+            {
+                start.Environment["LC_ALL"] = "de_DE.UTF-8";
+                start.Environment["HOME"] = folder.Path;
+                start.Environment.Remove("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT");
+            }
+        );
+        (int code, string text, string errors) = await process.EndAsync();
+        Assert.Equal((0, ""), (code, errors));
+        Assert.Equal(
+            [
+                "parsed: True",
+                "switches: True a\"b 42 False Batch unlimited none",
+                "resource: bonjour",
+                "outside jobs: de-DE de-DE",
+            ],
+            text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        );
+        Assert.Contains("start-up code", await File.ReadAllLinesAsync(folder[".paxtor.worker.out.localhost"]));
+    }
+
+    private static void CopyApplication(string directory)
+    {
+        Copy(Built("PoolApp"), directory);
+        // Precompiled, as they are in the packages.
+        foreach (string assembly in Directory.GetFiles(directory, "Paxtor*.dll"))
+            File.Copy(Path.Combine(AppContext.BaseDirectory, Path.GetFileName(assembly)), assembly, overwrite: true);
     }
 
     private static string Built(string program)

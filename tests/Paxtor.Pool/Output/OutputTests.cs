@@ -81,6 +81,19 @@ public sealed class OutputTests
     }
 
     [Fact]
+    public async Task JobWhoseOutputIsNotRead_DoesNotHoldTheConsole()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync();
+        using StalledWriter output = new();
+        Task job = network.Pool.RunAsync(() => Printing.Lines("stalled", 50_000), new JobOptions { Output = output });
+        JobOutput sent = network.Dispatchers[1].Outputs.To(network.Pool.Node, 0);
+        await Wait.UntilAsync(() => sent.IsNearlyFull);
+        await Task.Run(static () => Console.Write("")).WaitAsync(Wait.Limit);
+        output.Go.Set();
+        await job;
+    }
+
+    [Fact]
     public async Task SurrogatePairs_AreNotCut_NeitherBetweenPiecesNorBetweenChars()
     {
         await using JobNetwork network = await JobNetwork.StartAsync(workers: 1, masterTakesJobs: true);
@@ -189,4 +202,12 @@ internal sealed class CountingWriter : TextWriter
         AheadMax = Math.Max(AheadMax, Printing.Printed - Count);
         Count += buffer.Length;
     }
+}
+
+/// <summary>Takes no text until it is told to.</summary>
+internal sealed class StalledWriter : StringWriter
+{
+    public ManualResetEventSlim Go { get; } = new();
+
+    public override void Write(ReadOnlySpan<char> buffer) => Go.Wait(Wait.Limit * 2);
 }

@@ -30,10 +30,15 @@ public sealed class ProgramOutputTests
         text.Append("own 4\n");
         Assert.True(text.Read().IsEmpty);
         Assert.False(text.HasMore);
+
+        // As after "echo x >/dev/stderr".
+        File.WriteAllText(path, "anew\n");
+        Assert.True(text.HasMore);
+        Assert.Equal("anew\n", text.Read().ToString());
     }
 
     [Fact]
-    public async Task Programs_PrintWhereTheirJobDoes()
+    public async Task Programs_PrintWhereTheirJobDoes_AndOtherTextIsInTheOutputFile()
     {
         WorkerProcesses workers = new();
         PoolOptions options = new()
@@ -62,6 +67,25 @@ public sealed class ProgramOutputTests
             )
                 Assert.Equal(50, result.Result);
             Assert.Equal(20 * 52, all.ToString().Count(static c => c == '\n'));
+
+            using TempFolder folder = new();
+            string pipe = folder["pipe"];
+            await using (ChildProcess made = ChildProcess.Start("mkfifo", [pipe]))
+                await made.EndAsync();
+            StringWriter none = new();
+            await pool.RunAsync(() => Chores.PrintLater(pipe), new JobOptions { Output = none });
+            await File.WriteAllTextAsync(pipe, "\n");
+            string[] outside =
+            [
+                "other thread",
+                "error of another thread",
+                "late program",
+                "late thread of a job",
+                "late native code",
+            ];
+            await Wait.UntilAsync(() => !outside.Except(Home.OutputOf("localhost").Split('\n')).Any());
+            await pool.RunAsync(() => Chores.Sum(1), new JobOptions { Output = none });
+            Assert.Equal("", none.ToString());
         }
 
         await workers.GoneAsync();

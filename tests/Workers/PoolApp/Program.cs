@@ -1,6 +1,12 @@
 using Paxtor;
 using PoolApp;
 
+if (args is ["surroundings"])
+{
+    await Surroundings.ShowAsync();
+    return;
+}
+
 // A program with a pool of its own; what it prints is what the test looks at.
 PoolOptions options = new()
 {

@@ -11,7 +11,11 @@ namespace PoolApp;
 /// <summary>What runs on the workers, which have nothing of this program.</summary>
 public static partial class Work
 {
-    public static void ConfigureWorker(IServiceCollection services) => services.AddSingleton<Greeter>();
+    public static void ConfigureWorker(IServiceCollection services)
+    {
+        services.AddSingleton<Greeter>();
+        Surroundings.Start();
+    }
 
     public static string Where() =>
         $"{AssemblyLoadContext.GetLoadContext(typeof(Work).Assembly)!.Name} {AssemblyLoadContext.GetLoadContext(typeof(Pid).Assembly)!.Name}";

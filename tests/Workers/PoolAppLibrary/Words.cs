@@ -8,5 +8,7 @@ public static class Words
 {
     private static readonly ResourceManager Texts = new("PoolAppLibrary.Texts", typeof(Words).Assembly);
 
+    public static string Hello() => Texts.GetString("hello", CultureInfo.CurrentUICulture)!;
+
     public static string Hello(string culture) => Texts.GetString("hello", new CultureInfo(culture))!;
 }

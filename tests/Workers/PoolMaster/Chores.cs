@@ -96,6 +96,26 @@ public static class Chores
         return lines;
     }
 
+    /// <summary>Leaves threads and a program behind, which print when a named pipe is written to.</summary>
+    public static void PrintLater(string pipe)
+    {
+        Thread left = new(() =>
+        {
+            using Process program = Process.Start("sh", ["-c", "read x <\"$0\"; echo late program", pipe]);
+            program.WaitForExit();
+            Console.WriteLine("late thread of a job");
+            Console.OpenStandardOutput().Write("late native code\n"u8);
+        });
+        left.Start();
+        Thread other = new(() =>
+        {
+            Console.WriteLine("other thread");
+            Console.Error.WriteLine("error of another thread");
+        });
+        other.UnsafeStart();
+        other.Join();
+    }
+
     /// <summary>Computes for some milliseconds.</summary>
     public static long Sum(int seed)
     {

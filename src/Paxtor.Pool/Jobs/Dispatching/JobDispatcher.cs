@@ -595,6 +595,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             IsAlone = tries is { IsAlone: true },
             MayBeGivenBack = tries is { MayBeGivenBack: true, IsAlone: false },
             Timeout = options.Timeout,
+            Culture = job.Culture,
         };
     }
 }

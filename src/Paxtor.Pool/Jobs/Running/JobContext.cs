@@ -86,6 +86,12 @@ public sealed class JobContext
     /// <summary>Receives what the job prints.</summary>
     internal JobOutput Output { get; }
 
+    /// <summary>Whether the code is the member's start-up code, whose console output is not the job's.</summary>
+    internal bool IsStartup { get; private init; }
+
+    /// <summary>Returns the context for the member's start-up code, which this job runs.</summary>
+    internal JobContext ForStartup() => new(Process, Output, Files, pool, services, slots, ticket) { IsStartup = true };
+
     /// <summary>
     /// Returns a service of the running job. In the lambda of a job it stands for the worker's service: <c>() =>
     /// JobContext.Service&lt;IRenderer&gt;().Render(42)</c>. It can also be an argument.

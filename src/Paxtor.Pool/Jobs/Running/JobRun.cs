@@ -81,6 +81,7 @@ internal sealed class JobRun(
             throw new OperationCanceledException(process.Stopping);
         begun = process.Time.GetTimestamp();
         request.Ending!.Begin(process, method.Name);
+        request.Culture?.Enter();
         JobContext.Current = runner.ContextOf(request, process, output, ServicesOfJob);
         try
         {

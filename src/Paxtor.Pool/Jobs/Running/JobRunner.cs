@@ -226,6 +226,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
             }
             finally
             {
+                output.HasEnded = true;
                 if (programs is not null)
                     await programs.EndAsync(output).ConfigureAwait(false);
             }
@@ -422,7 +423,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
 
     /// <summary>Finds the method of a job.</summary>
     /// <exception cref="JobCodeException">
-    /// The code is missing, or this member does not run it for the sender.
+    /// The code or the job's culture is missing, or this member does not run it for the sender.
     /// </exception>
     private JobMethod MethodOf(JobRequest request)
     {
@@ -436,6 +437,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
                     : $"The master {localMember.Node.Name} does not accept jobs (PoolOptions.MasterTakesJobs)."
             );
         JobMethod method = methods.Find(request.Call.Span, code);
+        request.Culture?.Check(localMember.Node.Name);
         return request.IsOwn || method.IsMarked || localMember.Role.RunsAnyJob() ? method : throw method.NotMarked();
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Paxtor.Pool.Code;
@@ -13,6 +14,7 @@ internal sealed class WorkerServices(CodeSource code) : IAsyncDisposable
 {
     private const string MethodName = "ConfigureWorker";
     private readonly Lock gate = new();
+    private readonly Cultures cultures = new(CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture);
     private ServiceProvider? provider;
 
     public IServiceProvider Provider
@@ -79,7 +81,28 @@ internal sealed class WorkerServices(CodeSource code) : IAsyncDisposable
     {
         ServiceCollection services = new();
         if (code.Entry is { } entry && FindStartup(entry) is { } startup)
-            startup.CreateDelegate<Action<IServiceCollection>>()(services);
+            Configure(startup.CreateDelegate<Action<IServiceCollection>>(), services);
         return services.BuildServiceProvider();
+    }
+
+    /// <summary>
+    /// Runs the start-up code. It belongs to the member, so neither it nor the timers and threads that it starts get
+    /// the culture or the output of the job that happens to be the first.
+    /// </summary>
+    private void Configure(Action<IServiceCollection> startup, ServiceCollection services)
+    {
+        JobContext? job = JobContext.Current;
+        Cultures ofJob = new(CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture);
+        try
+        {
+            JobContext.Current = job?.ForStartup();
+            cultures.Enter();
+            startup(services);
+        }
+        finally
+        {
+            JobContext.Current = job;
+            ofJob.Enter();
+        }
     }
 }

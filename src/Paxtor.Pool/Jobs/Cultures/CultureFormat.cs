@@ -1,0 +1,155 @@
+using System.Globalization;
+using Paxtor.Foundation.Wire;
+
+namespace Paxtor.Pool.Jobs;
+
+/// <summary>
+/// Describes cultures for another process. Fields: 1 the name of the culture, 2 that of the UI culture, 3 whether the
+/// culture has no data from ICU, then each <see cref="CultureSetting"/>. A basic setting is written if it differs from
+/// the invariant culture, so that another version of ICU cannot change a number. The others would make every job a
+/// kilobyte longer, and are written only if the program has customized them.
+/// </summary>
+internal static class CultureFormat
+{
+    /// <summary>The maximum length of a description.</summary>
+    public const int BytesMax = 16 * 1024;
+
+    /// <summary>
+    /// Whether this process runs without ICU, whichever switch or variable has caused it. Then texts are compared by
+    /// their code points.
+    /// </summary>
+    public static bool IsInvariantMode { get; } = CultureInfo.InvariantCulture.CompareInfo.Compare("a", "B") > 0;
+
+    /// <param name="culture">The culture.</param>
+    /// <param name="language">The name of the UI culture.</param>
+    /// <exception cref="JobCaptureException">The description is too long.</exception>
+    public static byte[] Write(CultureInfo culture, string language)
+    {
+        ProtoWriter writer = new(256);
+        // Only the name of the sort order tells de-DE_phoneb from de-DE.
+        string name = culture.CompareInfo.Name.StartsWith(culture.Name + "_", StringComparison.Ordinal)
+            ? culture.CompareInfo.Name
+            : culture.Name;
+        CultureInfo? stock = Create(name);
+        writer.StringAlways(1, stock is null ? "" : name);
+        writer.String(2, Create(language) is null ? "" : language);
+        bool hasData = stock is not null && !IsInvariantMode;
+        writer.Bool(3, !hasData);
+        if (!ReferenceEquals(culture, CultureInfo.InvariantCulture))
+        {
+            if (hasData)
+                CultureSetting.Calendar.Change(stock!, CultureSetting.Calendar.Get(culture));
+            WriteDifferences(writer, CultureSetting.Basic, culture, CultureInfo.InvariantCulture);
+            WriteDifferences(writer, CultureSetting.Further, culture, hasData ? stock! : CultureInfo.InvariantCulture);
+        }
+
+        return writer.Length <= BytesMax
+            ? writer.Written.ToArray()
+            : throw new JobCaptureException(
+                $"The customized formats of the current culture take {writer.Length} bytes, but at most {BytesMax} "
+                    + "can be sent with a job. Shorten them, or set another CultureInfo.CurrentCulture for the call."
+            );
+    }
+
+    /// <summary>Creates read-only cultures from a description.</summary>
+    /// <param name="bytes">The description.</param>
+    /// <param name="node">The name of this member, for the error.</param>
+    /// <exception cref="JobCodeException">This process does not have one of the cultures.</exception>
+    /// <exception cref="WireFormatException">The description is malformed.</exception>
+    public static Cultures Read(ReadOnlySpan<byte> bytes, string node)
+    {
+        Dictionary<int, string> texts = [];
+        bool hasData = true;
+        ProtoReader reader = new(bytes);
+        while (reader.Next(out int field))
+        {
+            if (field == 3)
+                hasData = !reader.Bool();
+            else if (reader.WireType == 2)
+                texts[field] = reader.String();
+            else
+                reader.Skip();
+        }
+
+        string name = texts.Remove(1, out string? first) ? first : "";
+        string language = texts.Remove(2, out string? second) ? second : "";
+        // Without ICU, a culture of any name may be created, and silently behaves like the invariant one.
+        if (name.Length > 0 && hasData && IsInvariantMode)
+            throw Missing(name, node);
+        return new Cultures(
+            name.Length == 0 && texts.Count == 0
+                ? CultureInfo.InvariantCulture
+                : Customize(Create(name) ?? throw Missing(name, node), texts, hasData, node),
+            language.Length == 0
+                ? CultureInfo.InvariantCulture
+                : CultureInfo.ReadOnly(Create(language) ?? throw Missing(language, node))
+        );
+    }
+
+    private static void WriteDifferences(
+        ProtoWriter writer,
+        CultureSetting[] settings,
+        CultureInfo culture,
+        CultureInfo usual
+    )
+    {
+        foreach (CultureSetting setting in settings)
+        {
+            string value = setting.Get(culture);
+            if (value != setting.Get(usual))
+                writer.StringAlways(setting.Field, value);
+        }
+    }
+
+    private static CultureInfo Customize(CultureInfo culture, Dictionary<int, string> texts, bool hasData, string node)
+    {
+        try
+        {
+            foreach (CultureSetting setting in CultureSetting.Basic)
+                setting.Change(culture, ValueOf(setting));
+            foreach (CultureSetting setting in CultureSetting.Further)
+            {
+                if (!hasData || texts.ContainsKey(setting.Field))
+                    setting.Change(culture, ValueOf(setting));
+            }
+        }
+        catch (Exception e) when (e is ArgumentException or FormatException or OverflowException)
+        {
+            throw new JobCodeException(
+                $"{node} cannot apply the formats of the caller's culture '{culture.Name}': {e.Message} Set another "
+                    + "CultureInfo.CurrentCulture for the call.",
+                e
+            );
+        }
+
+        return CultureInfo.ReadOnly(culture);
+
+        string ValueOf(CultureSetting setting) =>
+            texts.GetValueOrDefault(setting.Field) ?? setting.Get(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Returns null if this process has no such culture.</summary>
+    private static CultureInfo? Create(string name)
+    {
+        try
+        {
+            return new CultureInfo(name, useUserOverride: false);
+        }
+        catch (CultureNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private static JobCodeException Missing(string name, string node) =>
+        new(
+            $"{node} does not have the caller's culture '{name}'"
+                + (
+                    IsInvariantMode
+                        ? ", because it runs without ICU. Install ICU there, and turn off InvariantGlobalization and "
+                            + "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"
+                        : ". Install the caller's version of ICU there"
+                )
+                + ". Or set the caller's CultureInfo.CurrentCulture and CurrentUICulture to InvariantCulture."
+        );
+}

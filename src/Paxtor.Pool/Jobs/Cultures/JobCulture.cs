@@ -1,0 +1,87 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using Paxtor.Foundation.Wire;
+
+namespace Paxtor.Pool.Jobs;
+
+/// <summary>
+/// The culture and the UI culture in which a job runs: those of the code that started it. Both sides cache it, because
+/// describing or creating a culture takes longer than a short job. Thread-safe.
+/// </summary>
+internal sealed class JobCulture
+{
+    /// <summary>Above this number, the cultures of other members are created for each job.</summary>
+    private const int ReceivedMax = 1_000;
+    private static readonly ConditionalWeakTable<CultureInfo, Described> Sent = [];
+    private static readonly ConcurrentDictionary<byte[], JobCulture> Received = new(new ContentComparer());
+    private volatile Cultures? loaded;
+
+    private JobCulture(byte[] bytes) => Bytes = bytes;
+
+    /// <summary>That of the calling code.</summary>
+    /// <exception cref="JobCaptureException">Its customized formats are too long.</exception>
+    public static JobCulture Current
+    {
+        get
+        {
+            CultureInfo culture = CultureInfo.CurrentCulture;
+            string language = CultureInfo.CurrentUICulture.Name;
+            if (
+                Sent.TryGetValue(culture, out Described? known)
+                && known.Language == language
+                && known.Snapshot?.Matches(culture) != false
+            )
+                return known.Value;
+            JobCulture made = Of(CultureFormat.Write(culture, language));
+            Sent.AddOrUpdate(culture, new Described(made, language, culture.IsReadOnly ? null : new(culture)));
+            return made;
+        }
+    }
+
+    /// <summary>The description, in <see cref="CultureFormat"/>.</summary>
+    public byte[] Bytes { get; }
+
+    /// <summary>Returns the culture with a description. Only <see cref="Check"/> reads the description.</summary>
+    /// <exception cref="WireFormatException">The description is too long.</exception>
+    public static JobCulture Of(byte[] bytes)
+    {
+        if (Received.TryGetValue(bytes, out JobCulture? known))
+            return known;
+        if (bytes.Length > CultureFormat.BytesMax)
+            throw new WireFormatException("the culture of a job is too long");
+        JobCulture made = new(bytes);
+        return Received.Count < ReceivedMax ? Received.GetOrAdd(bytes, made) : made;
+    }
+
+    /// <summary>Creates the cultures in this process. Call it before the other methods.</summary>
+    /// <param name="node">The name of this member, for the error.</param>
+    /// <exception cref="JobCodeException">Code would not behave here as it does in its caller's culture.</exception>
+    /// <exception cref="WireFormatException">The description is malformed.</exception>
+    public void Check(string node) => loaded ??= CultureFormat.Read(Bytes, node);
+
+    /// <summary>Sets the cultures for the calling code, and for all that it awaits or starts.</summary>
+    public void Enter() => loaded!.Enter();
+
+    /// <summary>Sets the cultures for all code of this process that has none of its own.</summary>
+    public void MakeDefault() =>
+        (CultureInfo.DefaultThreadCurrentCulture, CultureInfo.DefaultThreadCurrentUICulture) = loaded!;
+
+    private sealed record Described(JobCulture Value, string Language, CultureSnapshot? Snapshot);
+}
+
+/// <summary>The two cultures that code runs in.</summary>
+/// <param name="Formats">See <see cref="CultureInfo.CurrentCulture"/>.</param>
+/// <param name="Language">See <see cref="CultureInfo.CurrentUICulture"/>.</param>
+internal sealed record Cultures(CultureInfo Formats, CultureInfo Language)
+{
+    /// <summary>Sets them for the calling code, and for all that it awaits or starts.</summary>
+    public void Enter()
+    {
+        // Setting one copies the execution context. Most jobs have the default cultures of their worker.
+        if (!ReferenceEquals(CultureInfo.CurrentCulture, Formats))
+            CultureInfo.CurrentCulture = Formats;
+        if (!ReferenceEquals(CultureInfo.CurrentUICulture, Language))
+            CultureInfo.CurrentUICulture = Language;
+    }
+}

@@ -1,0 +1,88 @@
+using System.Globalization;
+using Paxtor.Foundation.Wire;
+using Paxtor.Pool.Jobs;
+
+namespace Paxtor.Pool.Tests.Jobs;
+
+/// <summary>
+/// Jobs run in the culture of their caller. This process has no ICU; <c>ApplicationTests</c> has real cultures.
+/// </summary>
+public sealed class CultureTests
+{
+    [Fact]
+    public async Task EveryKindOfJob_HasTheCultureOfItsCaller_AsItIsAtTheCall()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync();
+        JobPool pool = network.Pool;
+        CultureInfo culture = new("") { NumberFormat = { NumberDecimalSeparator = ",", NumberGroupSeparator = "." } };
+        CultureInfo.CurrentCulture = culture;
+        Assert.Equal(1.5, await pool.RunAsync(() => Parse("1,5")));
+        Assert.Equal(1.5, await pool.RunAsync(() => NestedAsync("1,5")));
+        Assert.Equal(1.5, (await pool.MapAsync(["1,5"], text => Parse(text)).SingleAsync()).Result);
+        await pool.SpawnAsync(() => Tell("culture of a spawned job"));
+        Assert.Equal("1,5 March 2031 ,", await Work.Gate("culture of a spawned job").Task.WaitAsync(Wait.Limit));
+
+        Action[] changes =
+        [
+            () => culture.NumberFormat.NumberDecimalSeparator = "'",
+            () => culture.DateTimeFormat.MonthNames = [.. Enumerable.Repeat("month", 12), ""],
+            () => culture.DateTimeFormat.Calendar.TwoDigitYearMax = 2000,
+            () => culture.TextInfo.ListSeparator = ";",
+            () => CultureInfo.CurrentCulture = CultureInfo.InvariantCulture,
+        ];
+        foreach (Action change in changes)
+        {
+            string before = await pool.RunAsync(() => Sample());
+            change();
+            Assert.NotEqual(before, Sample());
+            Assert.Equal(Sample(), await pool.RunAsync(() => Sample()));
+        }
+    }
+
+    [Fact]
+    public async Task MemberWithoutIcu_RefusesAJobThatNeedsIt_AndRunsOneOfAnOlderMember()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync();
+        JobDispatcher jobs = network.Dispatchers[0];
+        CapturedJob job = JobCapture.Capture(() => Parse("1,5"), jobs.Serializer);
+        ProtoWriter german = new();
+        german.String(1, "de-DE");
+        JobCodeException error = await Assert.ThrowsAsync<JobCodeException>(() =>
+            jobs.RunAsync(job with { Culture = JobCulture.Of(german.Written.ToArray()) }, null, default)
+        );
+        Assert.Contains("culture 'de-DE', because it runs without ICU", error.Message, StringComparison.Ordinal);
+        Assert.Equal(15.0, await jobs.RunAsync(job with { Culture = null! }, null, default));
+    }
+
+    [Fact]
+    public void Culture_ThatHasNotChanged_CostsNoAllocation()
+    {
+        CultureInfo.CurrentCulture = new CultureInfo("") { NumberFormat = { NegativeSign = "~" } };
+        JobCulture first = JobCulture.Current;
+        Assert.Same(first, JobCulture.Current);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        _ = JobCulture.Current;
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+
+        CultureInfo.CurrentCulture.NumberFormat.NaNSymbol = new string('x', CultureFormat.BytesMax);
+        Assert.Throws<JobCaptureException>(() => JobCulture.Current);
+        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+    }
+
+    public static double Parse(string text) => double.Parse(text, CultureInfo.CurrentCulture);
+
+    public static async Task<double> NestedAsync(string text)
+    {
+        await Task.Yield();
+        return await JobContext.Current!.Pool.RunAsync(() => Parse(text));
+    }
+
+    internal static void Tell(string gate) => Work.Gate(gate).TrySetResult(Sample());
+
+    public static string Sample()
+    {
+        CultureInfo culture = CultureInfo.CurrentCulture;
+        return $"{1.5} {culture.DateTimeFormat.GetMonthName(3)} "
+            + $"{culture.DateTimeFormat.Calendar.ToFourDigitYear(31)} {culture.TextInfo.ListSeparator}";
+    }
+}
