@@ -49,7 +49,7 @@ internal sealed class MapSlots(
     private bool read;
     private double meanMs = double.MaxValue;
 
-    /// <summary>The number of jobs whose times are in the mean, as far as it limits those that are sent ahead.</summary>
+    /// <summary>The number of jobs in the mean, counted only as far as it limits sending ahead.</summary>
     private int measured;
 
     /// <summary>Whether short jobs may be sent ahead.</summary>
