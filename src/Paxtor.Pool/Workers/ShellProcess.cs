@@ -206,7 +206,7 @@ internal sealed class ShellProcess : IAsyncDisposable
 
     private void Take(string line)
     {
-        if (!line.StartsWith(ShellScript.Mark + " ", StringComparison.Ordinal))
+        if (WorkerEnd is not null || !line.StartsWith(ShellScript.Mark + " ", StringComparison.Ordinal))
             Keep(line);
         else if (
             line.AsSpan(ShellScript.Mark.Length + 1) is var said

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
@@ -34,6 +35,8 @@ internal static class WorkerProgram
                 MasterRoute.Find(settings, Environment.GetEnvironmentVariable("SSH_CONNECTION"));
             }
 
+            settings.Culture?.Check(settings.Name);
+            settings.Culture?.MakeDefault();
             if (settings.IsStandby)
                 end = MasterWatchdog.EndThisProcess;
             if (!Posix.BecomeLeader())
@@ -107,6 +110,7 @@ internal static class WorkerProgram
             }
         }
 
+        ProgramOutput.OfThisProcess?.Save();
         watchdog.End(end);
         return 0;
     }
@@ -169,7 +173,9 @@ internal sealed class WorkerLoggerFactory(string node) : ILoggerFactory
         {
             if (!IsEnabled(logLevel))
                 return;
-            string at = TimeProvider.System.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'");
+            string at = TimeProvider
+                .System.GetUtcNow()
+                .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
             ProgramOutput.WriteToNode(
                 $"{at} {node} {logLevel} {category}: {formatter(state, exception)}{(exception is null ? "" : Environment.NewLine + exception)}{Environment.NewLine}"
             );

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using Paxtor.Foundation.Wire;
+using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Members;
 
 namespace Paxtor.Pool.Workers;
@@ -28,6 +30,9 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
     public WorkerResources? Resources =>
         Host is null ? null : WorkerResources.ShareOf(Host, WorkerLocation.NumberOf(Name, Credentials.Pool));
 
+    /// <summary>The default cultures of its process. Null for a node that is attached.</summary>
+    public JobCulture? Culture { get; init; }
+
     public string Write()
     {
         ArrayBufferWriter<byte> buffer = new();
@@ -52,6 +57,8 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
             json.WriteBoolean("guess", MayGuessMaster);
             json.WriteBoolean("standby", IsStandby);
             json.WriteNumber("masterProcess", MasterProcess);
+            if (Culture is not null)
+                json.WriteBase64String("culture", Culture.Bytes);
             if (Host is not null)
                 WriteHost(json, Host);
             json.WriteEndObject();
@@ -95,12 +102,21 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
             )
             {
                 MayGuessMaster = json.TryGetProperty("guess", out JsonElement guess) && guess.GetBoolean(),
+                Culture = json.TryGetProperty("culture", out JsonElement culture)
+                    ? JobCulture.Of(culture.GetBytesFromBase64())
+                    : null,
                 IsStandby = json.GetProperty("standby").GetBoolean(),
                 MasterProcess = json.GetProperty("masterProcess").GetInt32(),
             };
         }
         catch (Exception e)
-            when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+            when (e
+                    is JsonException
+                        or KeyNotFoundException
+                        or InvalidOperationException
+                        or FormatException
+                        or WireFormatException
+            )
         {
             throw new PoolException("Standard input does not contain worker settings.");
         }

@@ -12,6 +12,7 @@ namespace Paxtor.Pool.Workers;
 internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocation> early) : IAsyncDisposable
 {
     private readonly Lock gate = new();
+    private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
     private readonly Dictionary<(string Host, RemoteShell? Shell), Task> sending = [];
 
     /// <summary>The first shell of each start that is under way.</summary>
@@ -42,6 +43,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         ShellProcess? shell = null;
         WorkerSettings settings = new(location.Node, credentials, location.Settings)
         {
+            Culture = culture,
             MayGuessMaster = options.Host is null && !(location.IsHere && options.MasterFailover),
             IsStandby = location.IsStandby,
             MasterProcess = location.IsHere && !options.MasterFailover ? Environment.ProcessId : 0,
