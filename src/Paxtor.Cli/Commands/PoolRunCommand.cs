@@ -10,10 +10,12 @@ internal static class PoolRunCommand
     /// <summary>The command's name.</summary>
     public const string Name = "run";
 
+    private const int MaxInputBytes = 1 << 30;
+
     private const string Description = """
         Runs one command on the least loaded host in a hosts file, or locally if there is no such file.
 
-        A single argument that contains spaces is run by the shell: paxtor pool run 'make && make test'.
+        A single argument that contains spaces is run by your shell: paxtor pool run 'make && make test'.
 
         Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 78 invalid configuration,
         or no usable host; 126 the command cannot be executed; 127 the command was not found.
@@ -38,29 +40,44 @@ internal static class PoolRunCommand
             (parsed, cancellationToken) =>
                 CommandErrors.RunAsync(async () =>
                 {
-                    string[] given = parsed.GetRequiredValue(words);
-                    string[] program =
-                        given is [var line] && line.Contains(' ', StringComparison.Ordinal)
-                            ? ["sh", "-c", line]
-                            : given;
-                    Dictionary<string, string> variables = new(StringComparer.Ordinal);
-                    if (!hosts.AreNamed(parsed))
+                    bool isRemote = hosts.AreNamed(parsed);
+                    Dictionary<string, string> variables = isRemote && OperatingSystem.IsLinux() ? CallerShell.Variables(CallerShell.IsFunction) : [];
+                    string[] program = ProgramOf(parsed.GetRequiredValue(words), isRemote);
+                    if (!isRemote)
                         return await LocalCommand.RunAsync(program, variables, cancellationToken).ConfigureAwait(false);
                     PoolOptions options = new() { Name = Name };
                     hosts.Apply(parsed, options);
-                    byte[]? bytes = null;
-                    if (parsed.GetValue(input))
-                    {
-                        using MemoryStream all = new();
-                        await Console.OpenStandardInput().CopyToAsync(all, cancellationToken).ConfigureAwait(false);
-                        bytes = all.ToArray();
-                    }
-
+                    byte[]? bytes = parsed.GetValue(input) ? ReadInput() : null;
                     return await RemoteCommand
                         .RunAsync(options, program, variables, bytes, cancellationToken)
                         .ConfigureAwait(false);
                 })
         );
         return command;
+    }
+
+    /// <summary>Puts the caller's shell before a command line, and bash before a function that it has exported.</summary>
+    private static string[] ProgramOf(string[] given, bool isRemote)
+    {
+        if (given is not [var line] || !line.Contains(' ', StringComparison.Ordinal))
+            return Environment.GetEnvironmentVariable(CallerShell.VariableOf(given[0])) is null ? given : ["bash", "-c", "\"$@\"", "bash", .. given];
+        string shell = OperatingSystem.IsLinux() ? CallerShell.Find() : "sh";
+        // Another host may have it in another directory.
+        return [isRemote ? Path.GetFileName(shell) : shell, "-c", line];
+    }
+
+    private static byte[] ReadInput()
+    {
+        using MemoryStream all = new();
+        foreach (ArraySegment<byte> chunk in InputLines.Chunks(Console.OpenStandardInput()))
+        {
+            if (all.Length + chunk.Count > MaxInputBytes)
+                throw new PaxtorConfigurationException(
+                    $"--input is longer than {MaxInputBytes >> 30} GiB. Split it with paxtor pool map --pipe."
+                );
+            all.Write(chunk);
+        }
+
+        return all.ToArray();
     }
 }

@@ -48,10 +48,10 @@ internal sealed class StandardOutput : Stream
 
     /// <summary>Returns the exit code of a command, which is not 0 if a part of its output was lost.</summary>
     /// <param name="exitCode">The code of the command.</param>
-    /// <param name="isExport">Whether a closed pipe counts. Scripts pipe other commands into <c>grep -q</c>.</param>
-    public int ExitCodeFor(int exitCode, bool isExport)
+    /// <param name="countsClosedPipe">Whether a closed pipe counts. Scripts pipe other commands into <c>grep -q</c>.</param>
+    public int ExitCodeFor(int exitCode, bool countsClosedPipe)
     {
-        if (failure is not var (code, message) || code == BrokenPipe && !isExport)
+        if (failure is not var (code, message) || code == BrokenPipe && !countsClosedPipe)
             return exitCode;
         // As other programs do when SIGPIPE ends them, so that `| head` prints no error.
         int failed =

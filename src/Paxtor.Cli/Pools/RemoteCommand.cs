@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.IO.Pipes;
 using System.Text;
+using Paxtor.Cli.Commands;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 
@@ -28,8 +29,9 @@ internal static class RemoteCommand
         WorkerPool pool = await CommandPool.StartAsync(options, cancellationToken).ConfigureAwait(false);
         await using (pool.ConfigureAwait(false))
         {
-            using ByteWriter output = new(Console.OpenStandardOutput());
-            using ByteWriter errors = new(Console.OpenStandardError());
+            using CancellationTokenSource unread = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            using ByteWriter output = new(StandardOutput.Bytes, unread);
+            using ByteWriter errors = new(Console.OpenStandardError(), unread);
             string directory = Environment.CurrentDirectory;
             // As bytes, because a job's strings must be valid Unicode.
             byte[][] words = [.. program.Select(OsText.Encode)];
@@ -39,9 +41,14 @@ internal static class RemoteCommand
                 return await pool.RunAsync(
                         () => RunProgramAsync(words, settings, input, directory, CancellationToken.None),
                         new JobOptions { Output = output, Error = errors },
-                        cancellationToken
+                        unread.Token
                     )
                     .ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (StandardOutput.Bytes.HasFailed)
+            {
+                // The program reports the lost output as it exits.
+                return ExitCodes.Ok;
             }
             catch (JobLostException e)
             {
@@ -139,7 +146,7 @@ internal static class RemoteCommand
     /// <summary>
     /// Writes each character as one byte. So a job can print any bytes to its output, which is made for text.
     /// </summary>
-    private sealed class ByteWriter(Stream stream) : TextWriter
+    private sealed class ByteWriter(Stream stream, CancellationTokenSource unread) : TextWriter
     {
         public override Encoding Encoding => Encoding.Latin1;
 
@@ -150,6 +157,8 @@ internal static class RemoteCommand
             byte[] bytes = new byte[buffer.Length];
             Encoding.Latin1.GetBytes(buffer, bytes);
             stream.Write(bytes);
+            if (StandardOutput.Bytes.HasFailed)
+                unread.Cancel();
         }
     }
 }

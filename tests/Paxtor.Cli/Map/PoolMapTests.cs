@@ -41,14 +41,14 @@ public sealed class PoolMapTests : IDisposable
     }
 
     [Theory]
-    [InlineData(64, "Unknown option '--pipe'", "map", "--pipe", "wc")]
+    [InlineData(64, "Unknown option '--jobslog'. Did you mean '--joblog'?", "map", "--jobslog", "x", "wc")]
     [InlineData(64, "--resume requires the job log", "map", "--resume", "echo", ":::", "a")]
     [InlineData(78, "Perl expressions", "map", "echo {= s/a/b/ =}", ":::", "a")]
     [InlineData(78, "--jobs is 'many'", "map", "-j", "many", "echo", ":::", "a")]
     [InlineData(78, "--timeout is '0'", "map", "--timeout", "0", "echo", ":::", "a")]
     [InlineData(78, "--halt is 'later'", "map", "--halt", "later", "echo", ":::", "a")]
-    [InlineData(78, "no such file", "map", "--host", "localhost", "--send", "{}", "cat", ":::", "nofile")]
-    [InlineData(78, "inside the working directory", "map", "--host", "localhost", "--send", "../{}", "cat", ":::", "x")]
+    [InlineData(78, "no such file", "map", "--host", "localhost", "--send", "nofile", "cat", ":::", "a")]
+    [InlineData(78, "inside the working directory", "map", "--host", "localhost", "--send", "../x", "cat", ":::", "x")]
     [InlineData(78, "cannot be read", "map", "echo", "::::", "nofile")]
     [InlineData(1, "exit code 127: nosuch a", "map", "nosuch", ":::", "a")]
     [InlineData(1, "timed out: sleep 100", "map", "--timeout", "0.2s", "sleep 100; echo {#}", ":::", "a")]

@@ -26,16 +26,21 @@ internal static class InputGroups
                     $"the inputs of one command exceed {MaxGroupBytes >> 20} MiB. Give it fewer, or use -X."
                 );
             if (continues && count > 0 && row[^1] is [.., ' ' or '\t'])
-                continue;
-            if (++taken < count)
-                continue;
-            yield return [.. values];
-            values.Clear();
-            (taken, bytes) = (0, 0);
+                values[^1] = values[^1].TrimEnd(' ', '\t');
+            else if (++taken >= count)
+                yield return Take();
         }
 
         if (values.Count > 0)
-            yield return [.. values];
+            yield return Take();
+
+        string[] Take()
+        {
+            string[] group = [.. values];
+            values.Clear();
+            (taken, bytes) = (0, 0);
+            return group;
+        }
     }
 
     /// <summary>Returns as many inputs as fit into a command line. The last ones are spread over the slots.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.Versioning;
 using System.Text;
 using Paxtor.Foundation.Text;
@@ -16,8 +15,6 @@ internal sealed class RemoteMap(CommandMap map, CommandMapOptions options, PoolO
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        // Commands do not depend on it, and a host without ICU has no other.
-        CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = CultureInfo.InvariantCulture;
         settings.FilesDirectory = options.Files?.HasAny == true ? directory : null;
         using RemoteOutputs outputs = new(map.Stop);
         WorkerPool pool = await CommandPool.StartAsync(settings, cancellationToken).ConfigureAwait(false);

@@ -11,14 +11,17 @@ internal static class CallerShell
     /// <summary>Whether a variable is a function that bash has exported.</summary>
     public static bool IsFunction(string name) => name.StartsWith("BASH_FUNC_", StringComparison.Ordinal);
 
-    /// <summary>Returns the variables of this process with certain names, as <see cref="ByteText"/>.</summary>
+    /// <summary>Returns the name of the variable in which bash exports a function.</summary>
+    public static string VariableOf(string function) => $"BASH_FUNC_{function}%%";
+
+    /// <summary>Returns the variables of this process with certain names, as <see cref="OsText"/>.</summary>
     public static Dictionary<string, string> Variables(Func<string, bool> isWanted)
     {
         Dictionary<string, string> found = new(StringComparer.Ordinal);
         foreach (string variable in UserProgram.Inherited)
         {
             if (variable.Split('=', 2) is [var name, var value] && isWanted(name))
-                found[ByteText.From(name)] = ByteText.From(value);
+                found[name] = value;
         }
 
         return found;

@@ -166,7 +166,7 @@ internal sealed class ShellSlot : IDisposable
     }
 
     private bool IsFunction(string name) =>
-        $"BASH_FUNC_{name}%%" is var variable
+        CallerShell.VariableOf(name) is var variable
         && (variables.ContainsKey(variable) || Environment.GetEnvironmentVariable(variable) is not null);
 
     private int Start(string text, List<string>? words, string? directory, (int From, int To)[] descriptors)

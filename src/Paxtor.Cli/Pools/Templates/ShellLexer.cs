@@ -222,7 +222,7 @@ internal sealed class ShellLexer
     {
         while (Peek() != End && !Skip("'"))
         {
-            bool isEscaped = hasEscapes && Skip("\\");
+            bool isEscaped = hasEscapes && (dialect != Dialect.Fish || Peek(1) is '\'' or '\\' or Hole) && Skip("\\");
             // A shell without $'…' ends the quotes there.
             isUnsure |= isEscaped && Peek() == '\'' && around == Surrounding.Unprotected;
             if (Peek() == Hole)
