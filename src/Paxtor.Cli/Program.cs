@@ -74,4 +74,7 @@ if (
 int code = await parsed.InvokeAsync(invocation).ConfigureAwait(false);
 return parsed.Errors.Count > 0
     ? ExitCodes.Usage
-    : StandardOutput.Bytes.ExitCodeFor(code, countsClosedPipe: parsed.CommandResult.Command.Name is "export" or PoolRunCommand.Name);
+    : StandardOutput.Bytes.ExitCodeFor(
+        code,
+        countsClosedPipe: parsed.CommandResult.Command.Name is "export" or PoolRunCommand.Name
+    );

@@ -10,6 +10,7 @@ internal static class Targets
             ["quorum"] = QuorumParsers.All,
             ["processes"] = ProcessParsers.All,
             ["pool"] = PoolParsers.All,
+            ["map"] = MapParsers.All,
             ["etcd"] = EtcdParsers.All,
             ["files"] = FileParsers.All,
             ["node"] = NodeParsers.All,

@@ -41,7 +41,8 @@ internal static class PoolRunCommand
                 CommandErrors.RunAsync(async () =>
                 {
                     bool isRemote = hosts.AreNamed(parsed);
-                    Dictionary<string, string> variables = isRemote && OperatingSystem.IsLinux() ? CallerShell.Variables(CallerShell.IsFunction) : [];
+                    Dictionary<string, string> variables =
+                        isRemote && OperatingSystem.IsLinux() ? CallerShell.Variables(CallerShell.IsFunction) : [];
                     string[] program = ProgramOf(parsed.GetRequiredValue(words), isRemote);
                     if (!isRemote)
                         return await LocalCommand.RunAsync(program, variables, cancellationToken).ConfigureAwait(false);
@@ -60,7 +61,9 @@ internal static class PoolRunCommand
     private static string[] ProgramOf(string[] given, bool isRemote)
     {
         if (given is not [var line] || !line.Contains(' ', StringComparison.Ordinal))
-            return Environment.GetEnvironmentVariable(CallerShell.VariableOf(given[0])) is null ? given : ["bash", "-c", "\"$@\"", "bash", .. given];
+            return Environment.GetEnvironmentVariable(CallerShell.VariableOf(given[0])) is null
+                ? given
+                : ["bash", "-c", "\"$@\"", "bash", .. given];
         string shell = OperatingSystem.IsLinux() ? CallerShell.Find() : "sh";
         // Another host may have it in another directory.
         return [isRemote ? Path.GetFileName(shell) : shell, "-c", line];

@@ -14,7 +14,7 @@ internal static class OsText
     private const char LastEscape = '\uDCFF';
     private const int EscapeBase = 0xDC00;
 
-    /// <summary>Returns the text from which <see cref="Encode"/> restores the bytes.</summary>
+    /// <summary>Returns the text from which <see cref="Encode(string)"/> restores the bytes.</summary>
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
         if (Utf8.IsValid(bytes))
@@ -35,20 +35,24 @@ internal static class OsText
     /// <summary>Returns the bytes of a text. A lone surrogate that stands for no byte becomes U+FFFD.</summary>
     public static byte[] Encode(string text)
     {
-        if (!text.AsSpan().ContainsAnyInRange(FirstEscape, LastEscape))
-            return Encoding.UTF8.GetBytes(text);
         byte[] bytes = new byte[Encoding.UTF8.GetByteCount(text)];
-        int length = 0;
-        for (ReadOnlySpan<char> rest = text; !rest.IsEmpty; )
+        return Encode(text, bytes) is var length && length == bytes.Length ? bytes : bytes[..length];
+    }
+
+    /// <summary>Writes the bytes of a text, at most three for each character, and returns their number.</summary>
+    public static int Encode(string text, Span<byte> bytes)
+    {
+        _ = Ascii.FromUtf16(text, bytes, out int length);
+        for (ReadOnlySpan<char> rest = text.AsSpan(length); !rest.IsEmpty; )
         {
             OperationStatus status = Rune.DecodeFromUtf16(rest, out Rune rune, out int read);
             if (status != OperationStatus.Done && rest[0] is >= FirstEscape and <= LastEscape)
                 bytes[length++] = (byte)(rest[0] - EscapeBase);
             else
-                length += rune.EncodeToUtf8(bytes.AsSpan(length));
+                length += rune.EncodeToUtf8(bytes[length..]);
             rest = rest[read..];
         }
 
-        return bytes[..length];
+        return length;
     }
 }

@@ -3,9 +3,6 @@ namespace Paxtor.Cli.Tests.Map;
 /// <summary>Runs each line of gnu-parallel.txt with GNU parallel and with paxtor, and compares all that they do.</summary>
 public sealed class GnuParallelTests
 {
-    /// <summary>GNU parallel measures the machine once for each of its homes, which takes longer than most lines.</summary>
-    private static readonly string GnuHome = Path.Combine(AppContext.BaseDirectory, "gnu-parallel-home");
-
     public static TheoryData<string> Lines =>
         [
             .. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Map", "gnu-parallel.txt"))
@@ -25,8 +22,7 @@ public sealed class GnuParallelTests
             return;
         }
 
-        Directory.CreateDirectory(GnuHome);
-        var gnu = await RunAsync(line, $"PARALLEL_HOME='{GnuHome}' parallel --will-cite -k");
+        var gnu = await RunAsync(line, "parallel --will-cite -k");
         var own = await RunAsync(line, $"{Shell.Paxtor} map -k");
         Assert.DoesNotContain("parallel: Error", gnu.Errors, StringComparison.Ordinal);
         // GNU parallel exits with the number of failures.

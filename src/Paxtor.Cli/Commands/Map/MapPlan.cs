@@ -164,7 +164,13 @@ internal sealed class MapPlan : IDisposable
             IsVerbose = parsed.GetValue(flags.Verbose),
             SharesTerminal = isLive && !isRemote && !Console.IsOutputRedirected && !Console.IsErrorRedirected,
             Variables = isRemote
-                ? CallerShell.Variables(name => CallerShell.IsFunction(name) || names.Contains(name)).ToDictionary(static v => ByteText.From(v.Key), static v => ByteText.From(v.Value), StringComparer.Ordinal)
+                ? CallerShell
+                    .Variables(name => CallerShell.IsFunction(name) || names.Contains(name))
+                    .ToDictionary(
+                        static v => ByteText.From(v.Key),
+                        static v => ByteText.From(v.Value),
+                        StringComparer.Ordinal
+                    )
                 : [],
         };
     }

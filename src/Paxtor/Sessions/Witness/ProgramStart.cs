@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
@@ -129,6 +130,7 @@ internal sealed partial class ProgramStart(
         {
             _ = DestroyActions(actions);
             _ = DestroyAttributes(attributes);
+            ArrayPool<byte>.Shared.Return(texts);
             NativeMemory.Free(actions);
             NativeMemory.Free(attributes);
             NativeMemory.Free(signals);
@@ -137,21 +139,28 @@ internal sealed partial class ProgramStart(
         }
     }
 
-    private static byte[] Text(string text) => Join([text], out _);
+    private static byte[] Text(string text) =>
+        text.Contains('\0', StringComparison.Ordinal)
+            ? throw new Win32Exception(InvalidArgument)
+            : OsText.Encode(text + '\0');
 
     /// <summary>Returns C strings in one block. A string that contains a zero is refused: it would be cut.</summary>
     private static byte[] Join(string[] texts, out int[] starts)
     {
-        byte[] block = OsText.Encode(string.Join('\0', texts) + "\0");
+        int room = 0;
+        foreach (string text in texts)
+            room += (3 * text.Length) + 1;
+        // Rented, because fresh memory for each environment would slow a map of short commands.
+        byte[] block = ArrayPool<byte>.Shared.Rent(room);
         starts = new int[texts.Length];
-        int at = 0;
-        for (int i = 0; i < texts.Length; i++)
+        for (int i = 0, at = 0; i < texts.Length; i++)
         {
             starts[i] = at;
-            at += block.AsSpan(at).IndexOf((byte)0) + 1;
+            at += OsText.Encode(texts[i], block.AsSpan(at));
+            Check(block.AsSpan(starts[i]..at).Contains((byte)0) ? InvalidArgument : 0);
+            block[at++] = 0;
         }
 
-        Check(at == block.Length ? 0 : InvalidArgument);
         return block;
     }
 
