@@ -26,13 +26,14 @@ try
 {
     if (args is [LockCommand.Name, ..])
         args = LockWords.Rewrite(root, args, OwnProcess.Arguments(args));
+    args = CommandWords.Separate(root, args);
 }
 catch (FormatException e)
 {
     return Output.Fail(ExitCodes.Usage, e.Message);
 }
 
-ParseResult parsed = root.Parse(CommandWords.Separate(root, args), parser);
+ParseResult parsed = root.Parse(args, parser);
 if (UnknownOptions.Check(parsed) is { } unknown)
 {
     await Console.Error.WriteLineAsync($"paxtor: {unknown}").ConfigureAwait(false);

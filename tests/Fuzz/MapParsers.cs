@@ -78,6 +78,6 @@ internal static class MapParsers
             CompletedCommands completed = new(new MemoryStream(bytes), failedAgain: true);
             if (completed.WholeBytes != Array.LastIndexOf(bytes, (byte)'\n') + 1)
                 throw new InvalidOperationException("Whole lines would be cut off the log.");
-            _ = completed.Take("echo a", 1, needsNumber: false, static _ => { });
+            _ = completed.Take("echo a", 1, needsNumber: false, block: 0, static _ => { });
         });
 }

@@ -15,6 +15,7 @@ internal static partial class CommandWords
     /// <summary>Returns the command line with each option as <c>--name=value</c>, and <c>--</c> after the last.</summary>
     /// <param name="root">All commands.</param>
     /// <param name="args">The command line.</param>
+    /// <exception cref="FormatException">The variable PARALLEL has options that cannot be used.</exception>
     public static string[] Separate(RootCommand root, string[] args)
     {
         if (args is not ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
@@ -25,14 +26,11 @@ internal static partial class CommandWords
         List<(Option Option, string? Value)> given = [];
         Queue<string> defaults = new(command.Name == PoolMapCommand.Name ? DefaultOptions() : []);
         Queue<string> words = new(args[2..]);
-        string? unknown = Read(command, defaults, given) ?? defaults.FirstOrDefault();
-        if (unknown is not null)
-        {
-            Output.Warn("the variable PARALLEL has an option that cannot be used:");
-            return [.. args[..2], "--", "-" + unknown[1..]];
-        }
-
-        unknown = Read(command, words, given);
+        if ((Read(command, defaults, given) ?? defaults.FirstOrDefault()) is { } wrong)
+            throw new FormatException(
+                $"In the variable PARALLEL: {(wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.")}"
+            );
+        string? unknown = Read(command, words, given);
         if (unknown is not null)
             return unknown is "-h" or "-?" or "--help" ? [.. args[..2], unknown] : [.. args[..2], "--", unknown];
         // The last value of an option counts, unless it takes several.

@@ -34,6 +34,9 @@ internal sealed record CommandMapOptions
     /// <summary>The commands that need not run again.</summary>
     public CompletedCommands? Completed { get; init; }
 
+    /// <summary>Whether <c>{#}</c> names the files of a command, so that an equal one cannot stand in for it.</summary>
+    public bool NamesByNumber { get; init; }
+
     public HaltRule? Halt { get; init; }
 
     public bool IsOrdered { get; init; } = true;

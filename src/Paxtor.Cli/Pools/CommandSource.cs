@@ -24,7 +24,7 @@ internal sealed class CommandSource(CommandMapOptions options)
         {
             Filling filling = new(input.Values, ++number, options.Total);
             (string text, string? refusal) = Fill(filling);
-            if (IsCompleted(text, filling))
+            if (IsCompleted(text, filling, input.Length))
             {
                 Interlocked.Increment(ref skipped);
                 continue;
@@ -69,11 +69,11 @@ internal sealed class CommandSource(CommandMapOptions options)
         }
     }
 
-    private bool IsCompleted(string text, Filling filling)
+    private bool IsCompleted(string text, Filling filling, long block)
     {
         if (options.Completed is not { HasMore: true } completed)
             return false;
-        bool needsNumber = !options.Command.ShowsInput || filling.Values.Length == 0;
+        bool needsNumber = options.NamesByNumber || !options.Command.ShowsInput || filling.Values.Length == 0;
         return Spellings(text, filling)
             .SelectMany(s =>
                 s.Contains(ShellWords.Slot, StringComparison.Ordinal)
@@ -82,7 +82,7 @@ internal sealed class CommandSource(CommandMapOptions options)
                         .Select(slot => ShellCommand.InSlot(s, slot))
                     : [s]
             )
-            .Any(s => completed.Take(s, filling.Number, needsNumber, line => options.Log?.Write(line)));
+            .Any(s => completed.Take(s, filling.Number, needsNumber, block, line => options.Log?.Write(line)));
     }
 
     /// <summary>Returns a command as each program writes it to a log.</summary>

@@ -56,6 +56,14 @@ public sealed class MapLinesTests : IDisposable
     )]
     // Logs of other programs, and as editors save them
     [InlineData(
+        "p --joblog l echo ::: a a >/dev/null; sed -i 2d l; for i in 1 2; do p --joblog l --resume echo ::: a a; done",
+        "a\n"
+    )]
+    [InlineData(
+        "p --joblog l echo ::: a a >/dev/null; sed -i 2d l; p --joblog l --resume --results {#} echo ::: a a; cat 1",
+        "a\n"
+    )]
+    [InlineData(
         """
             printf '%s\0' 'a b' "it's" k=v é a:b $'x\ny' > in; c='echo {%} "{}" > /dev/null; echo {}'
             parallel --will-cite -0 --joblog log "$c" < in &> /dev/null
@@ -128,6 +136,18 @@ public sealed class MapLinesTests : IDisposable
         74,
         "standard output: No space left",
         "1\n"
+    )]
+    [InlineData(
+        "seq 5 | p --pipe --joblog l true; seq 9 | p --pipe --joblog l --resume true",
+        78,
+        "Block 1 has another length",
+        ""
+    )]
+    [InlineData(
+        "mkdir b; p --results {} echo ::: a b c; c=$?; cat a c; exit $c",
+        1,
+        "--results b: Is a directory",
+        "b\na\nc\n"
     )]
     [InlineData("p --shell nosuch 'touch ran;' ::: a", 78, "Choose another with --shell", "")]
     [InlineData("p 'touch ran {}/{}' ::: a ::: ", 0, "a source of inputs is empty", "")]

@@ -30,7 +30,7 @@ public sealed class MapMemoryTests
         Assert.Equal(300, inputs.Take(TestContext.Current.CancellationToken).Count());
     }
 
-    /// <summary>The model is a list of the last run of each number and text.</summary>
+    /// <summary>For each number and text, the model keeps the runs since the last failure, or else that.</summary>
     [Fact]
     public void CompletedCommands_AgreeWithAModel()
     {
@@ -38,19 +38,17 @@ public sealed class MapMemoryTests
         {
             Random random = new(seed);
             (bool failedAgain, bool needsNumber) = (random.Next(2) == 0, random.Next(2) == 0);
-            Dictionary<(int Number, string Text), int> last = [];
+            List<(int Number, string Text, int Code)> model = [];
             StringBuilder log = new();
             for (int i = random.Next(20); i > 0; i--)
             {
                 (int number, string text, int code) = (random.Next(1, 6), $"echo {random.Next(3)}", random.Next(2));
-                last[(number, text)] = code;
+                model.RemoveAll(r => (r.Number, r.Text) == (number, text) && code + r.Code > 0);
+                model.Add((number, text, code));
                 log.Append($"{number}\t:\t1.000\t 0.001\t0\t0\t{code}\t0\t{text}\n");
             }
 
-            List<(int Number, string Text)> model =
-            [
-                .. last.Where(r => r.Value == 0 || !failedAgain).Select(static r => r.Key),
-            ];
+            model.RemoveAll(r => failedAgain && r.Code > 0);
             CompletedCommands completed = new(new MemoryStream(Encoding.ASCII.GetBytes(log.ToString())), failedAgain);
             for (int number = 1; number <= 12; number++)
             {
@@ -58,7 +56,7 @@ public sealed class MapMemoryTests
                 int at = model.FindIndex(r => r.Text == text && (!needsNumber || r.Number == number));
                 if (at >= 0)
                     model.RemoveAt(at);
-                Assert.Equal((seed, at >= 0), (seed, completed.Take(text, number, needsNumber, Assert.Fail)));
+                Assert.Equal((seed, at >= 0), (seed, completed.Take(text, number, needsNumber, 0, Assert.Fail)));
                 Assert.Equal((seed, model.Count), (seed, completed.Unmatched));
             }
         }

@@ -46,6 +46,11 @@ public sealed class QuotingTests
         "eval \"put '<{}>'\"",
         "trap 'put \"<{}>\"' EXIT",
         "sh <<E\nput \"<{}>\"\nE",
+        "cat <<E | sh 2>&1\nput {} >/dev/null; put '<{}>'\nE",
+        "printf '%s\\n' \"put '<{}>'\" | sh",
+        "${SHELL:-sh} -c 'put \"<{}>\"'",
+        "bash -O extglob -c 'a=({}); [[ -n x && {} == b ]]; put \"<${a[0]}>\"'",
+        "h=; v=\"$h:{}\"; put \"<${v#:}>\"",
         "ssh host <<E\nput '<{}>'\nE",
     ];
 
@@ -68,6 +73,10 @@ public sealed class QuotingTests
         ": \"${UNSET:-'{}'}\" \"\\{}\"",
         "cat <<'E'\n{}\ntouch ran\nE",
         "cat <<E\n{}\ntouch ran\nE",
+        "put >& {}",
+        "declare -i n; n={}",
+        "printf -v {} x",
+        "put <<$({}",
         "cat <<{}\ntext\n",
         "echo \"put '{}'\" | sh",
         "sh -c ': `put {}`'",
@@ -88,6 +97,7 @@ public sealed class QuotingTests
         "$(touch ran)",
         "`touch ran`",
         "(touch ran)",
+        "h",
         ";touch ran;",
         "\ntouch ran\n",
         "a[$(touch ran)]",
@@ -139,7 +149,7 @@ public sealed class QuotingTests
             Encoding.Latin1
         );
         string driver = $$"""
-            chmod +x put ssh; export PATH=$PWD:$PATH EMPTY=; i=0
+            chmod +x put ssh; export PATH=$PWD:$PATH EMPTY= SHELL=sh; i=0
             while LC_ALL=C IFS= read -rd '' c; do
                 {{shell}} {{(
                 shell == "fish" ? "-N" : ""
@@ -181,6 +191,10 @@ public sealed class QuotingTests
     [InlineData("ssh {} uptime", "a b", "ssh 'a b' uptime")]
     [InlineData("ssh host {}", "ls -l", "ssh host 'ls -l'")]
     [InlineData("sh -c 'cat \"$1\"' _ {}", "a b", "sh -c 'cat \"$1\"' _ 'a b'")]
+    [InlineData("scp \"$host:{}\" .", "home", "scp \"$host:\"'home'\"\" .")]
+    [InlineData("sh -c 'cd . && {} x'", "a;b", "sh -c 'cd . && '\"'\"'a;b'\"'\"' x'")]
+    [InlineData("paxtor pool run \"ls {}\"", "a;b", "paxtor pool run \"ls 'a;b'\"")]
+    [InlineData("watch -n 1 \"ls {}\"", "a;b", "watch -n 1 \"ls 'a;b'\"")]
     [InlineData("./{} x", "a;b", "./'a;b' x")]
     [InlineData("echo $(({}))", "a b", null)]
     [InlineData("cat <<'E'\n{}\nE", "E", null)]

@@ -73,6 +73,8 @@ internal sealed class MapPlan : IDisposable
             Jobs = slots,
             Delay = delay,
             Completed = completed,
+            NamesByNumber = templates[2..]
+                .Any(static t => t?.Placeholders.Any(static p => p is { TakesValue: false, IsSlot: false }) == true),
             Halt = halt,
             IsOrdered =
                 !parsed.GetValue(flags.AsTheyEnd)

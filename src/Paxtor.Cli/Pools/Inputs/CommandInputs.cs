@@ -13,6 +13,9 @@ internal sealed record CommandInput(string[] Values)
     /// <summary>More standard input, after <see cref="Data"/>.</summary>
     public FilePart? Part { get; init; }
 
+    /// <summary>The length of its standard input.</summary>
+    public long Length => (Data?.Length ?? 0) + (Part?.Length ?? 0);
+
     /// <summary>About how much memory it takes.</summary>
     public long Size => SizeOf(Values) + (Data?.Length ?? 0);
 

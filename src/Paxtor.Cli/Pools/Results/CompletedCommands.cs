@@ -6,7 +6,7 @@ namespace Paxtor.Cli.Pools;
 
 /// <summary>
 /// The commands in a job log that need not run again. They are compared by their text, so inputs may be added or
-/// reordered, and one that is to run twice must be in the log twice. Keeps 24 bytes for each. Not thread-safe.
+/// reordered, and one that is to run twice must be in the log twice. Keeps 28 bytes for each. Not thread-safe.
 /// </summary>
 internal sealed class CompletedCommands
 {
@@ -41,13 +41,21 @@ internal sealed class CompletedCommands
 
         Array.Sort(entries, 0, count);
         int kept = 0;
-        for (int i = 0; i < count; i++)
+        for (int first = 0, next; first < count; first = next)
         {
-            // Of the runs of one command, the last counts.
-            bool isLast =
-                i + 1 == count || (entries[i + 1].Hash, entries[i + 1].Number) != (entries[i].Hash, entries[i].Number);
-            if (isLast && !(entries[i].HasFailed && failedAgain))
-                entries[kept++] = entries[i] with { Line = 0, HasFailed = false };
+            next = first + 1;
+            while (
+                next < count
+                && (entries[next].Hash, entries[next].Number) == (entries[first].Hash, entries[first].Number)
+            )
+                next++;
+            // Of the runs under one number, a failure counts if it is the last, and each success after it: equal
+            // commands stand in for each other, so another of them may have run under that number.
+            int good = next;
+            while (good > first && !entries[good - 1].HasFailed)
+                good--;
+            for (int i = good < next || failedAgain ? good : next - 1; i < next; i++)
+                entries[kept++] = entries[i] with { Line = 0 };
         }
 
         Unmatched = count = kept;
@@ -69,18 +77,20 @@ internal sealed class CompletedCommands
     /// <param name="command">Its text.</param>
     /// <param name="number">Its number.</param>
     /// <param name="needsNumber">Whether the number must match too, since the text does not say what it works on.</param>
+    /// <param name="block">The length of its standard input; 0 for none.</param>
     /// <param name="restore">Writes the last line again, if that turns out to be whole.</param>
-    public bool Take(string command, int number, bool needsNumber, Action<string> restore)
+    /// <exception cref="PaxtorConfigurationException">The log has another block under that number.</exception>
+    public bool Take(string command, int number, bool needsNumber, long block, Action<string> restore)
     {
         Hash hash = HashOf(command);
-        if (last is var (entry, line) && (entry.Hash, entry.Number) == (hash, number))
+        if (last is var (entry, line) && (entry.Hash, entry.Number) == (hash, number) && IsSameBlock(entry, block))
         {
             last = null;
             restore(line);
             return true;
         }
 
-        int at = FirstFrom(new Entry(hash, needsNumber ? number : 0, 0, false));
+        int at = FirstFrom(new Entry(hash, needsNumber ? number : 0, 0, 0, false));
         if (at == count || entries[at].Hash != hash || needsNumber && entries[at].Number != number)
             return false;
         // The first of equal entries counts how many of them are taken.
@@ -89,8 +99,20 @@ internal sealed class CompletedCommands
             return false;
         entries[at].Line++;
         Unmatched--;
-        return true;
+        return IsSameBlock(entries[next], block);
     }
+
+    /// <summary>GNU parallel logs no length for --pipe-part.</summary>
+    private static bool IsSameBlock(Entry entry, long block) =>
+        block == 0 || entry.Sent == 0 || entry.Sent == (uint)block
+            ? true
+            : throw new PaxtorConfigurationException(
+                $"Block {entry.Number} has another length than in the job log, so the data or its blocks have changed. "
+                    + "Resume with the same data, --block and --jobs, or start again without --resume."
+            );
+
+    private static uint SentOf(string text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out long sent) ? (uint)sent : 0;
 
     // GNU parallel writes a line break as a null byte. A carriage return may belong to the line's end.
     private static Hash HashOf(string command) =>
@@ -142,7 +164,11 @@ internal sealed class CompletedCommands
                 && IsNumber(fields[6], out int code)
                 && IsNumber(fields[7], out int signal)
             )
-                yield return (new Entry(HashOf(fields[8]), seq, number, (code, signal) != (0, 0)), line, isWhole);
+                yield return (
+                    new Entry(HashOf(fields[8]), seq, number, SentOf(fields[4]), (code, signal) != (0, 0)),
+                    line,
+                    isWhole
+                );
             else if (string.IsNullOrWhiteSpace(line))
                 continue;
             else if (line.TrimEnd() != JobLog.Heading && (isWhole || !IsTorn(line, fields[0], isLog)))
@@ -162,7 +188,7 @@ internal sealed class CompletedCommands
     private readonly record struct Hash(long High, int Low);
 
     [StructLayout(LayoutKind.Sequential, Pack = 4)]
-    private record struct Entry(Hash Hash, int Number, int Line, bool HasFailed) : IComparable<Entry>
+    private record struct Entry(Hash Hash, int Number, int Line, uint Sent, bool HasFailed) : IComparable<Entry>
     {
         public readonly int CompareTo(Entry other) =>
             (Hash.High, Hash.Low, Number, Line).CompareTo((other.Hash.High, other.Hash.Low, other.Number, other.Line));

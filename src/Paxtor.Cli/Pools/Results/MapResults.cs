@@ -14,11 +14,11 @@ internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping)
 {
     private const int FailuresShown = 20;
 
-    private readonly Dictionary<int, Waiting> waiting = [];
+    private readonly Dictionary<int, WaitingOutput.Entry?> waiting = [];
     private readonly Dictionary<int, CommandOutput> running = [];
     private readonly List<string> failures = [];
     private readonly Lock gate = new();
-    private readonly Spool store = new(4 << 20);
+    private readonly WaitingOutput store = new();
     private int next;
     private int ended;
     private int failed;
@@ -59,8 +59,8 @@ internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping)
     public (int Ended, int Failed) Take(CommandOutput output, CommandEnd end)
     {
         ShellCommand command = output.Command;
-        if (command.Results is not null)
-            ResultFiles.Write(output, end.Slot);
+        if (command.Results is not null && !ResultFiles.TryWrite(output, end.Slot))
+            end = end with { Code = ExitCodes.Fatal };
         string? line = log is null ? null : JobLog.LineOf(command, end, output.Printed);
         lock (gate)
         {
@@ -79,10 +79,8 @@ internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping)
             ended++;
             if (!end.IsGood)
                 AddFailure(command, end);
-            for (; waiting.Remove(next, out Waiting later); next++)
+            for (; waiting.Remove(next, out WaitingOutput.Entry? later); next++)
                 Print(later);
-            if (waiting.Count == 0)
-                store.Clear();
             if (isOrdered && running.TryGetValue(next, out CommandOutput? first))
                 Print(first, grouping == Grouping.Lines);
             return (ended, failed);
@@ -134,22 +132,13 @@ internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping)
         failures.Add($"{how}{(end.Host == CommandEnd.Here ? "" : $" on {end.Host}")}: {text}");
     }
 
-    private Waiting Keep(CommandOutput output, string? line)
+    private WaitingOutput.Entry? Keep(CommandOutput output, string? line)
     {
-        if (output.IsEmpty)
-        {
-            // Nothing is left to print. So it is done, and a restart may skip it.
-            log?.Write(line!);
-            return default;
-        }
-
-        long start = store.Length;
-        output.Flush(isError: false, store.Append);
-        long printed = store.Length - start;
-        output.Flush(isError: true, store.Append);
-        long errors = store.Length - start - printed;
-        store.Append(ByteText.ToBytes(line ?? ""));
-        return new Waiting(start, printed, errors, line?.Length ?? 0);
+        if (!output.IsEmpty)
+            return store.Keep(output, line ?? "");
+        // Nothing is left to print. So it is done, and a restart may skip it.
+        log?.Write(line!);
+        return null;
     }
 
     private void Print(CommandOutput output, bool keepsOpenLine)
@@ -161,20 +150,20 @@ internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping)
         output.Flush(isError: true, Descriptor.Errors.Write, keepsOpenLine);
     }
 
-    private void Print(Waiting later)
+    private void Print(WaitingOutput.Entry? later)
     {
-        if (later == default)
+        if (later is null)
             return;
         Printing?.Invoke();
-        store.CopyTo(later.At, later.Printed, Descriptor.Output.Write);
-        store.CopyTo(later.At + later.Printed, later.Errors, Descriptor.Errors.Write);
-        byte[] line = new byte[later.LineBytes];
-        store.Read(later.At + later.Printed + later.Errors, line);
-        log?.Write(ByteText.Of(line));
+        string line = store.Print(later);
+        log?.Write(line);
     }
 
-    /// <summary>Where the store has the output of a command that has ended, and then its line for the log.</summary>
-    private readonly record struct Waiting(long At, long Printed, long Errors, int LineBytes);
+    private void PrintIfDue(CommandOutput output)
+    {
+        if (!isOrdered || output.Command.Place == next)
+            Print(output, grouping == Grouping.Lines);
+    }
 
     /// <summary>Takes the output of a command while it runs.</summary>
     /// <param name="output">Where it waits.</param>
@@ -208,11 +197,5 @@ internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping)
                 output.Dispose();
             }
         }
-    }
-
-    private void PrintIfDue(CommandOutput output)
-    {
-        if (!isOrdered || output.Command.Place == next)
-            Print(output, grouping == Grouping.Lines);
     }
 }

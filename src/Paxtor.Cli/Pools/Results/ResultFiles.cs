@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Runtime.Versioning;
+using System.Text;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Pools;
 
@@ -29,18 +31,23 @@ internal sealed class ResultFiles
     public Template Template => template;
 
     /// <summary>Stores the output of a command.</summary>
-    /// <exception cref="IOException">A file cannot be written.</exception>
-    public static void Write(CommandOutput output, int slot)
+    /// <returns>False if its name cannot be used. The output then says why, and is left to be printed.</returns>
+    /// <exception cref="IOException">A file cannot be written for another reason.</exception>
+    public static bool TryWrite(CommandOutput output, int slot)
     {
-        string path = ByteText.ToOs(ShellCommand.InSlot(output.Command.Results!, slot));
-        bool isDirectory = path.EndsWith('/');
-        Descriptor.CreateParents(path);
-        using (Descriptor file = Descriptor.OpenWrite(path + (isDirectory ? "stdout" : ""), keeps: false))
-            output.Flush(isError: false, file.Write);
-        using (Descriptor file = Descriptor.OpenWrite(path + (isDirectory ? "stderr" : ".err"), keeps: false))
-            output.Flush(isError: true, file.Write);
-        using (Descriptor file = Descriptor.OpenWrite(path + (isDirectory ? "seq" : ".seq"), keeps: false))
-            file.Write(ByteText.ToBytes(Digits(output.Command.Number)));
+        const int NotADirectory = 20;
+        const int IsADirectory = 21;
+        const int NameTooLong = 36;
+        try
+        {
+            Write(output, slot);
+            return true;
+        }
+        catch (IOException e) when (e.HResult is NotADirectory or IsADirectory or NameTooLong)
+        {
+            output.Write(isError: true, Encoding.UTF8.GetBytes($"paxtor: --results {VisibleText.Line(e.Message)}\n"));
+            return false;
+        }
     }
 
     /// <summary>Returns <see cref="ShellCommand.Results"/> for an input.</summary>
@@ -63,6 +70,19 @@ internal sealed class ResultFiles
             )
             .Select(p => $"{NameOf(p.Name, filling)}/{NameOf(p.Value, filling)}");
         return $"{directory}/{string.Join('/', parts)}/";
+    }
+
+    private static void Write(CommandOutput output, int slot)
+    {
+        string path = ByteText.ToOs(ShellCommand.InSlot(output.Command.Results!, slot));
+        bool isDirectory = path.EndsWith('/');
+        Descriptor.CreateParents(path);
+        using (Descriptor file = Descriptor.OpenWrite(path + (isDirectory ? "stdout" : ""), keeps: false))
+            output.Flush(isError: false, file.Write);
+        using (Descriptor file = Descriptor.OpenWrite(path + (isDirectory ? "stderr" : ".err"), keeps: false))
+            output.Flush(isError: true, file.Write);
+        using (Descriptor file = Descriptor.OpenWrite(path + (isDirectory ? "seq" : ".seq"), keeps: false))
+            file.Write(ByteText.ToBytes(Digits(output.Command.Number)));
     }
 
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);

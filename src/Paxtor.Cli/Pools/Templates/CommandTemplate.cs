@@ -173,7 +173,7 @@ internal sealed partial class CommandTemplate
     }
 
     [GeneratedRegex(
-        @"\(\(|\$\[|\]\+?=|\$\{?\w+\[|\$\{\w+:[^-=+?]|\s-(eq|ne|lt|le|gt|ge)\s|\b(let|integer|\w+ -i)\s+\w+=|\blet\s"
+        @"\(\(|\$\[|\]\+?=|\$\{?\w+\[(?![0-9@*]+\])|\$\{\w+:[^-=+?]|\s-(eq|ne|lt|le|gt|ge)\s|\b(let|integer|(declare|typeset|local) -\w*[in]|printf -v)\s"
     )]
     private static partial Regex Arithmetic();
 

@@ -31,7 +31,8 @@ internal static class NestedScripts
             {
                 int script = at + 1;
                 while (
-                    script < texts.Length && (texts[script] is ['-' or '+', ..] || texts[script - 1] is ['-', .., 'o'])
+                    script < texts.Length
+                    && (texts[script] is ['-' or '+', ..] || texts[script - 1] is ['-' or '+', .., 'o' or 'O'])
                 )
                     script++;
                 if (script < texts.Length && texts[at..script].Any(IsScriptOption))
@@ -46,13 +47,21 @@ internal static class NestedScripts
             }
             else if (isProgram && name is "ssh" or "rsh" or "autossh")
             {
-                List<Word> remote = words[AfterOptions(texts, AfterOptions(texts, at + 1) + 1)..];
+                List<Word> remote = words[AfterOptions(texts, AfterOptions(texts, at + 1, SshValues) + 1, SshValues)..];
                 return
                     remote is [var shell, ..]
                     && remote.TrueForAll(static w => w.Holes.Count == 0)
                     && ShellWords.DialectOf(shell.ToString()) is { } reader
                     ? ([], reader)
                     : (remote, Dialect.Posix);
+            }
+            else if (isProgram && name == "watch" && !texts.Contains("-x"))
+            {
+                return (words[AfterOptions(texts, at + 1, "n")..], Dialect.Posix);
+            }
+            else if (texts.AsSpan(at) is ["pool", "run", var line] && line.Contains(' ', StringComparison.Ordinal))
+            {
+                return ([words[^1]], own);
             }
             else if (at == start && name is "eval" or "trap" && at + 1 < texts.Length)
             {
@@ -63,10 +72,10 @@ internal static class NestedScripts
         return null;
     }
 
-    private static int AfterOptions(string[] texts, int at)
+    private static int AfterOptions(string[] texts, int at, string withValues)
     {
         while (at < texts.Length && texts[at] is ['-', ..] option)
-            at += option.AsSpan().IndexOfAny(SshValues) == option.Length - 1 ? 2 : 1;
+            at += option.AsSpan().IndexOfAny(withValues) == option.Length - 1 ? 2 : 1;
         return Math.Min(at, texts.Length);
     }
 

@@ -55,8 +55,8 @@ internal sealed record Place(Surrounding Surrounding, Dialect Dialect)
     /// <summary>Its place in the script that this word is for another shell, as in <c>sh -c "echo {}"</c>.</summary>
     public Place? Inner { get; init; }
 
-    /// <summary>Whether <c>echo</c> passes that script on, and may replace escapes in it.</summary>
-    public bool IsEchoed { get; init; }
+    /// <summary>Characters that quotes do not protect here, as when <c>echo</c> passes a script on.</summary>
+    public string Forbidden { get; init; } = "";
 
     /// <summary>Returns the text for a value. Null if no text is safe.</summary>
     /// <param name="value">The value.</param>
@@ -65,11 +65,13 @@ internal sealed record Place(Surrounding Surrounding, Dialect Dialect)
     {
         if (Inner is not null)
         {
-            if (Inner.Write(value, null) is not { } script || IsEchoed && Has(script, '\\'))
+            if (Inner.Write(value, null) is not { } script)
                 return null;
             value = script;
         }
 
+        if (value.AsSpan().ContainsAny(Forbidden))
+            return null;
         // The name of a program may contain anything, too.
         if (IsCommand && !(Has(value, '/') && File.Exists(ByteText.ToText(value))))
             return value;

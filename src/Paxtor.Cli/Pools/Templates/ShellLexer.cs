@@ -18,7 +18,6 @@ internal sealed class ShellLexer
 
     private readonly string text;
     private readonly Dialect dialect;
-    private readonly bool isInner;
     private readonly List<Place> places = [];
     private readonly List<HereDocument> documents = [];
     private int at;
@@ -27,14 +26,13 @@ internal sealed class ShellLexer
     /// <summary>Set from the first construct that shells read in different ways.</summary>
     private bool isUnsure;
 
-    private ShellLexer(string text, Dialect dialect, bool isInner, int depth) =>
-        (this.text, this.dialect, this.isInner, this.depth) = (text, dialect, isInner, depth);
+    private ShellLexer(string text, Dialect dialect, int depth) =>
+        (this.text, this.dialect, this.depth) = (text, dialect, depth);
 
     private bool IsPosix => dialect is Dialect.Posix or Dialect.Bash;
 
     /// <summary>Returns one place for each <see cref="Hole"/> of a command.</summary>
-    public static List<Place> PlacesIn(string command, Dialect dialect) =>
-        new ShellLexer(command, dialect, isInner: false, 0).Script();
+    public static List<Place> PlacesIn(string command, Dialect dialect) => new ShellLexer(command, dialect, 0).Script();
 
     private static bool IsBreak(char c) =>
         c is ' ' or '\t' or '\n' or ';' or '&' or '|' or '<' or '>' or '(' or ')' or End;
@@ -45,7 +43,7 @@ internal sealed class ShellLexer
 
     private bool Skip(string start)
     {
-        bool isThere = at < text.Length && text.AsSpan(at).StartsWith(start, StringComparison.Ordinal);
+        bool isThere = text.AsSpan(at).StartsWith(start, StringComparison.Ordinal);
         at += isThere ? start.Length : 0;
         return isThere;
     }
@@ -70,20 +68,12 @@ internal sealed class ShellLexer
     private void Commands(bool isNested) =>
         Descend(() =>
         {
-            List<Word> words = [];
-            List<Word> piped = [];
-            Word? input = null;
-            HereDocument? document = null;
+            SimpleCommand command = new(null);
             int cases = 0;
-            bool isFirst = !isNested;
             while (true)
             {
                 char c = Peek();
-                if (c is ' ' or '\t')
-                {
-                    at++;
-                }
-                else if (Skip("\\\n"))
+                if (Skip(" ") || Skip("\t") || Skip("\\\n") || Redirection(command))
                 {
                     continue;
                 }
@@ -93,64 +83,82 @@ internal sealed class ShellLexer
                     isUnsure |= isNested;
                     Scan(LineEnd(), Surrounding.Comment, new Word());
                 }
-                else if (IsPosix && Skip("<<<"))
-                {
-                    input = ReadWord();
-                }
-                else if (dialect != Dialect.Fish && Skip("<<"))
-                {
-                    documents.Add(document = ReadDelimiter());
-                }
-                else if (
-                    Peek(1) != '('
-                    && (Skip(">&") || Skip("<&") || Skip("&>") || Skip(">|") || Skip(">") || Skip("<"))
-                )
-                {
-                    _ = ReadWord();
-                }
                 else if (IsPosix && Skip("(("))
                 {
                     Arithmetic('(', ')', open: 2);
                 }
-                else if (c is '<' or '>')
-                {
-                    at++;
-                }
-                else if (Skip("("))
+                else if (Skip("(") || Skip("<(") || Skip(">("))
                 {
                     Commands(isNested: true);
                 }
                 else if (!IsBreak(c))
                 {
-                    bool isCommand = isInner ? NestedScripts.IsCommandNext(words) : isFirst;
-                    if (isCommand && c == Hole && IsBreak(Peek(1)) && !isUnsure)
-                        Add(Surrounding.Word, NewWord(words), static p => p with { IsCommand = true });
-                    else
-                        words.Add(ReadWord());
-                    isFirst = false;
-                    if (words[^1].ToString() is "case" or "esac" && NestedScripts.IsCommandNext(words[..^1]))
-                    {
-                        cases += words[^1].ToString() == "case" ? 1 : -1;
-                        isUnsure |= isNested;
-                    }
+                    cases += AddWord(command.Words);
+                    isUnsure |= isNested && cases > 0;
                 }
                 else
                 {
-                    NestScripts(words, piped, input, document);
-                    (piped, words, input, document) = (c == '|' ? words : [], [], null, null);
-                    at++;
+                    NestScripts(command);
+                    command = new SimpleCommand(c == '|' ? command : null);
+                    at += c == End ? 0 : 1;
                     if (c == '\n')
                         ReadDocuments();
+                    // The patterns of a case end with a parenthesis too.
                     if (c == End || c == ')' && isNested && cases <= 0)
                         return;
                 }
             }
         });
 
-    private static Word NewWord(List<Word> words)
+    /// <summary>Reads a word of a command. Returns 1 if it begins a case, and -1 if it ends one.</summary>
+    private int AddWord(List<Word> words)
     {
-        words.Add(new Word());
-        return words[^1];
+        bool isCommand = Peek() == Hole && IsBreak(Peek(1)) && text.AsSpan(0, at).IsWhiteSpace();
+        Word word = ReadWord();
+        string name = word.ToString();
+        if (isCommand)
+            places[^1] = places[^1] with { IsCommand = true };
+        int change =
+            name is "case" or "esac" && NestedScripts.IsCommandNext(words)
+                ? name == "case"
+                    ? 1
+                    : -1
+                : 0;
+        // The 2 of 2>&1 is no argument.
+        if (!(Peek() is '<' or '>' && name.All(char.IsAsciiDigit)))
+            words.Add(word);
+        return change;
+    }
+
+    /// <summary>Reads a redirection with its target, if one is next.</summary>
+    private bool Redirection(SimpleCommand command)
+    {
+        int first = places.Count;
+        if (IsPosix && Skip("<<<"))
+        {
+            command.Input = ReadWord();
+        }
+        else if (dialect != Dialect.Fish && Skip("<<"))
+        {
+            documents.Add(command.Document = ReadDelimiter());
+        }
+        else if (Skip(">&") || Skip("<&"))
+        {
+            // Bash expands this word twice.
+            _ = ReadWord();
+            for (int i = first; i < places.Count; i++)
+                places[i] = places[i] with { Forbidden = "$`'\"\\*?[~{(" };
+        }
+        else if (Peek(1) != '(' && (Skip("&>") || Skip(">|") || Skip(">") || Skip("<")))
+        {
+            _ = ReadWord();
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
     }
 
     private Word ReadWord()
@@ -267,13 +275,16 @@ internal sealed class ShellLexer
             while (IsName(Peek()))
                 at++;
             word.Append(text.AsSpan(start, at - start) is "SHELL" or "BASH" ? "sh" : $"{Unknown}");
+            // In zsh, $host:home begins with a modifier.
+            if (Peek() == ':' && Peek(1) == Hole)
+                word.Append(text[at++]);
             if (Peek() == Hole)
                 Add(around, word, static p => p with { IsAfterName = true });
             return;
         }
 
         if (at > start && text[start] != Hole)
-            word.Append(Unknown);
+            word.Append(text.AsSpan(start).StartsWith("{SHELL") ? "sh" : $"{Unknown}");
     }
 
     /// <summary>Reads the rest of <c>${…}</c>.</summary>
@@ -335,7 +346,7 @@ internal sealed class ShellLexer
             script.Append(text[at++]);
         }
 
-        foreach (Place place in new ShellLexer(script.ToString(), dialect, isInner: false, depth).Script())
+        foreach (Place place in new ShellLexer(script.ToString(), dialect, depth).Script())
             places.Add(place with { NeedsVariable = true, IsCommand = false });
     }
 
@@ -367,7 +378,7 @@ internal sealed class ShellLexer
                 if ((document.StripsTabs ? line.TrimStart('\t') : line) == document.Delimiter)
                 {
                     Scan(end, Surrounding.Unprotected, new Word());
-                    at++;
+                    _ = Skip("\n");
                     break;
                 }
 
@@ -387,7 +398,7 @@ internal sealed class ShellLexer
                         Delimiter = mayEnd ? document.Delimiter : null,
                         NeedsVariable = isUnsure || !document.IsLiteral,
                     };
-                at++;
+                _ = Skip("\n");
                 body.Append('\n');
             }
 
@@ -396,33 +407,41 @@ internal sealed class ShellLexer
         }
     }
 
-    /// <summary>Finds the parts of a command that another shell runs.</summary>
-    /// <param name="words">The command.</param>
-    /// <param name="piped">The command before it in a pipeline.</param>
-    /// <param name="input">Its here-string.</param>
-    /// <param name="document">Its here-document, which is still to be read.</param>
-    private void NestScripts(List<Word> words, List<Word> piped, Word? input, HereDocument? document)
+    /// <summary>Finds the parts of a command that another shell runs, as arguments or from its input.</summary>
+    private void NestScripts(SimpleCommand command)
     {
-        if (NestedScripts.Find(words, dialect) is not var (script, reader))
+        if (NestedScripts.Find(command.Words, dialect) is not var (script, reader))
             return;
+        string? writer = command.Piped?.Words.FirstOrDefault()?.ToString();
+        SimpleCommand source = writer == "cat" ? command.Piped! : command;
         if (script.Count > 0)
             Nest(script, reader);
-        else if (document is not null)
+        else if (source.Document is { } document)
             document.Reader = reader;
-        else if (input is not null)
+        else if (source.Input is { } input)
             Nest([input], reader);
-        else if (piped is [var echo, .. var rest] && echo.ToString() == "echo")
-            Nest(rest, reader, isEchoed: true);
+        else if (writer == "echo")
+            Nest(command.Piped!.Words[1..], reader, forbidden: "\\");
+        else if (
+            writer == "printf"
+            && command.Piped!.Words is [_, var format, var line]
+            && format.ToString() is "%s" or @"%s\n"
+        )
+            Nest([line], reader);
     }
 
-    private void Nest(List<Word> words, Dialect reader, bool isEchoed = false)
+    private void Nest(List<Word> words, Dialect reader, string forbidden = "")
     {
         List<int> holes = [.. words.SelectMany(static w => w.Holes)];
         if (holes.Count == 0)
             return;
-        List<Place> inner = new ShellLexer(string.Join(' ', words), reader, isInner: true, depth).Script();
+        List<Place> inner = new ShellLexer(string.Join(' ', words), reader, depth).Script();
         for (int i = 0; i < holes.Count; i++)
-            places[holes[i]] = places[holes[i]] with { Inner = inner[i], IsEchoed = isEchoed && !inner[i].IsCommand };
+            places[holes[i]] = places[holes[i]] with
+            {
+                Inner = inner[i],
+                Forbidden = inner[i].IsCommand ? "" : forbidden,
+            };
     }
 
     private int LineEnd() => text.IndexOf('\n', at) is >= 0 and var end ? end : text.Length;
@@ -452,28 +471,24 @@ internal sealed class ShellLexer
         places.Add(change?.Invoke(place) ?? place);
     }
 
+    /// <summary>A program with its arguments.</summary>
+    private sealed class SimpleCommand(SimpleCommand? piped)
+    {
+        /// <summary>The one before it in a pipeline.</summary>
+        public SimpleCommand? Piped => piped;
+
+        public List<Word> Words { get; } = [];
+
+        /// <summary>Its here-string.</summary>
+        public Word? Input { get; set; }
+
+        /// <summary>Its here-document, which is read after the line.</summary>
+        public HereDocument? Document { get; set; }
+    }
+
     private sealed record HereDocument(string Delimiter, bool IsLiteral, bool StripsTabs)
     {
         /// <summary>The shell that runs it, if one does.</summary>
         public Dialect? Reader { get; set; }
     }
-}
-
-/// <summary>A word of a command as its program receives it, without quotes.</summary>
-internal sealed class Word
-{
-    private readonly StringBuilder text = new();
-
-    /// <summary>The numbers of its placeholders among all of the command.</summary>
-    public List<int> Holes { get; } = [];
-
-    public Word Append(char c)
-    {
-        text.Append(c);
-        return this;
-    }
-
-    public void Append(string part) => text.Append(part);
-
-    public override string ToString() => text.ToString();
 }
