@@ -93,6 +93,22 @@ internal sealed class HostOptions
             );
     }
 
+    /// <summary>Call it if standard input has other data.</summary>
+    /// <exception cref="PaxtorConfigurationException">The hosts are to be read from there too.</exception>
+    public void RefuseStandardInput(ParseResult parsed)
+    {
+        string?[] sources =
+        [
+            parsed.GetValue(file),
+            .. parsed.GetValue(loginFiles) ?? [],
+            .. parsed.GetValue(logins) ?? [],
+        ];
+        if (sources.Contains("-"))
+            throw new PaxtorConfigurationException(
+                "Standard input cannot have both the hosts and the input. Put one into a file."
+            );
+    }
+
     private bool HasLogins(ParseResult parsed) =>
         parsed.GetValue(logins) is { Length: > 0 } || parsed.GetValue(loginFiles) is { Length: > 0 };
 

@@ -275,7 +275,7 @@ internal static class LockCommand
 
     /// <summary>
     /// Requests the lock. A short timeout can pass before the new node has connected, which would look like a missing
-    /// quorum. So one more try follows, which waits for a quorum's answer but not for other owners.
+    /// quorum. So a first try waits for a quorum's answer, but not for other owners.
     /// </summary>
     private static async Task<LockResult> AskAsync(
         PaxtorNode node,
@@ -284,20 +284,26 @@ internal static class LockCommand
         CancellationToken cancellationToken
     )
     {
+        if (!(options.Timeout > TimeSpan.Zero && options.Timeout < LockService.QuorumTimeout))
+            return await LockAsync(options).ConfigureAwait(false);
         try
         {
-            return await node.Locks.LockAsync(key, options, cancellationToken).ConfigureAwait(false);
+            return await LockAsync(options with { Timeout = TimeSpan.Zero }).ConfigureAwait(false);
         }
-        catch (TimeoutException e)
-            when (e.InnerException is QuorumUnavailableException
-                && options.Timeout > TimeSpan.Zero
-                && options.Timeout < LockService.QuorumTimeout
-            )
+        catch (TimeoutException held) when (held.InnerException is not QuorumUnavailableException)
         {
-            return await node
-                .Locks.LockAsync(key, options with { Timeout = TimeSpan.Zero }, cancellationToken)
-                .ConfigureAwait(false);
+            try
+            {
+                return await LockAsync(options).ConfigureAwait(false);
+            }
+            catch (TimeoutException e) when (e.InnerException is QuorumUnavailableException)
+            {
+                // The quorum has just answered that the lock is held.
+                throw new TimeoutException(held.Message, e);
+            }
         }
+
+        Task<LockResult> LockAsync(LockOptions how) => node.Locks.LockAsync(key, how, cancellationToken);
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Paxtor.Node;
 using Paxtor.Transport;
 
@@ -17,28 +18,31 @@ internal sealed class LockWords
     /// <summary>Up to this length, a word such as <c>-nz</c> or <c>-w5s</c> is a mistyped option, not a key.</summary>
     private const int MaxTypoLength = 6;
 
+    private const int MaxFiles = 100;
+    private const int MaxFileBytes = 1 << 20;
+
     private const string Usage = "Usage: paxtor lock [OPTIONS] KEY -- COMMAND";
 
     private readonly Command command;
-    private readonly string[] words;
-    private readonly string[] raw;
-    private readonly bool readsFiles;
     private readonly List<string> options = [];
 
     /// <summary>The values of options by their long names. As with flock, the last one counts.</summary>
     private readonly Dictionary<string, string> last = new(StringComparer.Ordinal);
 
+    private string[] words;
+    private string[] raw;
     private int at = 1;
+    private int files;
     private string? key;
     private string? line;
     private bool isFlock;
     private bool wantsHelp;
 
-    /// <summary>A word that was read as the value of <c>-n</c> or as a response file, but may be the key.</summary>
+    /// <summary>A word that was read as the value of <c>-n</c>, but may be the key.</summary>
     private string? doubtful;
 
-    private LockWords(Command command, string[] words, string[] raw, bool readsFiles) =>
-        (this.command, this.words, this.raw, this.readsFiles) = (command, words, raw, readsFiles);
+    private LockWords(Command command, string[] words, string[] raw) =>
+        (this.command, this.words, this.raw) = (command, words, raw);
 
     /// <summary>Rewrites a command line that begins with <c>lock</c>.</summary>
     /// <param name="root">All commands.</param>
@@ -46,7 +50,7 @@ internal sealed class LockWords
     /// <param name="raw">The same with its original bytes, for the command.</param>
     /// <exception cref="FormatException">The line is wrong or ambiguous.</exception>
     public static string[] Rewrite(RootCommand root, string[] args, string[] raw) =>
-        new LockWords(root.Subcommands.Single(static c => c.Name == LockCommand.Name), args, raw, true).Rewrite();
+        new LockWords(root.Subcommands.Single(static c => c.Name == LockCommand.Name), args, raw).Rewrite();
 
     private string[] Rewrite()
     {
@@ -61,12 +65,12 @@ internal sealed class LockWords
             _ = Skip("--");
         }
 
-        if (doubtful is ['@', ..] && (key is null || (!isSeparated && at == words.Length && line is null)))
-            return new LockWords(command, words, raw, readsFiles: false).Rewrite();
         if (doubtful is not null && (key is null || !isSeparated))
             throw Ambiguous(doubtful);
         if (string.IsNullOrEmpty(key))
-            throw new FormatException($"the key is {(key is null ? "missing" : "empty")}. {Usage}");
+            throw new FormatException(
+                $"the key is {(key is null ? "missing" : "empty")}. {Usage}, or --key=KEY for any key."
+            );
         if (!isSeparated)
             CheckCommand(key);
         if (isFlock && last.ContainsKey(LockCommand.NoWait))
@@ -93,10 +97,17 @@ internal sealed class LockWords
             throw Unknown(given);
         if (isFlock)
             return;
-        foreach (string word in words.Skip(at).TakeWhile(static word => word != "--"))
+        for (int i = at; i < words.Length && words[i] != "--"; i++)
         {
-            string name = word.Split('=')[0];
-            if (name is ['-', '-', ..] && Find(name) is not null && !LockCommand.IsOfFlock(name) && name != "--key")
+            string name = words[i].Split('=')[0];
+            bool isOwn = name is ['-', '-', ..]
+                ? Find(name) is not null && !LockCommand.IsOfFlock(name) && name != "--key"
+                // Without its voters, the lock would be taken in another cluster.
+                : name == "-q"
+                    && words.ElementAtOrDefault(i + 1) is { } voters
+                    && voters.Contains('@')
+                    && voters.Contains(':');
+            if (isOwn)
                 throw new FormatException(
                     $"'{name}' follows the command, and may be meant for paxtor or for '{words[at]}'. Put paxtor's "
                         + "options first, and '--' before the command."
@@ -110,11 +121,8 @@ internal sealed class LockWords
         string word = words[at++];
         if (word is "-h" or "-?" or "--help")
             wantsHelp = true;
-        else if (word is ['@', .. var file] && readsFiles && File.Exists(file))
-        {
-            options.Add(word);
-            doubtful ??= key is null ? word : null;
-        }
+        else if (word is ['@', .. var file] && File.Exists(file))
+            Insert(file);
         else if (word is ['-', '-', ..] ? TryReadLong(word) : word is ['-', _, ..] && TryReadShort(word))
             return true;
         else if (key is null && !LooksLikeOption(word))
@@ -128,6 +136,34 @@ internal sealed class LockWords
         }
 
         return true;
+    }
+
+    /// <summary>Replaces the last word by those of its response file: a line is a comment, or has words.</summary>
+    private void Insert(string file)
+    {
+        string[] more;
+        try
+        {
+            if (++files > MaxFiles || new FileInfo(file).Length > MaxFileBytes)
+                throw new IOException($"more than {MaxFiles} files, or than {MaxFileBytes >> 20} MiB.");
+            more =
+            [
+                .. File.ReadLines(file)
+                    .Where(static l => !l.TrimStart().StartsWith('#'))
+                    .SelectMany(CommandLineParser.SplitCommandLine),
+            ];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new FormatException($"the response file {file} cannot be read: {e.Message}", e);
+        }
+
+        // As in `paxtor lock @daily ./daily`, where the script's first word would become the key.
+        if (key is null && more is [not ['-', ..], ..])
+            throw new FormatException(
+                $"'@{file}' may be the key or a response file. Write --key=@{file}, or begin that file with an option, such as --key."
+            );
+        (words, raw) = ([.. words[..at], .. more, .. words[at..]], [.. raw[..at], .. more, .. raw[at..]]);
     }
 
     private bool TryReadLong(string word)
@@ -272,12 +308,8 @@ internal sealed class LockWords
 
     private static FormatException Ambiguous(string word) =>
         new(
-            word switch
-            {
-                "" => $"the word after -n is empty. {Usage}",
-                ['@', ..] => $"'{word}' may be the key or a response file. Put '--' before the command.",
-                _ => $"'-n {word}' may give this node's name or the key. Write '--name {word} KEY' or "
-                    + $"'--no-wait {word}'.",
-            }
+            word.Length == 0
+                ? $"the word after -n is empty. {Usage}"
+                : $"'-n {word}' may give this node's name or the key. Write '--name {word} KEY' or '--no-wait {word}'."
         );
 }

@@ -15,7 +15,8 @@ internal static class PoolRunCommand
     private const string Description = """
         Runs one command on the least loaded host in a hosts file, or locally if there is no such file.
 
-        A single argument that contains spaces is run by your shell: paxtor pool run 'make && make test'.
+        A single argument that contains spaces is run by your shell, or that of PARALLEL_SHELL, which other hosts
+        must have: paxtor pool run 'make && make test'.
 
         Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 78 invalid configuration,
         or no usable host; 126 the command cannot be executed; 127 the command was not found.
@@ -40,7 +41,9 @@ internal static class PoolRunCommand
             (parsed, cancellationToken) =>
                 CommandErrors.RunAsync(async () =>
                 {
-                    bool isRemote = hosts.AreNamed(parsed);
+                    bool isRemote = hosts.AreNamed(parsed) && !hosts.IsOnlyHere(parsed);
+                    if (parsed.GetValue(input))
+                        hosts.RefuseStandardInput(parsed);
                     Dictionary<string, string> variables =
                         isRemote && OperatingSystem.IsLinux() ? CallerShell.Variables(CallerShell.IsFunction) : [];
                     string[] program = ProgramOf(parsed.GetRequiredValue(words), isRemote);
@@ -61,12 +64,16 @@ internal static class PoolRunCommand
     private static string[] ProgramOf(string[] given, bool isRemote)
     {
         if (given is not [var line] || !line.Contains(' ', StringComparison.Ordinal))
-            return Environment.GetEnvironmentVariable(CallerShell.VariableOf(given[0])) is null
-                ? given
-                : ["bash", "-c", "\"$@\"", "bash", .. given];
+            return IsFunction(given[0]) ? ["bash", "-c", "\"$@\"", "bash", .. given] : given;
         string shell = OperatingSystem.IsLinux() ? CallerShell.Find() : "sh";
-        // Another host may have it in another directory.
-        return [isRemote ? Path.GetFileName(shell) : shell, "-c", line];
+        if (!isRemote)
+            return [shell, "-c", line];
+        // Another host may have the shell in another directory, and does not need it for a program with arguments.
+        bool isProgram = ShellWords.Split(line) is [var name, ..] && !ShellWords.IsBuiltIn(name) && !IsFunction(name);
+        return [isProgram ? "sh" : Path.GetFileName(shell), "-c", line];
+
+        static bool IsFunction(string name) =>
+            Environment.GetEnvironmentVariable(CallerShell.VariableOf(name)) is not null;
     }
 
     private static byte[] ReadInput()

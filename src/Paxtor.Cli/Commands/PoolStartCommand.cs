@@ -120,6 +120,7 @@ internal static class PoolStartCommand
                     PoolStartReport early = pool.Report;
                     if (early.Failures.Count > 0 && early.Started.Count + early.TakenIn.Count == 0)
                     {
+                        await pool.DisposeAsync().ConfigureAwait(false);
                         PrintEnd(pool);
                         return ExitCodes.Failed;
                     }

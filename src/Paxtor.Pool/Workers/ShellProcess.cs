@@ -123,7 +123,11 @@ internal sealed class ShellProcess : IAsyncDisposable
         }
         catch (Win32Exception e)
         {
-            throw new PoolException($"'{program}' cannot be run: {e.Message}", e);
+            string why =
+                File.Exists(file) || Path.GetFileName(program) != program
+                    ? e.Message
+                    : $"it is not in PATH. For a file in this directory, write ./{program}";
+            throw new PoolException($"'{program}' cannot be run: {why}", e);
         }
     }
 

@@ -65,6 +65,7 @@ public sealed class LockWordsTests
     [InlineData("-n a@b nice cmd", "may give this node's name or the key")]
     [InlineData("-n a@b sh -c line", "may give this node's name or the key")]
     [InlineData("k cmd --no-wait", "may be meant for paxtor")]
+    [InlineData("k cmd -q n1@host:4701", "may be meant for paxtor")]
     [InlineData("--nowait -- cmd", "unknown option '--nowait'")]
     [InlineData("-nonblock -- cmd", "unknown option '-nonblock'")]
     [InlineData("--noWait k -- cmd", "unknown option '--noWait'")]
@@ -84,16 +85,22 @@ public sealed class LockWordsTests
         Assert.Contains(reason, Assert.Throws<FormatException>(() => Read(line)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public void ResponseFile_IsReadOnlyBesideAKey()
+    public void ResponseFile_StandsForItsWords_AndIsNeverTheKey()
     {
         using TempFolder folder = TempFolder.OnDisk();
         string file = folder["options"];
         File.WriteAllText(file, "--timeout 3");
         Assert.Equal("k timeout=3: cmd", Read($"@{file} k -- cmd"));
         Assert.Equal("k timeout=3: cmd", Read($"k @{file} -- cmd"));
-        Assert.Equal($"@{file}: cat @{file}", Read($"@{file} -- cat @{file}"));
-        Assert.Equal($"@{file}: cmd", Read($"@{file} cmd"));
-        Assert.Throws<FormatException>(() => Read($"@{file} env cmd"));
+        Assert.Equal($"k timeout=3: cat @{file}", Read($"@{file} k cat @{file}"));
+        Assert.Throws<FormatException>(() => Read($"@{file} -- env cmd"));
+        File.WriteAllText(file, "# nightly\r\n-t 3\r\n\"a key\"");
+        Assert.Equal("a key timeout=3: cmd", Read($"@{file} -- cmd"));
+        foreach (string text in (string[])["#!/bin/sh\necho daily", $"-s @{file}"])
+        {
+            File.WriteAllText(file, text);
+            Assert.Throws<FormatException>(() => Read($"@{file} -- cmd"));
+        }
     }
 
     [Theory]

@@ -24,6 +24,7 @@ public sealed class MapLinesTests : IDisposable
     [InlineData("head -c 200000 /dev/zero | tr '\\0' x | p 'echo {} | wc -c'", "200001\n")]
     [InlineData("p --shell fish 'echo (count {}) \"{}\"' ::: \"a\\\\ 'b\"", "1 a\\ 'b\n")]
     [InlineData("SHELL=/bin/bash dash -c \"$P map 'echo \\$0 {}' ::: a; :\" | sed 's|.*/||'", "dash a\n")]
+    [InlineData("echo in | $P run -S : '[[ -n $BASH ]] && cat'", "in\n")]
     // Lists as people save them
     [InlineData("""printf '\xef\xbb\xbfa\r\nb\r\n' | p 'echo [{}]'""", "[a]\n[b]\n")]
     [InlineData("""printf '\xff\xfe\xe9\0\r\0\n\0b\0' > l; p 'echo [{}]' :::: l""", "[é]\n[b]\n")]
@@ -149,6 +150,7 @@ public sealed class MapLinesTests : IDisposable
         "--results b: Is a directory",
         "b\na\nc\n"
     )]
+    [InlineData("echo localhost | p --hosts - touch ran", 78, "both the hosts and the input", "")]
     [InlineData("p --shell nosuch 'touch ran;' ::: a", 78, "Choose another with --shell", "")]
     [InlineData("p 'touch ran {}/{}' ::: a ::: ", 0, "a source of inputs is empty", "")]
     [InlineData("p echo ::: $'a\\nb'", 0, "stays one input", "a\nb\n")]

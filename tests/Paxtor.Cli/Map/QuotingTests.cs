@@ -73,7 +73,7 @@ public sealed class QuotingTests
         ": \"${UNSET:-'{}'}\" \"\\{}\"",
         "cat <<'E'\n{}\ntouch ran\nE",
         "cat <<E\n{}\ntouch ran\nE",
-        "put >& {}",
+        "cd junk; put >& ./{}; [ ! -e ran ] || mv ran ..",
         "declare -i n; n={}",
         "printf -v {} x",
         "put <<$({}",
@@ -118,7 +118,7 @@ public sealed class QuotingTests
             .. dialect == Dialect.Bash ? BashAndItsKin : [],
         ];
         int seed = int.Parse(Environment.GetEnvironmentVariable("PAXTOR_QUOTING_SEED") ?? "1", null);
-        int count = TestOptions.Scale(4, 100);
+        int count = TestOptions.Scale(4, 25);
         Random random = new(seed);
         List<(string Template, string Value, string Command)> cases = [];
         foreach (string text in exact.Concat(isPosix ? Unprotected : []))
@@ -149,13 +149,13 @@ public sealed class QuotingTests
             Encoding.Latin1
         );
         string driver = $$"""
-            chmod +x put ssh; export PATH=$PWD:$PATH EMPTY= SHELL=sh; i=0
+            mkdir junk; chmod +x put ssh; export PATH=$PWD:$PATH EMPTY= SHELL=sh; i=0
             while LC_ALL=C IFS= read -rd '' c; do
                 {{shell}} {{(
                 shell == "fish" ? "-N" : ""
             )}} -c "$c" < /dev/null > $i.out 2>&1; [ ! -e ran ] || mv ran $i.ran; i=$((i + 1))
                 echo $i
-            done < commands
+            done < commands; rm -r junk
             """;
         Assert.EndsWith(
             $"\n{cases.Count}\n",

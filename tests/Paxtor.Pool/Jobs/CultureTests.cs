@@ -52,6 +52,16 @@ public sealed class CultureTests
         );
         Assert.Contains("culture 'de-DE', because it runs without ICU", error.Message, StringComparison.Ordinal);
         Assert.Equal(15.0, await jobs.RunAsync(job with { Culture = null! }, null, default));
+
+        ProtoWriter english = new();
+        english.String(1, "en-ZA");
+        english.String(2, "en-US");
+        english.String(5, ",");
+        english.String(6, " ");
+        Assert.Equal(
+            1.5,
+            await jobs.RunAsync(job with { Culture = JobCulture.Of(english.Written.ToArray()) }, null, default)
+        );
     }
 
     [Fact]

@@ -20,6 +20,8 @@ internal sealed class MapInputs
     {
         (this.flags, this.parsed) = (flags, parsed);
         sources = new InputSources(parsed.GetValue(flags.Words) ?? [], parsed.GetValue(flags.Files) ?? []);
+        if (sources.ReadsStandardInput)
+            flags.Hosts.RefuseStandardInput(parsed);
         count = parsed.GetValue(flags.MaxReplaced) ?? parsed.GetValue(flags.MaxArgs);
         List<string> names = [];
         if (!IsPiped)

@@ -63,6 +63,8 @@ internal sealed class InputSources
     /// <summary>The files that are named.</summary>
     public IReadOnlyList<string> Files => [.. sources.Select(static s => s.File).OfType<string>()];
 
+    public bool ReadsStandardInput => sources.Count == 0 || Files.Contains(StandardInput);
+
     /// <summary>Whether values stand on the command line.</summary>
     public bool HasValues => sources.Exists(static s => s.File is null);
 

@@ -15,11 +15,6 @@ internal sealed class ShellSlot : IDisposable
     /// <summary>Linux limits each argument of a program, so a longer command reaches the shell as a file.</summary>
     private const int MaxArgumentBytes = (128 << 10) - 1;
 
-    /// <summary>Words that a shell runs by itself, even where a program of that name exists.</summary>
-    private const string BuiltIn =
-        " [ alias bg cd command echo enable eval exec exit false fc fg getopts hash jobs kill let login logout newgrp "
-        + "print printf pwd read set test time times true type ulimit umask unalias wait watch which ";
-
     private readonly byte[] buffer = new byte[1 << 16];
     private readonly Dictionary<string, string> variables = new(StringComparer.Ordinal);
     private readonly ShellSettings settings;
@@ -171,7 +166,7 @@ internal sealed class ShellSlot : IDisposable
 
     private int Start(string text, List<string>? words, string? directory, (int From, int To)[] descriptors)
     {
-        if (words is not null && !BuiltIn.Contains($" {words[0]} ", StringComparison.Ordinal))
+        if (words is not null && !ShellWords.IsBuiltIn(words[0]))
         {
             try
             {

@@ -20,6 +20,13 @@ internal static class ShellWords
     /// <summary>Stands for the number of the slot until a command has one. No input contains it.</summary>
     public const char Slot = '\0';
 
+    /// <summary>Words that a shell runs by itself, even where a program of that name exists.</summary>
+    private const string BuiltIn =
+        " [ alias bg cd command echo enable eval exec exit false fc fg getopts hash jobs kill let login logout newgrp "
+        + "print printf pwd read set test time times true type ulimit umask unalias wait watch which ";
+
+    public static bool IsBuiltIn(string word) => BuiltIn.Contains($" {word} ", StringComparison.Ordinal);
+
     /// <summary>Returns the dialect of a shell, by its name or path. Null if it is no known shell.</summary>
     public static Dialect? DialectOf(string shell) =>
         shell[(shell.LastIndexOf('/') + 1)..] switch

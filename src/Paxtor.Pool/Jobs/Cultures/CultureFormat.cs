@@ -73,6 +73,9 @@ internal static class CultureFormat
 
         string name = texts.Remove(1, out string? first) ? first : "";
         string language = texts.Remove(2, out string? second) ? second : "";
+        // With its basic settings, the invariant culture reads and writes like an English one.
+        if (IsInvariantMode && hasData)
+            (name, language) = (IsEnglish(name) ? "" : name, IsEnglish(language) ? "" : language);
         // Without ICU, a culture of any name may be created, and silently behaves like the invariant one.
         if (name.Length > 0 && hasData && IsInvariantMode)
             throw Missing(name, node);
@@ -85,6 +88,8 @@ internal static class CultureFormat
                 : CultureInfo.ReadOnly(Create(language) ?? throw Missing(language, node))
         );
     }
+
+    private static bool IsEnglish(string name) => name == "en" || name.StartsWith("en-", StringComparison.Ordinal);
 
     private static void WriteDifferences(
         ProtoWriter writer,
