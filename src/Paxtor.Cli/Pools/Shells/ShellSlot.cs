@@ -21,6 +21,7 @@ internal sealed class ShellSlot : IDisposable
     private readonly ProcessGroupGuard? guard;
     private readonly bool readsWords;
     private EchoShell? echo;
+    private long lastPrinted;
 
     /// <param name="settings">How commands run.</param>
     /// <param name="number">The number of the slot.</param>
@@ -135,13 +136,14 @@ internal sealed class ShellSlot : IDisposable
                 return (0, false);
             }
 
-            using CommandPipes pipes = new();
+            using CommandPipes pipes = new(expectsLittle: lastPrinted < buffer.Length);
             int id = Start(text, words, directory, pipes.Open(command.Data is not null, !settings.SharesTerminal));
             guard?.Note(Number, id);
             GroupStopper stopper = new(id, settings.Timeout, cancellationToken);
             int code;
             using (stopper)
                 code = pipes.Serve(id, InputOf(command), output, buffer);
+            lastPrinted = pipes.Printed;
             if (stopper.WasStopped && !stopper.TimedOut)
                 cancellationToken.ThrowIfCancellationRequested();
             return (code, stopper.TimedOut);
