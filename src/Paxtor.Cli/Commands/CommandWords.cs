@@ -12,7 +12,9 @@ internal static partial class CommandWords
     /// <summary>The name of every argument that takes a program and its arguments.</summary>
     public const string Name = "command";
 
-    /// <summary>Returns the command line with each option as <c>--name=value</c>, and <c>--</c> after the last.</summary>
+    /// <summary>
+    /// Returns the command line with each option as <c>--name=value</c>, and <c>--</c> after the last.
+    /// </summary>
     /// <param name="root">All commands.</param>
     /// <param name="args">The command line.</param>
     /// <exception cref="FormatException">The variable PARALLEL has options that cannot be used.</exception>

@@ -60,7 +60,9 @@ internal static class PoolRunCommand
         return command;
     }
 
-    /// <summary>Puts the caller's shell before a command line, and bash before a function that it has exported.</summary>
+    /// <summary>
+    /// Puts the caller's shell before a command line, and bash before a function that it has exported.
+    /// </summary>
     private static string[] ProgramOf(string[] given, bool isRemote)
     {
         if (given is not [var line] || !line.Contains(' ', StringComparison.Ordinal))

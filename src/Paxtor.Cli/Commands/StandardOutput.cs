@@ -48,7 +48,9 @@ internal sealed class StandardOutput : Stream
 
     /// <summary>Returns the exit code of a command, which is not 0 if a part of its output was lost.</summary>
     /// <param name="exitCode">The code of the command.</param>
-    /// <param name="countsClosedPipe">Whether a closed pipe counts. Scripts pipe other commands into <c>grep -q</c>.</param>
+    /// <param name="countsClosedPipe">
+    /// Whether a closed pipe counts. Scripts pipe other commands into <c>grep -q</c>.
+    /// </param>
     public int ExitCodeFor(int exitCode, bool countsClosedPipe)
     {
         if (failure is not var (code, message) || code == BrokenPipe && !countsClosedPipe)

@@ -159,6 +159,8 @@ internal sealed class CommandMap : IDisposable
         }
 
         cancellationToken.ThrowIfCancellationRequested();
+        if (source.Count > 0)
+            WarnOfUnmatched();
         return code;
     }
 
@@ -285,12 +287,18 @@ internal sealed class CommandMap : IDisposable
             return ExitCodes.Fatal;
         }
 
-        if (options.Completed is { Unmatched: > 0 and var unmatched } && ended > 0 && !isHalted)
+        if (ended > 0 && !isHalted)
+            WarnOfUnmatched();
+        return failed == 0 || hasReachedGoal ? ExitCodes.Ok : ExitCodes.Failed;
+    }
+
+    private void WarnOfUnmatched()
+    {
+        if (options.Completed is { Unmatched: > 0 and var unmatched })
             Output.Warn(
                 $"{unmatched} commands in the job log match none of this run. Commands are compared by their text, so "
-                    + "changed ones ran again."
+                    + "changed ones count as new."
             );
-        return failed == 0 || hasReachedGoal ? ExitCodes.Ok : ExitCodes.Failed;
     }
 
     private string Describe()

@@ -1,6 +1,8 @@
 namespace Paxtor.Cli.Tests.Map;
 
-/// <summary>Runs each line of gnu-parallel.txt with GNU parallel and with paxtor, and compares all that they do.</summary>
+/// <summary>
+/// Runs each line of gnu-parallel.txt with GNU parallel and with paxtor, and compares all that they do.
+/// </summary>
 public sealed class GnuParallelTests
 {
     public static TheoryData<string> Lines =>

@@ -3,10 +3,14 @@ using Paxtor.Cli.Pools;
 
 namespace Paxtor.Cli.Tests.Map;
 
-/// <summary>Any bytes, wherever their placeholder stands and whichever shell reads them, arrive and run nothing.</summary>
+/// <summary>
+/// Any bytes, wherever their placeholder stands and whichever shell reads them, arrive and run nothing.
+/// </summary>
 public sealed class QuotingTests
 {
-    /// <summary>Each prints its value between angle brackets. <c>put</c> is a program, and <c>ssh</c> runs sh.</summary>
+    /// <summary>
+    /// Each prints its value between angle brackets. <c>put</c> is a program, and <c>ssh</c> runs sh.
+    /// </summary>
     private static readonly string[] EveryShell =
     [
         "put '<'{}'>'",

@@ -1,11 +1,16 @@
 namespace Paxtor.Cli.Tests.Map;
 
-/// <summary>Runs lines of bash in a folder, as a user types them. <c>p</c> is <c>paxtor pool map</c>, and <c>$P</c> <c>paxtor pool</c>.</summary>
+/// <summary>
+/// Runs lines of bash in a folder, as a user types them. <c>p</c> is <c>paxtor pool map</c>, and <c>$P</c> <c>paxtor
+/// pool</c>.
+/// </summary>
 internal static class Shell
 {
     public static string Paxtor => $"'{Path.Combine(AppContext.BaseDirectory, "Paxtor.Cli")}' pool";
 
-    /// <summary>GNU parallel measures the machine once for each of its homes, which takes longer than most lines.</summary>
+    /// <summary>
+    /// GNU parallel measures the machine once for each of its homes, which takes longer than most lines.
+    /// </summary>
     private static readonly string GnuHome = Directory
         .CreateDirectory(Path.Combine(AppContext.BaseDirectory, "gnu-parallel"))
         .FullName;

@@ -133,7 +133,9 @@ public static class Chores
         return number;
     }
 
-    /// <summary>Maps <see cref="RunOnlyOnce"/> from its worker until a file is there. Returns the number of jobs.</summary>
+    /// <summary>
+    /// Maps <see cref="RunOnlyOnce"/> from its worker until a file is there. Returns the number of jobs.
+    /// </summary>
     public static async Task<int> MapOnlyOnceAsync(string folder, int first, string enough)
     {
         int count = 0;

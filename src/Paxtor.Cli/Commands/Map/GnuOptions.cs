@@ -3,7 +3,9 @@ using Paxtor.Hosting;
 
 namespace Paxtor.Cli.Commands;
 
-/// <summary>Knows GNU parallel's other names for our options, and what to do instead of the options that we lack.</summary>
+/// <summary>
+/// Knows GNU parallel's other names for our options, and what to do instead of the options that we lack.
+/// </summary>
 internal static class GnuOptions
 {
     /// <summary>Names of options, each followed by its alternative.</summary>
@@ -98,7 +100,9 @@ internal static class GnuOptions
         return $"Unknown option '{name}'. {(meant is null ? "" : $"Did you mean '{meant}'? ")}See paxtor pool {command.Name} --help.";
     }
 
-    /// <summary>Returns a long option without its dashes, which GNU parallel lets users omit: --dryrun, --pipepart.</summary>
+    /// <summary>
+    /// Returns a long option without its dashes, which GNU parallel lets users omit: --dryrun, --pipepart.
+    /// </summary>
     public static string WithoutDashes(string name) => name.Replace("-", "", StringComparison.Ordinal);
 
     private static bool Same(string first, string second) =>

@@ -5,7 +5,9 @@ using Paxtor.Pool.Workers;
 
 namespace Paxtor.Cli.Commands;
 
-/// <summary>Makes a map from the options of <c>paxtor pool map</c>. It changes the job log only if all are right.</summary>
+/// <summary>
+/// Makes a map from the options of <c>paxtor pool map</c>. It changes the job log only if all are right.
+/// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class MapPlan : IDisposable
 {
@@ -128,7 +130,9 @@ internal sealed class MapPlan : IDisposable
         }
     }
 
-    /// <summary>As with GNU parallel, the number of a host says how many processors it has, and <c>--jobs</c> wins.</summary>
+    /// <summary>
+    /// As with GNU parallel, the number of a host says how many processors it has, and <c>--jobs</c> wins.
+    /// </summary>
     private static PoolHost WithJobs(PoolHost host, string jobs)
     {
         int? processors = host.Slots ?? (WorkerLocation.IsThisMachine(host.Name) ? Environment.ProcessorCount : null);

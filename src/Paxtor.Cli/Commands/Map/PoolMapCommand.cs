@@ -11,7 +11,7 @@ internal static class PoolMapCommand
     public const string Name = "map";
 
     private const string Description = """
-        Runs a command for each input, on this machine or on other hosts. Its options are those of GNU parallel.
+        Runs a command for each input, on this machine or on other hosts, with the options of GNU parallel.
 
         The inputs are the lines of standard input, the values after ':::', or the lines of the files after '::::'.
         Commands run in the shell that you call this from, and their output is printed in input order. Each value is

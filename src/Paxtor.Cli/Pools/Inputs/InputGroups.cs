@@ -3,7 +3,9 @@ namespace Paxtor.Cli.Pools;
 /// <summary>Gives several inputs to one command.</summary>
 internal static class InputGroups
 {
-    /// <summary>The length that a filled command stays below. It is that of GNU parallel, so the groups are too.</summary>
+    /// <summary>
+    /// The length that a filled command stays below. It is that of GNU parallel, so the groups are too.
+    /// </summary>
     private const int MaxCommandBytes = 63_664;
 
     /// <summary>The maximum size of the values of one command.</summary>

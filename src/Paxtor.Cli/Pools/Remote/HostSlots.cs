@@ -14,7 +14,9 @@ internal static class HostSlots
     private static readonly List<Socket> Claims = [];
     private static readonly SemaphoreSlim Allowed = new(ShellSlot.MaxCount);
 
-    /// <summary>Returns the free slot with the lowest number. Waits if the limit of open files allows no more.</summary>
+    /// <summary>
+    /// Returns the free slot with the lowest number. Waits if the limit of open files allows no more.
+    /// </summary>
     public static ShellSlot Take(RemoteSettings settings, CancellationToken cancellationToken)
     {
         Allowed.Wait(cancellationToken);

@@ -18,7 +18,9 @@ internal static class JobFiles
     public static string NewDirectory() =>
         Directory.CreateDirectory(Path.Combine(Files.Value, Path.GetRandomFileName())).FullName;
 
-    /// <summary>Lists the files below a directory. A link to a directory is not followed, since it may form a loop.</summary>
+    /// <summary>
+    /// Lists the files below a directory. A link to a directory is not followed, since it may form a loop.
+    /// </summary>
     public static IEnumerable<string> Below(string directory) =>
         new FileSystemEnumerable<string>(
             directory,

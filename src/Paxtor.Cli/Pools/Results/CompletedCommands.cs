@@ -76,7 +76,9 @@ internal sealed class CompletedCommands
     /// <summary>Finds a command, and takes it off the list.</summary>
     /// <param name="command">Its text.</param>
     /// <param name="number">Its number.</param>
-    /// <param name="needsNumber">Whether the number must match too, since the text does not say what it works on.</param>
+    /// <param name="needsNumber">
+    /// Whether the number must match too, since the text does not say what it works on.
+    /// </param>
     /// <param name="block">The length of its standard input; 0 for none.</param>
     /// <param name="restore">Writes the last line again, if that turns out to be whole.</param>
     /// <exception cref="PaxtorConfigurationException">The log has another block under that number.</exception>
@@ -117,7 +119,7 @@ internal sealed class CompletedCommands
     // GNU parallel writes a line break as a null byte. A carriage return may belong to the line's end.
     private static Hash HashOf(string command) =>
         MemoryMarshal.Read<Hash>(
-            SHA256.HashData(ByteText.ToBytes(OneLine(command).Replace('\0', ' ').TrimEnd('\r', ' ')))
+            SHA256.HashData(ByteText.ToBytes(OneLine(command).Replace('\0', ' ').TrimEnd('\r', ' ', '\t')))
         );
 
     private static bool IsNumber(string text, out int number) =>

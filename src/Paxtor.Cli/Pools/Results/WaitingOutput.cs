@@ -52,7 +52,9 @@ internal sealed class WaitingOutput : IDisposable
 
     public void Dispose() => segments.ForEach(static segment => segment.Bytes.Dispose());
 
-    /// <summary>Where a command's standard output begins, where its errors begin and end, and the length of its line.</summary>
+    /// <summary>
+    /// Where a command's standard output begins, where its errors begin and end, and the length of its line.
+    /// </summary>
     internal sealed record Entry(Segment Segment, long Start, long Errors, long End, int LineBytes);
 
     internal sealed class Segment

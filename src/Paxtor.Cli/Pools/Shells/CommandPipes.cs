@@ -10,16 +10,22 @@ namespace Paxtor.Cli.Pools;
 /// The standard streams of one run of a command. They are pipes, because a command that opens <c>/dev/stdout</c> would
 /// empty a file, and a command that cannot write to a full disk may still exit with 0. Not thread-safe.
 /// </summary>
-/// <param name="expectsLittle">Whether the output will probably fit into a pipe, so that it need not be read at once.</param>
+/// <param name="expectsLittle">
+/// Whether the output will probably fit into a pipe, so that it need not be read at once.
+/// </param>
 internal sealed partial class CommandPipes(bool expectsLittle) : IDisposable
 {
     private const int CheckMs = 100;
     private const int QuickMs = 5;
 
-    /// <summary>How long the output of processes counts that outlive the command, as behind <c>&gt;(sort)</c>.</summary>
+    /// <summary>
+    /// How long the output of processes counts that outlive the command, as behind <c>&gt;(sort)</c>.
+    /// </summary>
     private static readonly TimeSpan Leftovers = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The ends of this process, by the number of the stream. A closed one has a negative descriptor.</summary>
+    /// <summary>
+    /// The ends of this process, by the number of the stream. A closed one has a negative descriptor.
+    /// </summary>
     private readonly Libc.PollEntry[] own =
     [
         new() { Descriptor = -1 },

@@ -34,7 +34,9 @@ internal sealed class ProcessGroupGuard : IDisposable
         }
     }
 
-    /// <summary>Notes the group that a slot runs; 0 for none. Slots must be noted first in the order of their numbers.</summary>
+    /// <summary>
+    /// Notes the group that a slot runs; 0 for none. Slots must be noted first in the order of their numbers.
+    /// </summary>
     public void Note(int slot, int group)
     {
         Span<byte> line = stackalloc byte[LineBytes];

@@ -177,7 +177,9 @@ internal sealed partial class CommandTemplate
     )]
     private static partial Regex Arithmetic();
 
-    /// <summary>The command for a certain number of values: one hole for each value, and the texts around them.</summary>
+    /// <summary>
+    /// The command for a certain number of values: one hole for each value, and the texts around them.
+    /// </summary>
     private sealed record Layout(
         string[] Texts,
         List<(Placeholder Placeholder, int Position)> Holes,

@@ -25,7 +25,9 @@ internal enum Surrounding
     Unprotected,
 }
 
-/// <summary>The place of a placeholder in a command. It says how a value is written there, so that it stays text.</summary>
+/// <summary>
+/// The place of a placeholder in a command. It says how a value is written there, so that it stays text.
+/// </summary>
 internal sealed record Place(Surrounding Surrounding, Dialect Dialect)
 {
     /// <summary>Besides plain characters, these mean nothing to a shell.</summary>
