@@ -30,7 +30,8 @@ internal static partial class CommandWords
         Queue<string> words = new(args[2..]);
         if ((Read(command, defaults, given) ?? defaults.FirstOrDefault()) is { } wrong)
             throw new FormatException(
-                $"In the variable PARALLEL: {(wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.")}"
+                "In the variable PARALLEL: "
+                    + (wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.")
             );
         string? unknown = Read(command, words, given);
         if (unknown is not null)

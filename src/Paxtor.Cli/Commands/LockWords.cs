@@ -161,7 +161,8 @@ internal sealed class LockWords
         // As in `paxtor lock @daily ./daily`, where the script's first word would become the key.
         if (key is null && more is [not ['-', ..], ..])
             throw new FormatException(
-                $"'@{file}' may be the key or a response file. Write --key=@{file}, or begin that file with an option, such as --key."
+                $"'@{file}' may be the key or a response file. "
+                    + $"Write --key=@{file}, or begin that file with an option, such as --key."
             );
         (words, raw) = ([.. words[..at], .. more, .. words[at..]], [.. raw[..at], .. more, .. raw[at..]]);
     }

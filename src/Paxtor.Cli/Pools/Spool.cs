@@ -76,7 +76,8 @@ internal sealed class Spool(int memoryBytes) : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
         {
             throw new IOException(
-                $"the temporary directory {Path.GetTempPath()} cannot hold what must wait ({e.Message.Split(" : '")[0]}). "
+                $"the temporary directory {Path.GetTempPath()} cannot hold what must wait "
+                    + $"({e.Message.Split(" : '")[0]}). "
                     + "Free space there, or set TMPDIR to another directory",
                 e
             );

@@ -24,16 +24,6 @@ internal static partial class PosixSignals
     public static bool Exists(int processId) => !OperatingSystem.IsWindows() && Libc.Kill(processId, 0) == 0;
 
     /// <summary>
-    /// Whether a file descriptor is a pipe that is no longer read. .NET drops what is written there, without an error.
-    /// </summary>
-    public static bool IsClosed(int descriptor)
-    {
-        const short Error = 8;
-        Libc.PollEntry entry = new() { Descriptor = descriptor };
-        return !OperatingSystem.IsWindows() && Libc.Poll(ref entry, 1, 0) == 1 && (entry.Result & Error) != 0;
-    }
-
-    /// <summary>
     /// Makes this process the parent of each descendant whose own parent ends, instead of the machine's first process.
     /// Linux only.
     /// </summary>

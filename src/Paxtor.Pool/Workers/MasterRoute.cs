@@ -15,7 +15,7 @@ internal static class MasterRoute
     /// <summary>Finds an address of the master, and makes this process use it. Blocks.</summary>
     /// <param name="settings">The worker's settings.</param>
     /// <param name="sshConnection">The variable <c>SSH_CONNECTION</c>, which begins with the client's address.</param>
-    /// <exception cref="PoolException">The master cannot be reached. The message says what was tried.</exception>
+    /// <exception cref="PoolException">The master cannot be reached. The message names the addresses.</exception>
     public static void Find(WorkerSettings settings, string? sshConnection)
     {
         string endpoint = settings.Credentials.Endpoint;

@@ -26,7 +26,8 @@ internal static class GnuOptions
         ("--max-chars -s --exit -x --show-limits", "Use -X or -m, with -n N for fewer inputs."),
         ("--rpl --parens --filter --template --tmpl", "Use the placeholders of --plus, or do it in the command."),
         (
-            "--extensionreplace --er --basenamereplace --bnr --dirnamereplace --dnr --basenameextensionreplace --bner --seqreplace --slotreplace",
+            "--extensionreplace --er --basenamereplace --bnr --dirnamereplace --dnr "
+                + "--basenameextensionreplace --bner --seqreplace --slotreplace",
             "Use {.}, {/}, {//}, {/.}, {#} and {%}."
         ),
         ("--arg-sep --arg-file-sep", "Use ':::' and '::::', or --arg-file."),
@@ -39,7 +40,8 @@ internal static class GnuOptions
             "Use --results DIRECTORY and --joblog FILE."
         ),
         (
-            "--load --memfree --memsuspend --noswap --limit --use-cores-instead-of-threads --use-sockets-instead-of-threads",
+            "--load --memfree --memsuspend --noswap --limit "
+                + "--use-cores-instead-of-threads --use-sockets-instead-of-threads",
             "Use --jobs."
         ),
         ("--semaphore --semaphorename --id --fg --bg --wait", "Use paxtor lock."),
@@ -97,7 +99,8 @@ internal static class GnuOptions
                 ? null
                 : Array.Find(known, n => n.StartsWith(name, StringComparison.Ordinal))
                     ?? SettingNames.Nearest(name, known);
-        return $"Unknown option '{name}'. {(meant is null ? "" : $"Did you mean '{meant}'? ")}See paxtor pool {command.Name} --help.";
+        string hint = meant is null ? "" : $"Did you mean '{meant}'? ";
+        return $"Unknown option '{name}'. {hint}See paxtor pool {command.Name} --help.";
     }
 
     /// <summary>

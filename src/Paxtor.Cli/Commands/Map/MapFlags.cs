@@ -213,7 +213,8 @@ internal sealed class MapFlags
         {
             if (Has(one) && Array.Find(others, Has) is { } other)
                 parsed.AddError(
-                    $"{one.Name} and {other.Name} cannot be combined{(one == Ungroup ? ". Use --line-buffer instead of -u" : "")}."
+                    $"{one.Name} and {other.Name} cannot be combined."
+                        + (one == Ungroup ? " Use --line-buffer instead of -u." : "")
                 );
         }
     }

@@ -63,7 +63,8 @@ internal sealed class MapInputs
         if (IsPiped)
             return counts
                 ? throw new PaxtorConfigurationException(
-                    "--pipe does not know the number of its commands, which a percentage or {##} needs. Use --pipe-part."
+                    "--pipe does not know the number of its commands, which a percentage or {##} needs. "
+                        + "Use --pipe-part."
                 )
                 : new CommandInputs(Piped(), null);
         int width = 1;
@@ -160,7 +161,8 @@ internal sealed class MapInputs
                 when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int lines)
                     && (IsPiped || lines == 1) => lines,
             string text => throw new PaxtorConfigurationException(
-                $"--header is '{text}'; expected ':', or a number of lines with --pipe. Regular expressions are not supported."
+                $"--header is '{text}'; expected ':', or a number of lines with --pipe. "
+                    + "Regular expressions are not supported."
             ),
         };
 

@@ -112,7 +112,8 @@ internal sealed class MapPlan : IDisposable
         int slots = Math.Min(wanted, ShellSlot.MaxCount);
         if (slots < wanted && jobs != "0")
             Output.Warn(
-                $"running {slots} commands at a time instead of {wanted}, because of the limit of open files. Raise it with ulimit -n."
+                $"running {slots} commands at a time instead of {wanted}, because of the limit of open files. "
+                    + "Raise it with ulimit -n."
             );
         return (null, slots);
     }

@@ -76,7 +76,8 @@ internal static class InputLines
             length -= begin;
             if (length > maxBytes)
                 throw new InvalidDataException(
-                    $"{name} has a line of more than {maxBytes >> 20} MiB. Check that it is the right file, and its line ends."
+                    $"{name} has a line of more than {maxBytes >> 20} MiB. "
+                        + "Check that it is the right file, and its line ends."
                 );
         }
 

@@ -148,7 +148,8 @@ internal sealed class InputSources
             && source.Values.Any(static v => v.Contains('\n', StringComparison.Ordinal) && !Path.Exists(v))
         )
             Output.Warn(
-                "a value after ::: has several lines, and stays one input. Add -0 if you mean that, or pipe the lines in."
+                "a value after ::: has several lines, and stays one input. "
+                    + "Add -0 if you mean that, or pipe the lines in."
             );
         return source.Values.Select(ByteText.From);
     }

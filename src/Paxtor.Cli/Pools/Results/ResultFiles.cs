@@ -24,7 +24,8 @@ internal sealed class ResultFiles
                 && Path.GetExtension(text).ToUpperInvariant() is ".CSV" or ".TSV" or ".JSON"
         )
             throw new PaxtorConfigurationException(
-                $"--results '{text}': CSV, TSV and JSON are not supported. Name a directory, and use --joblog for a table."
+                $"--results '{text}': CSV, TSV and JSON are not supported. "
+                    + "Name a directory, and use --joblog for a table."
             );
     }
 

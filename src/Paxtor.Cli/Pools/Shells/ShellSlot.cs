@@ -213,7 +213,8 @@ internal sealed class ShellSlot : IDisposable
         catch (Win32Exception e) when (e.NativeErrorCode is NoSuchFile or Denied)
         {
             throw new PaxtorConfigurationException(
-                $"The shell '{settings.Shell}' cannot be started: {e.Message}. Choose another with --shell, such as sh.",
+                $"The shell '{settings.Shell}' cannot be started: {e.Message}. "
+                    + "Choose another with --shell, such as sh.",
                 e
             );
         }
