@@ -11,6 +11,7 @@ namespace Docs;
 /// Compiles the C# blocks of a page as a web project would, with Paxtor's generator and analyzers. A block with
 /// <c>using Paxtor;</c> is a whole program and must compile alone. Any other is a fragment, which also sees the types
 /// and namespaces of its page, and Context/Context.cs. Blocks that start with a file name are the files of one program.
+/// A block with <c>DistributedApplication.CreateBuilder</c> is an Aspire AppHost.
 /// </summary>
 internal static class CSharpExamples
 {
@@ -20,6 +21,14 @@ internal static class CSharpExamples
         System.Threading.Tasks Microsoft.AspNetCore.Builder Microsoft.AspNetCore.Hosting Microsoft.AspNetCore.Http
         Microsoft.AspNetCore.Routing Microsoft.Extensions.Configuration Microsoft.Extensions.DependencyInjection
         Microsoft.Extensions.Hosting Microsoft.Extensions.Logging
+        """;
+
+    /// <summary>What Aspire's SDK adds to an AppHost whose project references one named Shop.</summary>
+    private const string AppHost = """
+        global using Aspire.Hosting;
+        global using Aspire.Hosting.ApplicationModel;
+        namespace Projects;
+        public sealed class Shop : IProjectMetadata { public string ProjectPath => ""; }
         """;
 
     private static readonly SyntaxTree ImplicitUsings = CSharpSyntaxTree.ParseText(
@@ -66,6 +75,12 @@ internal static class CSharpExamples
         CompilationUnitSyntax[] others = [.. blocks.Where(static b => !IsFile(b)).Select(Parse)];
         foreach (CompilationUnitSyntax block in others)
         {
+            if (block.ToString().Contains("DistributedApplication.CreateBuilder", StringComparison.Ordinal))
+            {
+                problems.AddRange(await CompileAsync([block, SyntaxFactory.ParseCompilationUnit(AppHost)]));
+                continue;
+            }
+
             bool isWhole = block.Usings.Any(static u => u.Name?.ToString() == "Paxtor");
             problems.AddRange(await CompileAsync(isWhole ? [block] : [block, Surroundings(block, others)]));
         }

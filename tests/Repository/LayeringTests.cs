@@ -31,6 +31,7 @@ public sealed partial class LayeringTests
         ["Paxtor.Etcd"] = ["Paxtor", "Paxtor.Coordination", "Paxtor.Foundation"],
         ["Paxtor.PostgreSql"] = ["Paxtor"],
         ["Paxtor.AspNetCore"] = ["Paxtor"],
+        ["Paxtor.Aspire.Hosting"] = ["Paxtor.AspNetCore"],
         ["Paxtor.Testing"] = ["Paxtor"],
         ["Paxtor.Worker"] = [],
         ["Paxtor.Pool"] = ["Paxtor", "Paxtor.Generators", "Paxtor.Worker"],
@@ -197,9 +198,11 @@ public sealed partial class LayeringTests
                     !isAbstraction
                     && name
                         is not (
-                            "DistributedLock.Core"
+                            "Aspire.Hosting"
+                            or "DistributedLock.Core"
                             or "FSharp.Core"
                             or "Microsoft.EntityFrameworkCore.Relational"
+                            or "Nerdbank.MessagePack"
                             or "Npgsql"
                         )
                     && !(Path.GetFileNameWithoutExtension(project) == "Paxtor" && Extensions.Contains(name))

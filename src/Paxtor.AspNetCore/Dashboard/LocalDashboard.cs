@@ -133,8 +133,19 @@ internal sealed class LocalDashboard : IAsyncDisposable
                 }
             );
             context.Response.Headers.CacheControl = "no-store";
-            context.Response.Redirect(path + "/");
-            return Task.CompletedTask;
+            if (request.Headers["Sec-Fetch-Site"] != "cross-site")
+            {
+                context.Response.Redirect(path + "/");
+                return Task.CompletedTask;
+            }
+
+            // After a link on another site, such as Aspire's dashboard, a browser would follow a redirect without the
+            // strict cookie. A refresh is a navigation of this site.
+            context.Response.ContentType = "text/html; charset=utf-8";
+            return context.Response.WriteAsync(
+                $"""<!doctype html><meta http-equiv="refresh" content="0; url={path}/">""",
+                context.RequestAborted
+            );
         }
 
         if (!IsKey(request.Cookies[CookieName] ?? ""))

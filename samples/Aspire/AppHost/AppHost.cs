@@ -1,0 +1,20 @@
+// Three identical replicas of a web service, which share their carts and elect one manager.
+//
+//   dotnet run --project samples/Aspire/AppHost
+//
+// prints the address of Aspire's dashboard, which links to Paxtor's. The replicas answer in turn:
+//
+//   curl -X POST localhost:5100/carts/ada/apples
+//   curl localhost:5100/
+//
+// Kill the process that has the cart, or the manager. Another replica takes over.
+
+IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(args);
+IResourceBuilder<PaxtorResource> paxtor = builder.AddPaxtor("paxtor").WithVoters(3);
+builder
+    .AddProject<Projects.Shop>("shop")
+    .WithReference(paxtor)
+    .WaitFor(paxtor)
+    .WithHttpHealthCheck("/ready")
+    .WithReplicas(3);
+builder.Build().Run();
