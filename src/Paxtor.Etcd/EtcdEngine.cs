@@ -20,7 +20,8 @@ internal sealed class EtcdEngine : StoreEngine
     }
 
     /// <summary>
-    /// Makes the engine with the settings of a section, which is read when the node checks its settings.
+    /// Makes the engine with the settings of a section, which is read when the node checks its settings. A connection
+    /// string finds this constructor by the name of the class.
     /// </summary>
     public EtcdEngine(IConfigurationSection section)
     {
@@ -69,15 +70,6 @@ internal sealed class EtcdEngine : StoreEngine
 /// <summary>Reads the settings of the engine from a section of the configuration.</summary>
 internal static class EtcdBinding
 {
-    private static readonly IReadOnlyList<string> Settings =
-    [
-        .. typeof(EtcdOptions).GetProperties().Select(static p => p.Name),
-    ];
-    private static readonly IReadOnlyList<string> LimitSettings =
-    [
-        .. typeof(StoreLimits).GetProperties().Where(static p => p.CanWrite).Select(static p => p.Name),
-    ];
-
     /// <summary>Reads a section.</summary>
     /// <exception cref="PaxtorConfigurationException">
     /// The section is missing, or it holds an unknown setting or a wrong value.
@@ -88,35 +80,13 @@ internal static class EtcdBinding
             throw new PaxtorConfigurationException(
                 $"The section {section.Path} is missing. Set {section.Path}:Endpoints to the client URLs of etcd's members."
             );
-        CheckNames(section, Settings);
-        CheckNames(section.GetSection(nameof(EtcdOptions.Limits)), LimitSettings);
-        if (SettingNames.FindLists(section, typeof(EtcdOptions)).FirstOrDefault() is { } list)
-            throw new PaxtorConfigurationException(list);
         EtcdOptions options = new();
-        try
-        {
-            ConfigurationBinding.Bind(section, options, nameof(EtcdOptions.Endpoints));
-        }
-        catch (InvalidOperationException e)
-        {
-            // The binder's message names the setting and the value.
-            throw new PaxtorConfigurationException($"{section.Path}: {e.Message}", e);
-        }
-
+        SettingBinder binder = new();
+        binder.BindAll(section, options);
+        binder.BindAll(section.GetSection(nameof(EtcdOptions.Limits)), options.Limits);
+        if (binder.Problems.Count > 0)
+            throw new PaxtorConfigurationException(string.Join(' ', binder.Problems));
         options.EndpointsOrigin = LayeredList.Read(section, nameof(EtcdOptions.Endpoints))?.Fill(options.Endpoints);
         return options;
-    }
-
-    private static void CheckNames(IConfigurationSection section, IReadOnlyList<string> settings)
-    {
-        foreach (IConfigurationSection child in section.GetChildren())
-        {
-            if (settings.Contains(child.Key, StringComparer.OrdinalIgnoreCase))
-                continue;
-            string remedy = SettingNames.Nearest(child.Key, settings) is { } meant
-                ? $"Did you mean '{meant}'?"
-                : $"Valid settings: {string.Join(", ", settings)}.";
-            throw new PaxtorConfigurationException($"Unknown setting '{child.Path}' of the etcd engine. {remedy}");
-        }
     }
 }

@@ -16,15 +16,20 @@ public static class PaxtorEtcdHostApplicationBuilderExtensions
     /// <param name="name">The name given to <c>AddPaxtor</c>, if any. The section is then
     /// <c>Paxtor:name:Etcd</c>.</param>
     /// <returns>The same builder.</returns>
-    /// <remarks><see cref="EtcdOptions"/> describes the settings. They are checked when the host starts.</remarks>
+    /// <remarks>
+    /// <see cref="EtcdOptions"/> describes the settings. They are checked when the host starts. A node that has a
+    /// connection string uses the engine which that selects.
+    /// </remarks>
     public static TBuilder UsePaxtorEtcd<TBuilder>(this TBuilder builder, string? name = null)
         where TBuilder : IHostApplicationBuilder
     {
         ArgumentNullException.ThrowIfNull(builder);
         string section = name is null ? EtcdOptions.SectionName : $"{PaxtorOptions.SectionName}:{name}:Etcd";
         builder.Services.Configure<PaxtorOptions>(name ?? Options.Options.DefaultName, options =>
-            options.UseEtcd(builder.Configuration.GetSection(section))
-        );
+        {
+            if (options.Read.Connection is null)
+                options.UseEtcd(builder.Configuration.GetSection(section));
+        });
         return builder;
     }
 }

@@ -120,6 +120,7 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
         {
             "EnvironmentVariablesConfigurationProvider" => (SettingOrigin.Environment, false),
             "CommandLineConfigurationProvider" => (SettingOrigin.CommandLine, false),
+            nameof(ConnectionString) => (description, true),
             "JsonStreamConfigurationProvider" => ("a JSON stream", true),
             _ when description.Split(" for '") is [_, var file] && file.LastIndexOf('\'') is > 0 and var end => (
                 file[..end],

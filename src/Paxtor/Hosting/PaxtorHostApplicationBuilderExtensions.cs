@@ -8,8 +8,8 @@ public static class PaxtorHostApplicationBuilderExtensions
 {
     /// <summary>
     /// Adds a node of a cluster to the application. <see cref="ILocks"/>, <see cref="IProcesses"/>,
-    /// <see cref="INames"/> and <see cref="PaxtorNode"/> can then be injected. The node starts before the application's
-    /// own hosted services and stops after them.
+    /// <see cref="INames"/>, <see cref="PaxtorNode"/> and <see cref="TimeProvider"/> can then be injected. The node
+    /// starts before the application's own hosted services and stops after them.
     /// </summary>
     /// <typeparam name="TBuilder">
     /// The type of the builder: of a web application, a worker, or any generic host.
@@ -21,6 +21,9 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// <remarks>
     /// <para>The settings are the properties of <see cref="PaxtorOptions"/>. The host checks them when it starts. If a
     /// setting is wrong, the host does not start, and the message names the setting and says what to do.</para>
+    /// <para>The connection string <c>ConnectionStrings:paxtor</c> overrides the section, and selects the engine. It has
+    /// the same settings: <c>Quorum=n1@a:4700,n2@b:4700,n3@c:4700;SecretFile=/run/secret</c>, or
+    /// <c>Etcd:Endpoints=https://a:2379</c>.</para>
     /// <para>In the environment Development, a node without <c>Paxtor:Quorum</c> is the only voter. Its data is in the
     /// directory <c>.paxtor</c> below the content root.</para>
     /// <para>This also adds two health checks. <c>paxtor.live</c> (tag <c>live</c>) is unhealthy when the node cannot
@@ -49,7 +52,7 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// <param name="builder">The builder.</param>
     /// <param name="name">
     /// The key of the services, and the default of <see cref="PaxtorOptions.Cluster"/>. The settings are in the
-    /// configuration section <c>Paxtor:name</c>.
+    /// configuration section <c>Paxtor:name</c> and in <c>ConnectionStrings:name</c>.
     /// </param>
     /// <param name="configure">Changes the settings that come from the configuration. Null for no changes.</param>
     /// <exception cref="ArgumentException">

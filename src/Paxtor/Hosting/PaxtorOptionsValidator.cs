@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 using Paxtor.Node;
@@ -17,24 +16,27 @@ internal sealed class PaxtorOptionsValidator(
     IReadOnlyList<string> sections
 ) : IValidateOptions<PaxtorOptions>
 {
+    private const string EngineHint =
+        " If this section configures an engine such as etcd, select that engine in code, with the method that its "
+        + "package provides.";
+
     public ValidateOptionsResult Validate(string? optionsName, PaxtorOptions options)
     {
         if (!string.Equals(optionsName, name, StringComparison.Ordinal))
             return ValidateOptionsResult.Skip;
-        List<string> problems = [];
-        if (configuration is not null)
-        {
-            FindUnknown(configuration, section, SettingNames.Node, problems, options.Engine?.Setting);
-            FindUnknown(
-                configuration.GetSection(nameof(PaxtorOptions.Locks)),
-                $"{section}:{nameof(PaxtorOptions.Locks)}",
-                SettingNames.Locks,
-                problems
-            );
-            problems.AddRange(SettingNames.FindLists(configuration, typeof(PaxtorOptions)));
-            problems.AddRange(FindByteOrderMarks());
-        }
-
+        SettingsRead read = options.Read;
+        // The connection string may select another engine than the one for which the application has settings.
+        string? engine = read.Connection is null ? options.Engine?.Setting : $"{section}:{ConnectionString.Etcd}";
+        List<string> problems =
+        [
+            .. read
+                .Unknown.Where(key => !sections.Append(engine).Any(other => IsWithin(other, key.Path)))
+                .Select(static key =>
+                    SettingNames.Unknown(key, SettingNames.Node, key.Value is null ? EngineHint : "")
+                ),
+            .. read.Problems,
+            .. FindByteOrderMarks(),
+        ];
         try
         {
             NodeSettings.Read(options).Security.Dispose();
@@ -44,7 +46,11 @@ internal sealed class PaxtorOptionsValidator(
             problems.Add(InSection(e.Message, section));
         }
 
-        return problems.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(problems);
+        if (problems.Count == 0)
+            return ValidateOptionsResult.Success;
+        if ((read.Connection is { } source ? $"The settings include those of {source}." : read.Warning) is { } note)
+            problems.Add(note);
+        return ValidateOptionsResult.Fail(problems);
     }
 
     /// <summary>
@@ -67,105 +73,18 @@ internal sealed class PaxtorOptionsValidator(
     /// </summary>
     private IEnumerable<string> FindByteOrderMarks() =>
         configuration is IConfigurationSection own && ConfigurationLayer.RootOf(own) is { } root
-            ? root.GetSection("\uFEFF" + own.Path)
-                .AsEnumerable()
+            ? new[] { own.Path, ConnectionString.KeyOf(name) }
+                .SelectMany(path => root.GetSection("\uFEFF" + path).AsEnumerable())
                 .Where(static pair => pair.Value is not null)
                 .Select(static pair =>
                     $"The name of {pair.Key[1..]} begins with a byte order mark, so .NET ignores it. Save the environment file as UTF-8 without BOM."
                 )
             : [];
 
-    private void FindUnknown(
-        IConfiguration from,
-        string path,
-        IReadOnlyList<string> settings,
-        List<string> problems,
-        string? engineSection = null
-    )
-    {
-        foreach (IConfigurationSection child in from.GetChildren())
-        {
-            if (
-                settings.Contains(child.Key, StringComparer.OrdinalIgnoreCase)
-                || sections.Any(s => IsWithin(s, child.Path))
-            )
-                continue;
-            if (engineSection is not null && IsWithin(engineSection, child.Path))
-                continue;
-            string remedy = SettingNames.Nearest(child.Key, settings) is { } meant
-                ? $"Did you mean '{meant}'?"
-                : $"Valid settings: {string.Join(", ", settings)}."
-                    + (
-                        child.Value is null
-                            ? " If this section configures an engine such as etcd, select that engine in code, with "
-                                + "the method that its package provides."
-                            : ""
-                    );
-            problems.Add($"Unknown setting '{path}:{child.Key}'. {remedy}");
-        }
-    }
-
-    private static bool IsWithin(string section, string path) =>
-        section.Equals(path, StringComparison.OrdinalIgnoreCase)
-        || section.StartsWith(path + ":", StringComparison.OrdinalIgnoreCase);
-}
-
-/// <summary>Finds the settings that a configuration can contain. Some options can only be set by code.</summary>
-internal static class SettingNames
-{
-    public static readonly IReadOnlyList<string> Node = NamesOf(typeof(PaxtorOptions));
-
-    public static readonly IReadOnlyList<string> Locks = NamesOf(typeof(LockServiceOptions));
-
-    public static bool IsSetting(string name) => Node.Contains(name, StringComparer.OrdinalIgnoreCase);
-
-    /// <summary>Whether a setting of a class of options is a single text.</summary>
-    public static bool IsText(Type options, string name) =>
-        options.GetProperty(name, BindingFlags.Public | BindingFlags.Instance | BindingFlags.IgnoreCase)?.PropertyType
-        == typeof(string);
-
-    /// <summary>Returns an error for each text that is set as a list, which the binder would ignore.</summary>
-    public static IEnumerable<string> FindLists(IConfiguration section, Type options) =>
-        section
-            .GetChildren()
-            .Where(child => IsText(options, child.Key) && child.GetChildren().Any())
-            .Select(static child => $"{child.Path} is set as a list, but takes a single string.");
-
-    /// <summary>Returns the most similar setting, or null.</summary>
-    public static string? Nearest(string name, IReadOnlyList<string> settings)
-    {
-        (string? nearest, int distance) = settings.Select(s => (s, Distance(name, s))).MinBy(static p => p.Item2);
-        return distance <= Math.Max(2, name.Length / 3) ? nearest : null;
-    }
-
-    private static IReadOnlyList<string> NamesOf(Type type) =>
-        [
-            .. type.GetProperties()
-                .Where(static p => p.GetMethod is { IsStatic: false } && IsBindable(p.PropertyType))
-                .Select(static p => p.Name),
-        ];
-
-    private static bool IsBindable(Type type) =>
-        !typeof(Delegate).IsAssignableFrom(type) && type != typeof(StoreEngine);
-
-    /// <summary>
-    /// Returns how many letters must be inserted, deleted or replaced to turn one text into the other (Levenshtein
-    /// distance).
-    /// </summary>
-    internal static int Distance(string a, string b)
-    {
-        int[] row = [.. Enumerable.Range(0, b.Length + 1)];
-        for (int i = 1; i <= a.Length; i++)
-        {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.Length; j++)
-            {
-                int same = char.ToUpperInvariant(a[i - 1]) == char.ToUpperInvariant(b[j - 1]) ? 0 : 1;
-                (diagonal, row[j]) = (row[j], Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + same));
-            }
-        }
-
-        return row[^1];
-    }
+    private static bool IsWithin(string? section, string path) =>
+        section is not null
+        && (
+            section.Equals(path, StringComparison.OrdinalIgnoreCase)
+            || section.StartsWith(path + ":", StringComparison.OrdinalIgnoreCase)
+        );
 }

@@ -94,6 +94,8 @@ public static class PaxtorServiceCollectionExtensions
         string section = (configuration as IConfigurationSection)?.Path ?? PaxtorOptions.SectionName;
         bool named = name.Length > 0;
         services.AddSingleton(new NodeRegistration(name, section));
+        // A test cluster registers its clock, so an application that injects one would pass its tests and then fail.
+        services.TryAddSingleton(TimeProvider.System);
         services.AddOptions<PaxtorOptions>(name).ValidateOnStart();
         services.AddSingleton<IPostConfigureOptions<PaxtorOptions>>(s => new DevelopmentDefaults(
             name,

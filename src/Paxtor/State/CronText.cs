@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Cronos;
 
@@ -29,18 +28,11 @@ internal static partial class CronText
     {
         if (expression.Split(' ', 2) is not [var macro, .. var rest] || !Is(macro, "@every"))
             return null;
-        if (rest is not [var span] || Duration().Match(span) is not { Success: true } parts)
-            throw new ArgumentException(
+        return (rest is [var span] ? DurationText.Read(span) : null)
+            ?? throw new ArgumentException(
                 $"'{Show(expression)}' has no valid interval. Write numbers with the units d, h, m, s or ms, as in "
                     + "\"@every 5m\" or \"@every 1h30m\", or use Schedule.Every."
             );
-        double milliseconds = parts
-            .Groups["count"]
-            .Captures.Zip(parts.Groups["unit"].Captures)
-            .Sum(static p => double.Parse(p.First.ValueSpan, CultureInfo.InvariantCulture) * Unit(p.Second.Value));
-        return milliseconds < TimeSpan.MaxValue.TotalMilliseconds
-            ? TimeSpan.FromMilliseconds((long)Math.Round(milliseconds))
-            : TimeSpan.MaxValue;
     }
 
     /// <exception cref="ArgumentException">It is neither five fields nor a macro such as <c>@daily</c>.</exception>
@@ -105,27 +97,10 @@ internal static partial class CronText
 
     private static bool Is(string field, string macro) => field.Equals(macro, StringComparison.OrdinalIgnoreCase);
 
-    private static double Unit(string unit) =>
-        unit switch
-        {
-            "d" => TimeSpan.MillisecondsPerDay,
-            "h" => TimeSpan.MillisecondsPerHour,
-            "m" => TimeSpan.MillisecondsPerMinute,
-            "s" => TimeSpan.MillisecondsPerSecond,
-            _ => 1,
-        };
-
     [GeneratedRegex(
         """^(CRON_)?TZ ?= ?("(?<zone>[^"]*)"|'(?<zone>[^']*)'|(?<zone>[^ ]*)) ?""",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture,
         Timeout.Infinite
     )]
     private static partial Regex ZonePrefix();
-
-    [GeneratedRegex(
-        @"^((?<count>[0-9]+(\.[0-9]+)?)(?<unit>ms|[dhms]) ?)+$",
-        RegexOptions.ExplicitCapture,
-        Timeout.Infinite
-    )]
-    private static partial Regex Duration();
 }

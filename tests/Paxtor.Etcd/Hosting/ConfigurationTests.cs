@@ -23,6 +23,34 @@ public sealed class ConfigurationTests(OneMember etcd)
         await HoldsAsync(builder, static s => s.GetRequiredService<ILocks>());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ConnectionString_SelectsEtcd_AndAddsToItsSection(bool alsoInCode)
+    {
+        HostApplicationBuilder builder = Builder(
+            ("ConnectionStrings:paxtor", $"Etcd:Endpoints={etcd.Members[0].ClientUrl}"),
+            ("Paxtor:Quorum", "single"),
+            ("Paxtor:Etcd:Endpoints:0", Nobody),
+            ("Paxtor:Etcd:Prefix", "configured/")
+        );
+        builder.AddPaxtor();
+        if (alsoInCode)
+            builder.UsePaxtorEtcd();
+        await HoldsAsync(builder, static s => s.GetRequiredService<ILocks>());
+    }
+
+    [Fact]
+    public void ConnectionString_WithVoters_OverridesEtcd()
+    {
+        HostApplicationBuilder builder = Builder(
+            ("ConnectionStrings:paxtor", "Quorum=v1@127.0.0.1:1"),
+            ("Paxtor:Etcd:Endpoints", Nobody)
+        );
+        using IHost host = builder.AddPaxtor().UsePaxtorEtcd().Build();
+        Assert.Null(host.Services.GetRequiredService<IOptions<PaxtorOptions>>().Value.Engine);
+    }
+
     [Fact]
     public async Task NamedCluster_HasItsOwnSection()
     {

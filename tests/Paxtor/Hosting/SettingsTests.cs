@@ -52,8 +52,7 @@ public sealed class SettingsTests
         HostApplicationBuilder builder = TestHost.Builder([.. TestHost.InMemory(), (setting, value)]);
         builder.AddPaxtor();
         using IHost host = builder.Build();
-        Exception error = await Assert.ThrowsAnyAsync<Exception>(() => host.StartAsync());
-        Assert.True(error is OptionsValidationException or InvalidOperationException, error.ToString());
+        Exception error = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
         Assert.Contains(setting.Split(':')[1], error.Message, StringComparison.Ordinal);
     }
 

@@ -91,7 +91,7 @@ internal sealed class NodeSettings
     public static NodeSettings Read(PaxtorOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        List<string> warnings = [];
+        List<string> warnings = options.Read.Warning is { } ignored ? [ignored] : [];
         TimingSetting.Check(options, warnings);
         string cluster = SettingText.Clean(options.Cluster) ?? "";
         if (!NodeName.IsValidCluster(cluster))
@@ -143,6 +143,15 @@ internal sealed class NodeSettings
             );
         CheckDirectory(options, votes, directory, warnings);
         string? listens = listen ?? (self is not null && named is not null ? DefaultListen(self) : null);
+        if (
+            listens is null
+            && advertise is null
+            && options.Read.Connection is not null
+            && options.Processes.Classes.Count > 1
+        )
+            listens = options.FreePort ??= FreePort.Towards(
+                HostsOf(named is null ? [] : voters, options.Engine, origin)
+            );
         if (advertise is not null && listens is null)
             throw new PaxtorConfigurationException(
                 "Paxtor:Advertise is set, but this node does not listen: set Paxtor:Listen."
@@ -203,6 +212,17 @@ internal sealed class NodeSettings
         }
     }
 
+    private static IEnumerable<string> HostsOf(
+        IReadOnlyList<VoterAddress> voters,
+        StoreEngine? engine,
+        SettingOrigin origin
+    ) =>
+        engine is null
+            ? voters.Select(static v => v.Endpoint[..v.Endpoint.LastIndexOf(':')].Trim('[', ']'))
+            : SettingText
+                .Split(origin.Entries)
+                .Select(static url => Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) ? uri.IdnHost : url);
+
     /// <summary>Returns the end of an error about the voters, which says where they were set.</summary>
     private static string SourceOf(SettingOrigin origin) =>
         origin.Warning is { } warning ? $" {warning}"
@@ -250,7 +270,10 @@ internal sealed class NodeSettings
         }
         catch (ArgumentException e)
         {
-            throw new PaxtorConfigurationException($"Paxtor:Locks: {e.Message}", e);
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Locks: {e.Message}{TimingSetting.UnitHint(locks.SlowWait)}",
+                e
+            );
         }
     }
 
@@ -289,6 +312,11 @@ internal sealed class NodeSettings
             CheckEndpoint(security, "Paxtor:Advertise", advertise);
             foreach (VoterAddress voter in voters)
                 CheckEndpoint(security, "Paxtor:Quorum", voter.Endpoint);
+            CheckEndpoint(
+                security,
+                "The node listens for calls of its actors",
+                listen is null ? options.FreePort : null
+            );
             return credentials;
         }
         catch (PaxtorConfigurationException)

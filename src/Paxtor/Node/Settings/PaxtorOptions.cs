@@ -29,7 +29,8 @@ public sealed class PaxtorOptions
     /// free port. Default: the endpoint that <see cref="Quorum"/> lists for this node. If its host is a DNS name, the
     /// node listens on that port of every address. A node that does not vote does not listen by default. Then it can
     /// only use connections that it has opened itself, so at least one of two nodes must listen for their processes to
-    /// reach each other.
+    /// reach each other. But one that is set up by a connection string and declares process classes listens on a free
+    /// port, of the address from which it reaches the cluster.
     /// </summary>
     public string? Listen { get; set; }
 
@@ -60,6 +61,12 @@ public sealed class PaxtorOptions
 
     /// <summary>Where <see cref="Quorum"/> was read. Null if only code has set it.</summary>
     internal SettingOrigin? QuorumOrigin { get; set; }
+
+    /// <summary>What reading the configuration has found.</summary>
+    internal SettingsRead Read { get; } = new();
+
+    /// <summary>Where a node listens that was set up by a connection string. Looked up once.</summary>
+    internal string? FreePort { get; set; }
 
     /// <summary>
     /// The engine, if it is not the embedded quorum. A package sets it, such as <c>Paxtor.Etcd</c> by <c>UseEtcd</c>.
@@ -183,6 +190,20 @@ public sealed class PaxtorOptions
     /// this delay; after a machine failure or a partition, for up to the TTL plus this delay.
     /// </remarks>
     public TimeSpan SessionCrashDelay { get; set; }
+
+    /// <summary>
+    /// Whether the node keeps its locks and names while its process is paused, as at a breakpoint, and calls do not time
+    /// out meanwhile. Default null: true in the Development environment if the node is the only voter, or starts under
+    /// a debugger or Aspire; otherwise false.
+    /// </summary>
+    /// <remarks>
+    /// In a cluster, the node's lease is two hours longer for that. If its process ends, nodes of the same machine take
+    /// over at once. If its machine fails, others wait for those two hours, so do not use it in production.
+    /// </remarks>
+    public bool? SurvivePauses { get; set; }
+
+    /// <summary>Whether the host runs in the Development environment.</summary>
+    internal bool IsDevelopment { get; set; }
 
     /// <summary>
     /// How often the leader sends heartbeats to the other voters. The same on every voter. Default 100 ms.

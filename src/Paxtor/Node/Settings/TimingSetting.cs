@@ -15,15 +15,13 @@ internal static class TimingSetting
     {
         TimeSpan timeToLive = options.SessionTimeToLive;
         TimeSpan margin = options.SessionMargin;
-        TimeSpan renewal = Renewal(options);
         Require(
             timeToLive >= SmallestTimeToLive
                 && timeToLive <= LargestTimeToLive
                 && timeToLive.Ticks % TimeSpan.TicksPerSecond == 0,
             "SessionTimeToLive",
             timeToLive,
-            "expected a whole number of seconds between 2 s and one hour, written as 00:00:10 for 10 s (10 alone means "
-                + "days)"
+            "expected a whole number of seconds between 2 s and one hour"
         );
         Require(margin > TimeSpan.Zero, "SessionMargin", margin, "it must be positive, because clocks drift");
         Require(
@@ -33,6 +31,7 @@ internal static class TimingSetting
             $"it must be at most half of Paxtor:SessionTimeToLive, which is {Text(timeToLive)}; a tenth of that is "
                 + "typical"
         );
+        TimeSpan renewal = Renewal(options);
         Require(
             renewal > TimeSpan.Zero && renewal <= (timeToLive - margin) / 2,
             "SessionRenewal",
@@ -45,13 +44,13 @@ internal static class TimingSetting
             "SessionCrashDelay",
             options.SessionCrashDelay,
             $"it must not be negative, and together with Paxtor:SessionTimeToLive, which is {Text(timeToLive)}, it "
-                + "must not exceed one hour, the maximum TTL of a lease; write 30 s as 00:00:30"
+                + "must not exceed one hour, the maximum TTL of a lease"
         );
         Require(
-            options.Heartbeat >= TimeSpan.FromMilliseconds(1),
+            options.Heartbeat >= TimeSpan.FromMilliseconds(1) && options.Heartbeat <= TimeSpan.FromSeconds(30),
             "Heartbeat",
             options.Heartbeat,
-            "the minimum is 1 ms"
+            "it must be between 1 ms and 30 s"
         );
         Require(
             options.ElectionTimeout >= options.Heartbeat * 2 && options.ElectionTimeout <= TimeSpan.FromMinutes(1),
@@ -100,8 +99,14 @@ internal static class TimingSetting
     private static void Require(bool holds, string setting, TimeSpan value, string sentence)
     {
         if (!holds)
-            throw new PaxtorConfigurationException($"Paxtor:{setting} is {Text(value)}: {sentence}.");
+            throw new PaxtorConfigurationException($"Paxtor:{setting} is {Text(value)}: {sentence}.{UnitHint(value)}");
     }
+
+    /// <summary>Returns the remedy for a time that was probably written without a unit.</summary>
+    public static string UnitHint(TimeSpan value) =>
+        value.Days > 0 && value.Ticks % TimeSpan.TicksPerDay == 0
+            ? $" A number alone means days: add a unit, as in {value.Days}s or {value.Days}ms."
+            : "";
 
     private static string Text(TimeSpan time) =>
         time.TotalSeconds >= 1 || time == TimeSpan.Zero
