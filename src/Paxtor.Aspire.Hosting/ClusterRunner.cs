@@ -62,8 +62,9 @@ internal sealed partial class ClusterRunner(
         HealthCheckContext context,
         CancellationToken cancellationToken = default
     ) =>
-        cluster?.CheckHealthAsync(context, cancellationToken)
-        ?? Task.FromResult(HealthCheckResult.Unhealthy("The voters are not running."));
+        cluster is { } running
+            ? running.CheckHealthAsync(context, cancellationToken)
+            : Task.FromResult(HealthCheckResult.Unhealthy("The voters are not running."));
 
     Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -79,10 +79,14 @@ internal sealed class BareAppHost(DistributedApplication app) : IAsyncDisposable
 
     public async Task<string> ConsoleLogAsync()
     {
-        List<string> lines = [];
-        await foreach (var batch in Services.GetRequiredService<ResourceLoggerService>().GetAllAsync(Find("paxtor")))
-            lines.AddRange(batch.Select(static line => line.Content));
-        return string.Join('\n', lines);
+        // The first batch has all lines so far.
+        IReadOnlyList<LogLine> lines = await Services
+            .GetRequiredService<ResourceLoggerService>()
+            .WatchAsync(Find("paxtor"))
+            .FirstAsync()
+            .AsTask()
+            .WaitAsync(Wait.Limit);
+        return string.Join('\n', lines.Select(static line => line.Content));
     }
 
     /// <summary>The environment that the orchestrator would give a resource.</summary>
@@ -111,7 +115,7 @@ internal sealed class BareAppHost(DistributedApplication app) : IAsyncDisposable
     {
         public PaxtorNode Node => host.Services.GetRequiredService<PaxtorNode>();
 
-        public Task<LockHandle> AcquireAsync(string key) => Node.Locks.AcquireAsync(key).AsTask().WaitAsync(Wait.Limit);
+        public Task<LockHandle> AcquireAsync(string key) => Node.Locks.AcquireAsync(key).WaitAsync(Wait.Limit);
 
         public async Task<long> NextTokenAsync()
         {

@@ -69,7 +69,7 @@ public sealed partial class ComposeTests(ContainerImage image)
         builder.AddPaxtor();
         using IHost host = builder.Build();
         await host.StartAsync();
-        Task<LockHandle> request = host.Services.GetRequiredService<ILocks>().AcquireAsync("order").AsTask();
+        Task<LockHandle> request = host.Services.GetRequiredService<ILocks>().AcquireAsync("order");
         await using (LockHandle held = await request.WaitAsync(Wait.Limit))
             Assert.True(held.Token > 0);
         await host.StopAsync();
