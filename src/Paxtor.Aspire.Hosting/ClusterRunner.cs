@@ -31,6 +31,7 @@ internal sealed partial class ClusterRunner(
     private readonly ILogger console = services.GetRequiredService<ResourceLoggerService>().GetLogger(resource);
     private readonly ILogger hostLog = services.GetRequiredService<ILogger<PaxtorResource>>();
     private readonly TimeProvider time = TimeProvider.System;
+    private readonly DateTimeOffset runBegan = TimeProvider.System.GetUtcNow();
     private readonly CancellationTokenSource exiting = new();
 
     /// <summary>Held during a start or a stop.</summary>
@@ -38,6 +39,9 @@ internal sealed partial class ClusterRunner(
     private VoterPorts? ports;
     private ClusterDirectory? directory;
     private volatile RunningCluster? cluster;
+
+    /// <summary>Null while the voters do not run.</summary>
+    public RunningCluster? Cluster => cluster;
 
     private DateTime Now => time.GetUtcNow().UtcDateTime;
 
@@ -200,6 +204,8 @@ internal sealed partial class ClusterRunner(
             )
             .ConfigureAwait(false);
         _ = StopAfterFatalErrorAsync(started);
+        if (resource.DataDirectory is not null)
+            _ = EarlierSessions.RevokeAsync(started.Voters[0], runBegan, started.Ended, console);
     }
 
     private async Task StopAfterFatalErrorAsync(RunningCluster started)

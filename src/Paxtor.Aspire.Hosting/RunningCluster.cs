@@ -16,6 +16,8 @@ internal sealed class RunningCluster : IHealthCheck, IAsyncDisposable
 
     private RunningCluster() { }
 
+    public IReadOnlyList<PaxtorNode> Voters => voters;
+
     /// <summary>The address of Paxtor's dashboard, with its access key.</summary>
     public string DashboardUrl => dashboard!.Url;
 

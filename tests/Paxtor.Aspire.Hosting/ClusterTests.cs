@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Aspire.Hosting;
@@ -77,11 +78,22 @@ public sealed partial class ClusterTests
     }
 
     [Fact]
-    public Task DataDirectory_OutlastsTheRun() => SecondRunAsync(voters: 1);
+    public async Task FatalErrorOfAVoter_StopsTheResource_AndNotTheAppHost()
+    {
+        await using BareAppHost host = await BareAppHost.StartAsync(static builder => builder.AddPaxtor());
+        RunningCluster cluster = host.Services.GetRequiredKeyedService<ClusterRunner>("paxtor").Cluster!;
+        cluster.Voters[0].Failure!.Report(new IOException("The disk is gone."));
+        await Wait.UntilAsync(() => host.Snapshot().ExitCode == 74);
+        Assert.True((await host.CommandAsync(KnownResourceCommands.StartCommand)).Success);
+        await host.UntilHealthyAsync();
+    }
+
+    [Fact]
+    public Task DataDirectory_OutlastsTheRun_AndItsSessionsDoNot() => SecondRunAsync(voters: 1);
 
     [Fact]
     [Trait("Run", "Long")]
-    public Task DataDirectory_OfThreeVoters_OutlastsTheRun() => SecondRunAsync(voters: 3);
+    public Task DataDirectory_OfThreeVoters_OutlastsTheRun_AndItsSessionsDoNot() => SecondRunAsync(voters: 3);
 
     [Fact]
     public async Task DataDirectory_InUseOrOfOtherVoters_IsRefused_UntilThatIsMended()
@@ -148,22 +160,26 @@ public sealed partial class ClusterTests
     private static async Task SecondRunAsync(int voters)
     {
         using TempFolder folder = new();
-        long token = 0;
-        for (int run = 0; run < 2; run++)
+        long token;
+        await using (BareAppHost first = await StartAsync())
         {
-            await using BareAppHost host = await BareAppHost.StartAsync(builder =>
-                builder.AddPaxtor().WithVoters(voters).WithDataDirectory(folder["data"])
-            );
-            await host.UntilHealthyAsync();
-            await using BareAppHost.Client client = await host.JoinAsync();
-            long next = await client.NextTokenAsync();
-            Assert.True(next > token, $"{next} follows {token}");
-            // A new cluster would not get this far by itself.
-            for (int i = 0; i < 20; i++)
-                token = await client.NextTokenAsync();
+            // The process of this owner never exits, so no node can prove that it has crashed.
+            await using BareAppHost.Client killed = await first.JoinAsync();
+            await killed.NextTokenAsync();
+            LockHandle held = await killed.AcquireAsync("token");
+            token = held.Token;
+            await killed.Node.KillAsync();
         }
 
+        await using BareAppHost second = await StartAsync();
+        await using BareAppHost.Client client = await second.JoinAsync();
+        Assert.True(await client.NextTokenAsync() > token);
+        await Wait.ForAsync(second.ConsoleLogAsync, static log => log.Contains("Revoked the session of"));
+        Assert.DoesNotContain($"Revoked the session of {client.Node.Name}", await second.ConsoleLogAsync());
         Assert.Equal("*\n", await File.ReadAllTextAsync(folder["data/.gitignore"]));
+
+        Task<BareAppHost> StartAsync() =>
+            BareAppHost.StartAsync(builder => builder.AddPaxtor().WithVoters(voters).WithDataDirectory(folder["data"]));
     }
 
     private static IEnumerable<string> EnabledCommands(BareAppHost host) =>

@@ -76,7 +76,7 @@ public sealed class SampleTests
     private static async Task<DistributedApplication> StartAsync(string? dataDirectory)
     {
         IDistributedApplicationTestingBuilder builder =
-            await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>();
+            await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(["--ASPIRE_VERSION_CHECK_DISABLED=true"]);
         builder.Services.AddLogging(static logging => logging.ClearProviders());
         if (dataDirectory is not null)
             builder.CreateResourceBuilder<PaxtorResource>("paxtor").WithDataDirectory(dataDirectory);
