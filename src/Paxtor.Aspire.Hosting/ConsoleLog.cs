@@ -12,7 +12,9 @@ internal sealed class ConsoleLog(ILogger console, string source) : ILoggerFactor
             console,
             source,
             // ASP.NET Core would log each request of the dashboard, with the key in its URL.
-            categoryName.StartsWith("Paxtor", StringComparison.Ordinal) ? LogLevel.Information : LogLevel.Warning
+            categoryName.StartsWith("Paxtor", StringComparison.Ordinal)
+                ? LogLevel.Information
+                : LogLevel.Warning
         );
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();

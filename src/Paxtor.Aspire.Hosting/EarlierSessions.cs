@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Coordination;
 using Paxtor.Processes;
 
 namespace Paxtor.Aspire.Hosting;
@@ -13,7 +14,7 @@ namespace Paxtor.Aspire.Hosting;
 /// </remarks>
 internal static partial class EarlierSessions
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <param name="voter">A voter that has started.</param>
     /// <param name="runBegan">A time before any node knew the ports of this run.</param>
@@ -24,7 +25,9 @@ internal static partial class EarlierSessions
         using PeriodicTimer timer = new(PollInterval);
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false) && !stopped.IsCompleted)
         {
-            ILookup<bool, Member> isEarlier = voter.Members.ToLookup(member => StartOf(member) < runBegan.ToUnixTimeMilliseconds());
+            ILookup<bool, Member> isEarlier = voter.Members.ToLookup(member =>
+                StartOf(member) < runBegan.ToUnixTimeMilliseconds()
+            );
             // A list with a session of this run has all earlier ones.
             if (!isEarlier[false].Any())
                 continue;
@@ -32,17 +35,30 @@ internal static partial class EarlierSessions
             {
                 foreach (Member member in isEarlier[true])
                 {
-                    await voter.OnStoreAsync(store => store.RevokeLeaseAsync(member.Lease)).ConfigureAwait(false);
-                    LogRevoked(log, member.Name);
+                    if (await voter.OnStoreAsync(store => RevokeAsync(store, member.Lease)).ConfigureAwait(false))
+                        LogRevoked(log, member.Name);
                 }
 
                 return;
             }
-            catch (Exception e) when (e is PaxtorException or ObjectDisposedException)
+            catch (Exception e) when (e is QuorumUnavailableException or ObjectDisposedException)
             {
                 if (!stopped.IsCompleted)
                     LogRetry(log, e.Message);
             }
+        }
+    }
+
+    private static async ValueTask<bool> RevokeAsync(ICoordinationStore store, LeaseId lease)
+    {
+        try
+        {
+            await store.RevokeLeaseAsync(lease).ConfigureAwait(false);
+            return true;
+        }
+        catch (LeaseNotFoundException)
+        {
+            return false; // A node with proof of the exit was faster.
         }
     }
 

@@ -118,8 +118,8 @@ public static class PaxtorBuilderExtensions
             .WithIconName("LockMultiple")
             .WithHealthCheck(check)
             .WithLifecycleCommands(RunnerOf)
-            .OnInitializeResource((_, begun, cancellationToken) =>
-                RunnerOf(begun.Services).InitializeAsync(cancellationToken)
+            .OnInitializeResource(
+                (_, begun, cancellationToken) => RunnerOf(begun.Services).InitializeAsync(cancellationToken)
             );
 
         ClusterRunner RunnerOf(IServiceProvider services) => services.GetRequiredKeyedService<ClusterRunner>(name);

@@ -42,8 +42,9 @@ public sealed class SampleTests
                 for (int customer = 0; customer < 12; customer++)
                 {
                     string name = $"c{customer}";
-                    Cart cart = await Wait.RetryAsync(() => ViewAsync(replica, name), static e =>
-                        e is HttpRequestException
+                    Cart cart = await Wait.RetryAsync(
+                        () => ViewAsync(replica, name),
+                        static e => e is HttpRequestException
                     );
                     Assert.Equal(added, cart.Items.Length);
                     Assert.Equal(added + 1, (await AddAsync(replica, name)).Items.Length);
@@ -76,7 +77,9 @@ public sealed class SampleTests
     private static async Task<DistributedApplication> StartAsync(string? dataDirectory)
     {
         IDistributedApplicationTestingBuilder builder =
-            await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(["--ASPIRE_VERSION_CHECK_DISABLED=true"]);
+            await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>([
+                "--ASPIRE_VERSION_CHECK_DISABLED=true",
+            ]);
         builder.Services.AddLogging(static logging => logging.ClearProviders());
         if (dataDirectory is not null)
             builder.CreateResourceBuilder<PaxtorResource>("paxtor").WithDataDirectory(dataDirectory);
@@ -127,8 +130,9 @@ public sealed class SampleTests
         /// <summary>Waits until there is a manager.</summary>
         public async Task<int> ManagerAsync()
         {
-            Replica[] all = await Wait.ForAsync(() => Task.WhenAll(Replicas.Values.Select(AskAsync)), static answers =>
-                answers.Any(static r => r.IsManager)
+            Replica[] all = await Wait.ForAsync(
+                () => Task.WhenAll(Replicas.Values.Select(AskAsync)),
+                static answers => answers.Any(static r => r.IsManager)
             );
             Assert.Equal(Replicas.Keys, all.Select(static r => r.ProcessId));
             return Assert.Single(all, static r => r.IsManager).ProcessId;

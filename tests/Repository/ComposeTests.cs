@@ -29,8 +29,7 @@ public sealed partial class ComposeTests(ContainerImage image)
     )!["services"]!;
 
     [Fact]
-    public void Voters_KeepTheirDataInVolumesOfTheirOwn_AndNeedASecret() =>
-        Assert.All(Voters, static name =>
+    public void Voters_KeepTheirDataInVolumesOfTheirOwn_AndNeedASecret() => Assert.All(Voters, static name =>
         {
             JsonNode voter = Services[name]!;
             Assert.Equal($"{name}:/home/app", voter.At("volumes.0"));
@@ -80,10 +79,12 @@ public sealed partial class ComposeTests(ContainerImage image)
         Dictionary<string, string> EnvironmentOf(string service) =>
             Services[service]!["environment"]!
                 .AsObject()
-                .ToDictionary(static v => v.Key, v =>
-                    SecretVariable()
-                        .Replace(v.Value!.ToString().Replace("@voter", $"@127.{own / 256}.{own % 256}."), secret)
-                        .Replace("/home/app", volumes[service], StringComparison.Ordinal)
+                .ToDictionary(
+                    static v => v.Key,
+                    v =>
+                        SecretVariable()
+                            .Replace(v.Value!.ToString().Replace("@voter", $"@127.{own / 256}.{own % 256}."), secret)
+                            .Replace("/home/app", volumes[service], StringComparison.Ordinal)
                 );
     }
 
