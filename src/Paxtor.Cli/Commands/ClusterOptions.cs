@@ -119,6 +119,8 @@ internal sealed class ClusterOptions
             CertificateKeyFile = result.GetValue(certificateKey) ?? Variables.Read("PAXTOR_CERTIFICATE_KEY"),
             AuthorityFile = result.GetValue(authority) ?? Variables.Read("PAXTOR_AUTHORITY"),
             RevocationFile = result.GetValue(revocation) ?? Variables.Read("PAXTOR_REVOCATION_FILE"),
+            // Whatever DOTNET_ENVIRONMENT says. A guarded command goes on while this process is paused.
+            SurvivePauses = false,
         };
         if (options.SecretFile is null)
             options.Secret = Variables.Read(Credentials.Secret);

@@ -32,7 +32,7 @@ internal sealed class DemoCluster : IAsyncDisposable
 
     public PaxtorOptions ClientOptions(string name)
     {
-        PaxtorOptions options = new() { Name = $"{name}@127.0.0.1" };
+        PaxtorOptions options = new() { Name = $"{name}@127.0.0.1", SurvivePauses = false };
         Engine.Configure(options);
         return options;
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Foundation.Files;
 
 namespace Paxtor.Cli.Demo;
@@ -24,7 +25,9 @@ internal sealed class DemoWorker(PaxtorOptions options, string file, int seed)
         Task input = ReadInputAsync(inputClosed);
         try
         {
-            PaxtorNode node = await PaxtorNode.StartAsync(options, null, inputClosed.Token).ConfigureAwait(false);
+            PaxtorNode node = await PaxtorNode
+                .StartAsync(options, NullLoggerFactory.Instance, inputClosed.Token)
+                .ConfigureAwait(false);
             await using (node.ConfigureAwait(false))
             {
                 DemoEvent.Write(DemoEventKind.Ready);

@@ -26,7 +26,7 @@ internal sealed class TimerQueue : LoopItem, IDisposable
     public TimerQueue(SerialLoop loop)
     {
         this.loop = loop;
-        needsPool = ReferenceEquals(loop.Time, TimeProvider.System) || loop.Time is BootTimeProvider;
+        needsPool = ReferenceEquals(loop.Time, TimeProvider.System) || loop.Time is BootTimeProvider or PausingClock;
         wake = loop.Time.CreateTimer(
             static s => ((TimerQueue)s!).PostOnce(),
             this,

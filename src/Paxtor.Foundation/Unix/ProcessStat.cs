@@ -9,6 +9,9 @@ namespace Paxtor.Foundation.Unix;
 /// <param name="IsThread">Whether the id is that of a further thread of a process.</param>
 internal readonly record struct ProcessStat(int Parent, long Started, bool IsThread)
 {
+    /// <summary>Whether it has exited, and only waits for its parent to notice (a zombie).</summary>
+    public bool HasExited { get; init; }
+
     /// <summary>
     /// Whether <c>/proc</c> is that of this PID namespace. Otherwise its numbers mean other processes.
     /// </summary>
@@ -32,7 +35,10 @@ internal readonly record struct ProcessStat(int Parent, long Started, bool IsThr
         _ = Utf8Parser.TryParse(field4, out int parent, out _);
         _ = Utf8Parser.TryParse(field22, out long started, out _);
         // Field 38, the signal for the parent, is -1 for threads.
-        return new ProcessStat(parent, started, Skip(field22, 38 - 22).StartsWith("-1"u8));
+        return new ProcessStat(parent, started, Skip(field22, 38 - 22).StartsWith("-1"u8))
+        {
+            HasExited = line[at + ") ".Length] is (byte)'Z' or (byte)'X',
+        };
     }
 
     /// <summary>Lists the ids of all processes, while it reads the directory. Linux only.</summary>

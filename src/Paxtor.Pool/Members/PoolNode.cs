@@ -281,6 +281,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
         options.Processes.Add<MembersProcess>().Add<MasterProcess>();
         declare(options.Processes);
         options.OnFatal = error => masterLost.TrySetResult($"The pool's node has failed: {error.Message}");
+        options.SurvivePauses = false; // the deadlines of workers count in real time
         Node = new PaxtorNode(NodeSettings.Read(options), Loggers, Services);
         await Node.StartAsync(cancellationToken).ConfigureAwait(false);
     }

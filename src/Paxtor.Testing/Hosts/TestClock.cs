@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Testing.Hosts;
@@ -9,7 +10,10 @@ namespace Paxtor.Testing.Hosts;
 /// <param name="start">The date and time at which it begins. Null for the present.</param>
 internal sealed class TestClock(DateTimeOffset? start) : TimeProvider
 {
-    private static readonly TimeProvider Real = BootTimeProvider.Instance;
+    /// <summary>It stands still at a breakpoint, so that no call times out there.</summary>
+    private static readonly TimeProvider Real = Debugger.IsAttached
+        ? PausingClock.StartUnlimited()
+        : BootTimeProvider.Instance;
 
     private readonly Lock gate = new();
     private readonly HashSet<Timer> armed = [];

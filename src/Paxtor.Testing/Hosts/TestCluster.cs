@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
@@ -76,7 +77,7 @@ public sealed class TestCluster : IAsyncDisposable
         PaxtorOptions options = new();
         configure?.Invoke(options);
         Configure(options, ChooseName(name));
-        return PaxtorNode.StartAsync(options, loggerFactory);
+        return PaxtorNode.StartAsync(options, loggerFactory ?? NullLoggerFactory.Instance);
     }
 
     /// <summary>
@@ -196,6 +197,7 @@ public sealed class TestCluster : IAsyncDisposable
         options.Secret = options.SecretFile = null;
         options.CertificateFile = options.CertificateKeyFile = options.AuthorityFile = options.RevocationFile = null;
         options.SessionWitness = false;
+        options.SurvivePauses = false; // the cluster's clock does that
         options.Processes.VerifyRoundTrips ??= true;
         // In production the program ends. Here that would end the tests.
         options.OnFatal ??= static _ => { };

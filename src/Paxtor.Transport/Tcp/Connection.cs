@@ -111,6 +111,9 @@ internal sealed class Connection
 
     public bool IsClosed { get; private set; }
 
+    /// <summary>The number of ticks since the peer has sent something.</summary>
+    public int TicksSilent => ticksSilent;
+
     public void StartReceiving()
     {
         if (IsClosed)

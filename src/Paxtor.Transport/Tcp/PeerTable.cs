@@ -58,7 +58,13 @@ internal sealed class PeerTable
     /// <summary>The number of connections that were refused because the two nodes had one.</summary>
     public int Duplicates { get; private set; }
 
+    /// <summary>See <see cref="TcpNetwork.MayPause"/>.</summary>
+    public Func<string, bool>? MayPause { get; set; }
+
     public Peer this[PeerId id] => peers[id.Index];
+
+    /// <summary>See <see cref="TcpNetwork.SilenceOf"/>.</summary>
+    public TimeSpan? SilenceOf(string name) => byName.GetValueOrDefault(name)?.Connection?.TicksSilent * tick;
 
     /// <summary>Begins to call the handler, and to dial the peers.</summary>
     public void Start(INetworkHandler theHandler, Action<DialAttempt> theDial)
@@ -552,8 +558,15 @@ internal sealed class PeerTable
     {
         ticker!.Arm(tick);
         int toDeath = (int)Math.Ceiling(options.DeadAfter / tick);
+        // The ticks are short if peers may pause, and a busy one must still have time to answer a probe.
+        int toProbeDeath = options.HasPausingPeers ? toDeath / 4 : 1;
         for (int i = 0; i < peers.Count; i++)
-            peers[i].Connection?.Tick(ticksToPing: 2, toDeath, ticksToProbeDeath: 1);
+            peers[i]
+                .Connection?.Tick(
+                    ticksToPing: 2,
+                    MayPause?.Invoke(peers[i].Name) == true ? int.MaxValue : toDeath,
+                    toProbeDeath
+                );
     }
 
     private void CheckAllReleased()

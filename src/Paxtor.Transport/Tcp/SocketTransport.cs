@@ -89,7 +89,8 @@ internal static class SocketSettings
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, seconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
-        if (OperatingSystem.IsLinux())
+        // The time-out would also close the connection to a paused peer, once its buffer is full.
+        if (OperatingSystem.IsLinux() && !options.HasPausingPeers)
         {
             // There are no keep-alives while data is unacknowledged. This time-out (RFC 5482) is for that case.
             int milliseconds = (int)Math.Clamp(options.DeadAfter.TotalMilliseconds, 1, int.MaxValue);

@@ -66,6 +66,16 @@ public sealed class TcpNetwork : INodeNetwork
     /// <summary>The number of connections that were refused because the two nodes had one. On the loop.</summary>
     internal int Duplicates => peers.Duplicates;
 
+    /// <summary>Tells by its name whether a peer stays connected however long it is silent. On the loop.</summary>
+    internal Func<string, bool>? MayPause
+    {
+        get => peers.MayPause;
+        set => peers.MayPause = value;
+    }
+
+    /// <summary>Returns how long a peer has sent nothing, or null if it is not connected. On the loop.</summary>
+    internal TimeSpan? SilenceOf(string name) => peers.SilenceOf(name);
+
     /// <summary>Begins to listen and to dial. Thread-safe; call it once.</summary>
     /// <param name="handler">Receives connections and frames, on the loop.</param>
     /// <exception cref="TransportException">The port is in use, or this machine does not have the address.</exception>

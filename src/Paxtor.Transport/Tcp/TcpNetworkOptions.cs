@@ -64,6 +64,9 @@ public sealed record TcpNetworkOptions
     /// <summary>The time without a received frame after which a connection is closed. Default 6 s.</summary>
     public TimeSpan DeadAfter { get; init; } = TimeSpan.FromSeconds(6);
 
+    /// <summary>Whether <see cref="TcpNetwork.MayPause"/> will be set.</summary>
+    internal bool HasPausingPeers { get; init; }
+
     /// <summary>The first pause after a failed attempt to connect. Default 50 ms.</summary>
     public TimeSpan DialBackoffMin { get; init; } = TimeSpan.FromMilliseconds(50);
 

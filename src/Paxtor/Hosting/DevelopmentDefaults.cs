@@ -15,7 +15,10 @@ internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environ
 
     public void PostConfigure(string? optionsName, PaxtorOptions options)
     {
-        if (!string.Equals(optionsName, name, StringComparison.Ordinal) || environment?.IsDevelopment() != true)
+        if (!string.Equals(optionsName, name, StringComparison.Ordinal))
+            return;
+        options.IsDevelopment = environment?.IsDevelopment();
+        if (environment?.IsDevelopment() != true)
             return;
         options.Processes.VerifyRoundTrips ??= true;
         if (options.Engine is not null)

@@ -50,6 +50,9 @@ internal sealed class SingletonState(
     public ReadOnlyMemory<byte>? TakeValue() => first;
 
     /// <inheritdoc/>
+    public void SetSaving(bool isSaving) => hold.Resource.IsSaving = isSaving || !hold.IsHeld;
+
+    /// <inheritdoc/>
     public async ValueTask SaveAsync(ReadOnlyMemory<byte>? value, Reminder? handled)
     {
         if (value is { Length: var size } && size > MaxBytes)

@@ -40,6 +40,9 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
     /// <summary>Whether an operator has released the lock.</summary>
     public bool IsRevoked => acquisition.IsRevoked;
 
+    /// <summary>What is attached to the session.</summary>
+    public SessionResource Resource => acquisition;
+
     /// <summary>The session that the lock is attached to.</summary>
     public Session Session => acquisition.Session!;
 

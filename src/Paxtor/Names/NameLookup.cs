@@ -31,11 +31,11 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     /// <summary>The last problem. Other lookups of the name share the object, so it is not thrown.</summary>
     private Exception? Problem { get; set; }
 
-    private string Waited => $"{Scheduler.Time.GetElapsedTime(begunAt).TotalSeconds:0.#} s";
+    private string Waited => $"{Scheduler.CallTime.GetElapsedTime(begunAt).TotalSeconds:0.#} s";
 
     public ValueTask<Pid> Begin(CallTimeoutSweeper sweeper, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        begunAt = sweeper.Scheduler.Time.GetTimestamp();
+        begunAt = sweeper.Scheduler.CallTime.GetTimestamp();
         Problem = Unreachable;
         Begin(sweeper, sweeper.ToStamps(timeout), cancellationToken);
         return new ValueTask<Pid>(this, Token);
@@ -52,7 +52,7 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
         if (pid == NotPid && (Unreachable is null || pid.Node != from))
             return IsWaiting;
         if (TrySetResult(pid))
-            NameMetrics.Found(Scheduler.Time.GetElapsedTime(begunAt));
+            NameMetrics.Found(Scheduler.CallTime.GetElapsedTime(begunAt));
         return false;
     }
 
@@ -60,7 +60,7 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     public void SetProblem(Exception problem)
     {
         Problem = problem;
-        if (ProblemTimeout >= TimeSpan.Zero && Scheduler.Time.GetElapsedTime(begunAt) >= ProblemTimeout)
+        if (ProblemTimeout >= TimeSpan.Zero && Scheduler.CallTime.GetElapsedTime(begunAt) >= ProblemTimeout)
             TrySetException(TimedOut());
     }
 

@@ -18,7 +18,7 @@ internal sealed class NameSendQueues(ProcessRuntime runtime)
 
     public bool IsEmpty => busy == 0;
 
-    private TimeProvider Time => runtime.Scheduler.Time;
+    private TimeProvider Time => runtime.Scheduler.CallTime;
 
     private MailboxBudget Budget => runtime.Budget;
 

@@ -218,7 +218,7 @@ internal sealed class NamedEndpoint(
         where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
     {
         if (begun == 0)
-            begun = runtime.Scheduler.Time.GetTimestamp();
+            begun = runtime.Scheduler.CallTime.GetTimestamp();
         ResolvedName? found = null;
         using UnsentCall? unsent = UnsentCall.Count(runtime.Budget, spec, MessageSize.Of(request));
         if (dead is null && names.SendQueues.IsBusy(spec))
@@ -375,7 +375,7 @@ internal sealed class NamedEndpoint(
                 Forget(resolved);
                 // A process that exits after each message ends again and again while it works off earlier ones.
                 if (dead is not null)
-                    begun = runtime.Scheduler.Time.GetTimestamp();
+                    begun = runtime.Scheduler.CallTime.GetTimestamp();
             }
             catch (NodeUnreachableException e)
             {
@@ -397,7 +397,7 @@ internal sealed class NamedEndpoint(
         where TContract : class
         where TRequest : struct, IStreamRequest<TRequest, TContract, TItem>
     {
-        long begun = runtime.Scheduler.Time.GetTimestamp();
+        long begun = runtime.Scheduler.CallTime.GetTimestamp();
         ResolvedName? dead = null;
         NodeUnreachableException? unreachable = null;
         while (true)
@@ -466,7 +466,7 @@ internal sealed class NamedEndpoint(
     {
         if (options.Timeout < TimeSpan.Zero)
             return options.Timeout;
-        TimeSpan left = options.Timeout - runtime.Scheduler.Time.GetElapsedTime(begun);
+        TimeSpan left = options.Timeout - runtime.Scheduler.CallTime.GetElapsedTime(begun);
         return left > TimeSpan.FromMilliseconds(1) ? left : TimeSpan.FromMilliseconds(1);
     }
 
@@ -555,7 +555,7 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
     where TContract : class
     where TRequest : struct, ISendRequest<TRequest, TContract>
 {
-    private readonly long begunAt = owner.Runtime.Scheduler.Time.GetTimestamp();
+    private readonly long begunAt = owner.Runtime.Scheduler.CallTime.GetTimestamp();
     private bool isAwaited;
     private bool hasFailed;
 

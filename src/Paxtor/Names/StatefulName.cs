@@ -176,6 +176,9 @@ internal sealed class StatefulName : HostedName, IStateOwner
     }
 
     /// <inheritdoc/>
+    public void SetSaving(bool isSaving) => IsSaving = isSaving || !IsHeld;
+
+    /// <inheritdoc/>
     public async ValueTask SaveAsync(ReadOnlyMemory<byte>? value, Reminder? handled)
     {
         if (SynchronizationContext.Current is TurnContext)
@@ -461,6 +464,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
     private async ValueTask ChangeAsync(Func<StateRecord, StateRecord> change, bool isHalf = false)
     {
         SaveResult result;
+        SetSaving(true);
         try
         {
             result = await new LoopCall<(StatefulName Name, Func<StateRecord, StateRecord> Change), SaveResult>(
@@ -474,6 +478,10 @@ internal sealed class StatefulName : HostedName, IStateOwner
         catch (OperationCanceledException)
         {
             throw new CallInterruptedException(Pid, IProcessTenure.LostReason);
+        }
+        finally
+        {
+            SetSaving(false);
         }
 
         Check(result, isHalf);

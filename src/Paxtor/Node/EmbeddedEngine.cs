@@ -193,6 +193,10 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
         // The lease was granted after the node's start, and a voter applies everything in order.
         || (voter.Status.HasQuorum && session is { } lease && voter.Machine.FindLease(lease) is not null);
 
+    /// <summary>Whether no other node votes, or is about to. On the loop.</summary>
+    public bool IsAlone =>
+        Voter?.Raft is { Configuration: { Voters: [var only], Learners: [] } } raft && only == raft.Id;
+
     /// <summary>See <see cref="QuorumStore.Keeps"/>. On the loop.</summary>
     public bool Keeps(string name) => store!.Keeps(name);
 

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Names;
@@ -36,6 +37,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     private LoopTimer? publishTimer;
     private LoopTimer? securityTimer;
     private LoopTimer? quorumTimer;
+    private LoopTimer? waitTimer;
+    private PausingMembers? pausingMembers;
     private ThreadSessionWatchdog? watchdog;
     private SessionWitness? witness;
     private NodeServices? services;
@@ -262,6 +265,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         watchdog = new ThreadSessionWatchdog(loop, SessionOptions.StopGraceOf(settings.SessionMargin), reason =>
             failure.Report(new InvalidOperationException(reason))
         );
+        Func<string, bool> isKept = embeddedEngine is { } embedded ? embedded.Keeps : static _ => false;
+        if (settings.Pauses.AwaitsOthers && network is TcpNetwork sockets)
+            pausingMembers = new PausingMembers(loop, sockets, settings, isKept, logger);
         services = new NodeServices(
             new NodeServicesOptions
             {
@@ -270,7 +276,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                 Store = store,
                 Network = network,
                 Watchdog = watchdog,
-                Scheduler = new ThreadPoolScheduler(loop.Time),
+                Scheduler = new ThreadPoolScheduler(loop.Time, pausingMembers?.Calls),
                 OnBroken = failure.Report,
                 Session = new SessionOptions
                 {
@@ -278,8 +284,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                     RenewalInterval = settings.SessionRenewal,
                     Margin = settings.SessionMargin,
                     CrashDelay = settings.SessionCrashDelay,
+                    PauseAllowance = settings.Pauses.Allowance,
                 },
-                IsKeptByQuorum = embeddedEngine is { } embedded ? embedded.Keeps : static _ => false,
+                IsKeptByQuorum = name => isKept(name) || pausingMembers?.Keeps(name) == true,
                 Listens = () => network.LocalEndPoint is not null,
                 Declarations = settings.Declarations,
                 Locks = settings.Locks,
@@ -306,6 +313,15 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             services.Sessions.OnRevoked = witness.End;
         }
 
+        pausingMembers?.Start(services);
+        if (loop.Time is PausingClock clock)
+        {
+            services.Sessions.Record = services.Sessions.Record with { Process = ProcessMark.Own };
+            // Without a longer lease, a pause is harmless only while no other voter can let the lease expire.
+            if (settings.Pauses.Allowance == TimeSpan.Zero)
+                loop.AtEndOfTurn(() => clock.SkipsPauses = embeddedEngine?.IsAlone == true);
+        }
+
         // Frames arrive only after this turn, when everything is ready for them.
         network.Start(new NodeFrameRouter(embeddedEngine?.Frames, services.Remoting, services.CrashNotices));
         if (embeddedEngine is not null)
@@ -323,6 +339,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             publishTimer.Arm(PublishInterval);
         }
 
+        waitTimer = loop.CreateTimer(static s => ((NodeRuntime)s!).SayIfWaiting(), this);
+        waitTimer.Arm(FirstQuorum.Patience);
         securityTimer = loop.CreateTimer(static s => ((NodeRuntime)s!).CheckSecurity(), this);
         CheckSecurity();
         settings.Credentials.Start(UseCredentials, loop.Time, logger, failure.Report);
@@ -368,6 +386,17 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         if (settings.Credentials.ProblemAt(loop.Time.GetUtcNow()) is { } problem)
             LogSecurityProblem(logger, problem);
         securityTimer!.Arm(SecurityInterval);
+    }
+
+    private void SayIfWaiting()
+    {
+        // A node that is alone can only be slow.
+        if (Status is { HasQuorum: false, SessionValid: false } status && embeddedEngine?.IsAlone != true)
+            FirstQuorum.Report(
+                settings,
+                status.Problem,
+                settings.HasNoLog ? new VisibleLogger(new FirstQuorum.ConsoleLog()) : logger
+            );
     }
 
     /// <summary>
@@ -521,6 +550,10 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             stopped.TrySetException(e);
             throw;
         }
+        finally
+        {
+            (loop.Time as PausingClock)?.Dispose();
+        }
 
         stopped.TrySetResult();
     }
@@ -533,6 +566,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         publishTimer?.Dispose();
         securityTimer?.Dispose();
         quorumTimer?.Dispose();
+        waitTimer?.Dispose();
+        pausingMembers?.Dispose();
         if (store is { } open)
             await open.DisposeAsync().ConfigureAwait(false);
     }

@@ -33,12 +33,13 @@ internal static partial class NodeStart
         NodeRuntime? runtime = null;
         SerialLoop? loop = null;
         EmbeddedEngine? embeddedEngine = null;
+        PausingClock? pausing = StartPausingClock(settings, logger);
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
             embeddedEngine = settings.Engine is null ? EmbeddedEngine.Open(settings, failure, loggers) : null;
             loop = new SerialLoop(
-                settings.Engine?.Time ?? BootTimeProvider.Instance,
+                pausing ?? settings.Engine?.Time ?? BootTimeProvider.Instance,
                 RandomNumberGenerator.GetInt32(int.MaxValue),
                 failure.Report
             );
@@ -75,6 +76,7 @@ internal static partial class NodeStart
                 if (embeddedEngine is not null)
                     await embeddedEngine.DisposeAsync().ConfigureAwait(false);
                 loop?.Dispose();
+                pausing?.Dispose();
                 settings.Security.Dispose();
             }
 
@@ -82,6 +84,33 @@ internal static partial class NodeStart
                 throw new PaxtorConfigurationException($"{Subject(settings)}: {transport.Message}", transport);
             throw;
         }
+    }
+
+    /// <summary>
+    /// Returns the clock of a node that survives pauses. Its session counts by that clock and its lease by real time, so
+    /// within one time to live the clock may leave out no more than the lease is longer.
+    /// </summary>
+    private static PausingClock? StartPausingClock(NodeSettings settings, ILogger logger)
+    {
+        if (settings.Pauses is not { Reason: { } reason, Allowance: var allowance })
+            return null;
+        if (allowance > TimeSpan.Zero)
+        {
+            LogSurvivesPauses(
+                logger,
+                settings.Name,
+                reason,
+                $" If its machine fails, other nodes wait {allowance.TotalMinutes:0} minutes for them."
+            );
+            // etcd may grant a longer time to live than was asked for.
+            TimeSpan window = settings.SessionTimeToLive + TimeSpan.FromMinutes(2);
+            return new PausingClock(BootTimeProvider.Instance, allowance, window).Start();
+        }
+
+        LogSurvivesPauses(logger, settings.Name, reason, "");
+        PausingClock clock = PausingClock.StartUnlimited();
+        clock.SkipsPauses = false; // until its voter is known to be alone
+        return clock;
     }
 
     private static void LogOrigin(ILogger logger, NodeSettings settings)
@@ -103,8 +132,9 @@ internal static partial class NodeStart
     private static string Subject(NodeSettings settings) =>
         settings.Listen is { } listen ? $"Paxtor:Listen '{listen}'" : "Paxtor";
 
-    private static TcpNetworkOptions NetworkOptions(NodeSettings settings, long incarnation) =>
-        new()
+    private static TcpNetworkOptions NetworkOptions(NodeSettings settings, long incarnation)
+    {
+        TcpNetworkOptions options = new()
         {
             LocalName = settings.Name,
             Incarnation = (ulong)incarnation,
@@ -113,6 +143,14 @@ internal static partial class NodeStart
             Security = settings.Security,
             OperatorNames = settings.Voters.Select(static v => v.Name).ToHashSet(StringComparer.Ordinal),
         };
+        return settings.Pauses.AwaitsOthers
+            ? options with
+            {
+                HasPausingPeers = true,
+                PingInterval = PausingMembers.PingInterval,
+            }
+            : options;
+    }
 
     /// <summary>
     /// Returns the time of the start in milliseconds, followed by ten random bits in case the clock is set back.
@@ -134,6 +172,14 @@ internal static partial class NodeStart
         Message = "The node {Node} is starting with the engine {Engine}, from {Source}."
     )]
     private static partial void LogEngine(ILogger logger, string node, string engine, string source);
+
+    [LoggerMessage(
+        EventId = 232,
+        Level = LogLevel.Information,
+        Message = "The node {Node} survives breakpoints, because {Reason}: during a pause, calls do not time out, and it "
+            + "keeps its locks and actors.{Price} Paxtor:SurvivePauses=false turns this off."
+    )]
+    private static partial void LogSurvivesPauses(ILogger logger, string node, string reason, string price);
 
     [LoggerMessage(EventId = 200, Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);

@@ -202,7 +202,10 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// Starts a node. This needs no quorum, so nodes can start in any order. Requests that need a quorum wait for it.
     /// </summary>
     /// <param name="options">The settings. They are read once.</param>
-    /// <param name="loggerFactory">Receives the log of the node. Null for no log.</param>
+    /// <param name="loggerFactory">
+    /// Receives the log of the node. Null for no log; a node that waits for its first quorum then says so on the standard
+    /// error.
+    /// </param>
     /// <param name="cancellationToken">Abandons the start.</param>
     /// <exception cref="PaxtorConfigurationException">
     /// A setting is wrong or cannot be used: a directory is damaged, in use or belongs to another node, or a port is in
@@ -215,7 +218,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(options);
-        PaxtorNode node = new(NodeSettings.Read(options), loggerFactory ?? NullLoggerFactory.Instance);
+        NodeSettings settings = NodeSettings.Read(options);
+        settings.HasNoLog = loggerFactory is null;
+        PaxtorNode node = new(settings, loggerFactory ?? NullLoggerFactory.Instance);
         await node.StartAsync(cancellationToken).ConfigureAwait(false);
         return node;
     }

@@ -36,8 +36,15 @@ internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive
         CrashNotice received = CrashNotice.Decode(notice);
         // A copy has nothing to add. A node could send any number of them, each with a long delay.
         if (open.Add((node, received.Lease)))
-            LoopTasks.Run(loop, RevokeAsync(node, (long)incarnation, received));
+            LoopTasks.Run(loop, RevokeAsync(node, (long)incarnation, received, timeToLive));
     }
+
+    /// <summary>
+    /// Revokes the lease of a node that survives pauses, because this node has seen that its process is gone. Such a
+    /// lease takes hours to expire, so it is tried for that long.
+    /// </summary>
+    public void Revoke(string node, long incarnation, CrashNotice notice) =>
+        LoopTasks.Run(loop, RevokeAsync(node, incarnation, notice, TimeSpan.FromDays(1)));
 
     /// <summary>
     /// Does once, for a lease that does not exist, what a notice needs. .NET compiles asynchronous code at its first
@@ -67,9 +74,9 @@ internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive
         }
     }
 
-    private async ValueTask RevokeAsync(string node, long incarnation, CrashNotice notice)
+    private async ValueTask RevokeAsync(string node, long incarnation, CrashNotice notice, TimeSpan patience)
     {
-        long until = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(timeToLive + notice.Delay);
+        long until = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(patience + notice.Delay);
         LoopAutoResetEvent timer = new(loop);
         try
         {

@@ -68,7 +68,7 @@ internal sealed class Session
     /// <summary>See <see cref="SessionOptions.Margin"/>. In ticks of timestamps.</summary>
     public long MarginTicks { get; }
 
-    /// <summary>See <see cref="SessionOptions.LeaseExtension"/>.</summary>
+    /// <summary><see cref="SessionOptions.LeaseExtension"/> and <see cref="SessionOptions.PauseAllowance"/>.</summary>
     public TimeSpan LeaseExtension { get; init; }
 
     /// <summary>The lease's time to live as last granted, without <see cref="LeaseExtension"/>.</summary>

@@ -25,6 +25,7 @@ internal sealed class SessionFactory(
     private static readonly TimeSpan ForeignValuePause = TimeSpan.FromSeconds(10);
 
     private readonly EventLoop loop = store.Loop;
+    private readonly TimeSpan extension = options.LeaseExtension + options.PauseAllowance;
     private bool closed;
 
     /// <summary>Ends the attempts.</summary>
@@ -64,7 +65,7 @@ internal sealed class SessionFactory(
         RetryBackoff backoff = new(loop.Random);
         long sentAt = loop.Time.GetTimestamp();
         long retryUntil = long.MaxValue;
-        TimeSpan timeToLive = options.TimeToLive + options.LeaseExtension;
+        TimeSpan timeToLive = options.TimeToLive + extension;
         bool maybeGranted = false;
         while (!closed)
         {
@@ -102,7 +103,7 @@ internal sealed class SessionFactory(
         RetryBackoff backoff = new(loop.Random);
         byte[] value = encode();
         StoreKey key = SessionRecord.KeyOf(lease);
-        long retryUntil = sentAt + loop.Time.ToTimestamp((timeToLive - options.LeaseExtension) / 2);
+        long retryUntil = sentAt + loop.Time.ToTimestamp((timeToLive - extension) / 2);
         Transaction transaction = new(
             [Compare.CreateIs(key, 0)],
             [Operation.Get(WellKnownKeys.TokenBase), Operation.Put(key, value, lease)],
@@ -129,7 +130,7 @@ internal sealed class SessionFactory(
                 )
                 {
                     SeenRevision = result.Revision,
-                    LeaseExtension = options.LeaseExtension,
+                    LeaseExtension = extension,
                 };
                 session.Renewed(sentAt, timeToLive);
                 return session;

@@ -32,6 +32,12 @@ public sealed record SessionOptions
     internal TimeSpan LeaseExtension => TimeSpan.FromSeconds(Math.Ceiling(CrashDelay.TotalSeconds));
 
     /// <summary>
+    /// How much longer again the lease lives, because the node's clock may leave out that much within a time to live.
+    /// Whole seconds.
+    /// </summary>
+    internal TimeSpan PauseAllowance { get; init; }
+
+    /// <summary>
     /// The time from the lost signal until the node is ended for code that goes on (<see cref="OnLost.FailFast"/>).
     /// </summary>
     internal TimeSpan StopGrace => StopGraceOf(Margin);

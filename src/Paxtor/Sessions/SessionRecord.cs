@@ -40,6 +40,11 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// </summary>
     public bool IsLeaving { get; init; }
 
+    /// <summary>
+    /// Identifies the OS process of a node that survives pauses, for other nodes of its machine. Otherwise empty.
+    /// </summary>
+    public string Process { get; init; } = "";
+
     /// <summary>Returns the key of a session.</summary>
     public static StoreKey KeyOf(LeaseId lease) => Prefix.Append(lease.ToString());
 
@@ -61,6 +66,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
         writer.String(6, Issuer);
         writer.Bool(7, KeepsOutNames);
         writer.Bool(8, IsLeaving);
+        writer.String(9, Process);
         return writer.Written.ToArray();
     }
 
@@ -70,7 +76,8 @@ internal sealed record SessionRecord(string Node, long Incarnation)
         string node = "",
             endpoint = "",
             accepted = "",
-            issuer = "";
+            issuer = "",
+            process = "";
         long incarnation = 0;
         ulong[] classes = [];
         bool keepsOutNames = false,
@@ -104,6 +111,9 @@ internal sealed record SessionRecord(string Node, long Incarnation)
                 case 8:
                     isLeaving = reader.Bool();
                     break;
+                case 9:
+                    process = reader.String();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -120,6 +130,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             Issuer = issuer,
             KeepsOutNames = keepsOutNames,
             IsLeaving = isLeaving,
+            Process = process,
         };
     }
 

@@ -22,6 +22,15 @@ internal abstract class SessionResource
     public virtual bool HasBusyHandler => MustEndNode;
 
     /// <summary>
+    /// Whether its owner is in a save that the store fences, or was in one when the resource was lost. Thread-safe.
+    /// </summary>
+    public bool IsSaving
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>
     /// Cancels its lost signal, but runs no code of the application. On any thread. Called once, or again when the
     /// session is lost after <see cref="SessionManager.LoseAsync"/>.
     /// </summary>

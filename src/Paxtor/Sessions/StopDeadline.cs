@@ -6,22 +6,41 @@ namespace Paxtor.Sessions;
 /// <param name="OnlyHandlers">Whether only <see cref="SessionResource.HasBusyHandler"/> counts.</param>
 internal sealed record StopDeadline(long Due, SessionResource[] Owned, bool OnlyHandlers = false)
 {
+    /// <summary>Why the resources were lost, and the remedy. Empty if the reason says it all.</summary>
+    public string Cause { get; init; } = "";
+
+    /// <summary>Whether owners that are saving have a later deadline.</summary>
+    public bool SparesSaves { get; init; }
+
     /// <summary>A resource whose owner has not stopped. Thread-safe.</summary>
     public SessionResource? Straggler =>
-        Array.Find(Owned, resource => OnlyHandlers ? resource.HasBusyHandler : resource.MustEndNode);
+        Array.Find(Owned, resource =>
+            (OnlyHandlers ? resource.HasBusyHandler : resource.MustEndNode) && !(SparesSaves && resource.IsSaving)
+        );
 
     /// <summary>Returns the deadlines for the resources of a session that is lost.</summary>
     /// <param name="session">The session.</param>
     /// <param name="owned">Its resources.</param>
     /// <param name="grace">See <see cref="SessionOptions.StopGrace"/>. In ticks of timestamps.</param>
-    public static StopDeadline[] Of(Session session, SessionResource[] owned, long grace)
+    /// <param name="pause">How long the process has just been paused. Zero if it was not.</param>
+    public static StopDeadline[] Of(Session session, SessionResource[] owned, long grace, TimeSpan pause = default)
     {
         if (owned.Length == 0)
             return [];
         // The grace counts from the deadline at the latest. A process that was suspended until after the deadline and
         // the grace must not run for another grace while its successor does.
         if (session.Loss != SessionLoss.Closed)
-            return [new(Math.Min(session.LostAt, session.Deadline) + grace, owned)];
+        {
+            StopDeadline first = new(Math.Min(session.LostAt, session.Deadline) + grace, owned)
+            {
+                Cause = CauseOf(session, pause),
+            };
+            // An owner that wakes in a save does no harm there. It needs time for the exception that ends it.
+            return pause > TimeSpan.Zero && session.LostAt > session.Deadline
+                ? [first with { SparesSaves = true }, first with { Due = session.LostAt + session.MarginTicks }]
+                : [first];
+        }
+
         // A program may hold a lock for its whole life, and exit right after its node without disposing the handle.
         // That must not crash it. So the lease stays, and a handle has all the time that the lease allows.
         return
@@ -38,7 +57,19 @@ internal sealed record StopDeadline(long Due, SessionResource[] Owned, bool Only
         if (Straggler is { } straggler)
             failFast(
                 $"{straggler} was lost and not released in time, so the node is terminated, as its owner requires "
-                    + "(OnLost.FailFast)."
+                    + $"(OnLost.FailFast).{Cause}"
             );
+    }
+
+    private static string CauseOf(Session session, TimeSpan pause)
+    {
+        string setting = $"Paxtor:SessionTimeToLive, which is {session.TimeToLive.TotalSeconds:0} s";
+        return session.LostAt < session.Deadline ? ""
+            : pause > TimeSpan.Zero
+                ? $" The process was paused for {pause.TotalSeconds:0} s (by a breakpoint, a suspended machine or "
+                    + $"garbage collection), so it could not renew its session within {setting}. Raise that setting, or "
+                    + "set Paxtor:SurvivePauses for debugging."
+            : $" The node could not renew its session within {setting}: it had no quorum, or was paused or overloaded. "
+                + "Make the owner stop when its token is cancelled, or give it more time with Paxtor:SessionMargin.";
     }
 }

@@ -18,6 +18,9 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
     /// </summary>
     private static readonly TimeSpan MaxSleep = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>A longer time between two looks means that the process was paused.</summary>
+    private static readonly TimeSpan ShortestPause = MaxSleep * 4;
+
     private readonly object gate = new();
     private readonly List<Session> watched = [];
     private readonly List<StopDeadline> deadlines = [];
@@ -27,6 +30,7 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
 
     /// <summary>The number of its threads that notify owners or end the node.</summary>
     private int working;
+    private long lookedAt;
     private bool isClosed;
     private bool disposed;
 
@@ -41,6 +45,7 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
         this.loop = loop;
         this.grace = grace;
         this.failFast = failFast;
+        lookedAt = loop.Time.GetTimestamp();
         DeadlineThread.Add(this);
     }
 
@@ -55,8 +60,10 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
     {
         lock (gate)
         {
-            if (session.TryLose(loss) is { } owned)
-                Notify(owned, StopDeadline.Of(session, owned, loop.Time.ToTimestamp(grace)), session.AllNotified);
+            if (session.TryLose(loss) is not { } owned)
+                return;
+            TimeSpan pause = loop.Time.GetElapsedTime(lookedAt) is var gap && gap > ShortestPause ? gap : TimeSpan.Zero;
+            Notify(owned, StopDeadline.Of(session, owned, loop.Time.ToTimestamp(grace), pause), session.AllNotified);
         }
     }
 
@@ -111,12 +118,14 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
         {
             if (disposed)
                 return MaxSleep;
+            long begun = loop.Time.GetTimestamp();
             foreach (Session session in watched)
             {
                 if (!session.IsValid)
                     Lose(session, SessionLoss.Expired);
             }
 
+            lookedAt = begun;
             watched.RemoveAll(static s => s.IsLost);
             long now = loop.Time.GetTimestamp();
             // While the node runs, each resource is asked only when its time is over, because an owner may be getting

@@ -102,6 +102,7 @@ public sealed class DurableState<T>
                 "Another save of this state is still in progress. This save does not include its result and would "
                     + "overwrite it. Await each save before starting the next."
             );
+        owner?.SetSaving(true);
         try
         {
             if (owner is not null)
@@ -115,6 +116,7 @@ public sealed class DurableState<T>
         }
         finally
         {
+            owner?.SetSaving(false);
             Volatile.Write(ref isSaving, 0);
         }
     }

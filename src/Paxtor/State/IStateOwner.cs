@@ -32,6 +32,9 @@ internal interface IStateOwner
     /// <param name="size">What is known of its size in bytes, such as "at least 70,000".</param>
     LimitReachedException TooLarge(string size);
 
+    /// <summary>Says that the owner begins a save, with its serialization, or has ended it.</summary>
+    void SetSaving(bool isSaving) { }
+
     /// <summary>Saves the state. Completes when it is durable.</summary>
     /// <param name="value">The state as the serializer writes it; null to delete it, and the reminders with it.</param>
     /// <param name="handled">The reminder that this save completes; null for none.</param>

@@ -31,6 +31,13 @@ internal sealed class ManualTime : TimeProvider
         now = target;
     }
 
+    /// <summary>Moves the clock at once, as a paused process sees it. Then the timers fire that are due.</summary>
+    public void Jump(TimeSpan by)
+    {
+        now += (long)(by.TotalSeconds * TimestampFrequency);
+        Advance(TimeSpan.Zero);
+    }
+
     private sealed class ManualTimer(ManualTime time, TimerCallback callback, object? state) : ITimer
     {
         public long Due { get; private set; } = long.MaxValue;

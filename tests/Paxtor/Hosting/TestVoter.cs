@@ -8,6 +8,9 @@ internal sealed class TestVoter : IAsyncDisposable
 
     public TestVoter() => address = $"voter@127.0.0.1:{OwnPorts.Take()}";
 
+    /// <summary>Its entry in <c>Paxtor:Quorum</c>.</summary>
+    public string Address => address;
+
     public async Task StartAsync()
     {
         PaxtorOptions options = new()

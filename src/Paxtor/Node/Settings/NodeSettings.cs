@@ -62,6 +62,8 @@ internal sealed class NodeSettings
 
     public required TimeSpan SessionCrashDelay { get; init; }
 
+    public PauseSetting Pauses { get; init; } = PauseSetting.Off;
+
     public required TimeSpan Heartbeat { get; init; }
 
     public required TimeSpan ElectionTimeout { get; init; }
@@ -80,6 +82,9 @@ internal sealed class NodeSettings
     public required bool CopiesLocalMessages { get; init; }
 
     public required Action<Exception>? OnFatal { get; init; }
+
+    /// <summary>Whether the program has given the node no logger.</summary>
+    public bool HasNoLog { get; set; }
 
     /// <summary>Warnings for the log about settings that are allowed but are probably mistakes.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
@@ -187,6 +192,7 @@ internal sealed class NodeSettings
             SessionMargin = options.SessionMargin,
             SessionWitness = options.SessionWitness,
             SessionCrashDelay = options.SessionCrashDelay,
+            Pauses = PauseSetting.Read(options, isSingle: named is null, credentials.Now.Access.Role),
             Heartbeat = options.Heartbeat,
             ElectionTimeout = options.ElectionTimeout,
             SnapshotEntries = options.SnapshotEntries,

@@ -202,8 +202,8 @@ public sealed class PaxtorOptions
     /// </remarks>
     public bool? SurvivePauses { get; set; }
 
-    /// <summary>Whether the host runs in the Development environment.</summary>
-    internal bool IsDevelopment { get; set; }
+    /// <summary>Whether the host runs in the Development environment. Null without a host.</summary>
+    internal bool? IsDevelopment { get; set; }
 
     /// <summary>
     /// How often the leader sends heartbeats to the other voters. The same on every voter. Default 100 ms.

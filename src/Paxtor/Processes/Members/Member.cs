@@ -25,6 +25,9 @@ internal sealed record Member(ClusterMember Public, IReadOnlyList<ulong> Classes
     /// <summary>See <see cref="Sessions.SessionRecord.IsLeaving"/>.</summary>
     public bool IsLeaving { get; init; }
 
+    /// <summary>See <see cref="Sessions.SessionRecord.Process"/>.</summary>
+    public string Process { get; init; } = "";
+
     public string Name => Public.Name;
 
     public long Incarnation => Public.Incarnation;

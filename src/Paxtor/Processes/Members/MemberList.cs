@@ -71,6 +71,9 @@ internal sealed class MemberList
         }
     }
 
+    /// <summary>The members, and earlier incarnations of them whose sessions have not ended.</summary>
+    public IEnumerable<Member> AllSessions => sessions.Values.Select(static s => s.Member).OfType<Member>();
+
     /// <summary>Finds a member by its name. Of two incarnations of a node, it returns the later one.</summary>
     public Member? Find(string name) => byName.GetValueOrDefault(name);
 
@@ -179,6 +182,7 @@ internal sealed class MemberList
                 Lease = item.Lease,
                 KeepsOutNames = record.KeepsOutNames,
                 IsLeaving = record.IsLeaving,
+                Process = record.Process,
             };
         }
         catch (WireFormatException e)

@@ -89,7 +89,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
     /// <summary>Checks all replies once.</summary>
     public void Execute()
     {
-        long now = scheduler.Time.GetTimestamp();
+        long now = scheduler.CallTime.GetTimestamp();
         if (Sweep(now))
         {
             Restart();
@@ -191,7 +191,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         {
             entry.Version = version;
             // The time now and not the start of this sweep, because the call may have begun after that.
-            entry.Since = reply.SeenAt = scheduler.Time.GetTimestamp();
+            entry.Since = reply.SeenAt = scheduler.CallTime.GetTimestamp();
             entry.Held = reply;
         }
         else if (now - entry.Since >= reply.TimeoutStamps)

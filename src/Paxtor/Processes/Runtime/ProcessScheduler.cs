@@ -10,6 +10,9 @@ internal abstract class ProcessScheduler
     /// <summary>The clock and the timers. Callbacks of timers run on any thread of this scheduler.</summary>
     public abstract TimeProvider Time { get; }
 
+    /// <summary>The timestamps by which calls time out. They may stand still while another node is paused.</summary>
+    public virtual TimeProvider CallTime => Time;
+
     /// <summary>Whether runs must repeat exactly. Then code must not depend on threads or on earlier runs.</summary>
     public virtual bool IsDeterministic => false;
 
@@ -25,9 +28,12 @@ internal abstract class ProcessScheduler
 /// call each other would keep the thread and block all others.
 /// </summary>
 /// <param name="time">The clock.</param>
-internal sealed class ThreadPoolScheduler(TimeProvider time) : ProcessScheduler
+/// <param name="callTime">The clock for timeouts of calls, if it is another one.</param>
+internal sealed class ThreadPoolScheduler(TimeProvider time, TimeProvider? callTime = null) : ProcessScheduler
 {
     public override TimeProvider Time => time;
+
+    public override TimeProvider CallTime { get; } = callTime ?? time;
 
     public override void Queue(IThreadPoolWorkItem item) =>
         ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);

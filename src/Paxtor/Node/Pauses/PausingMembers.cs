@@ -1,0 +1,139 @@
+using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Loop;
+using Paxtor.Processes;
+using Paxtor.Sessions;
+using Paxtor.Transport;
+
+namespace Paxtor.Node;
+
+/// <summary>
+/// Watches the other nodes that survive pauses. While one is paused, calls do not time out, because any call may depend
+/// on it. When the process of one has ended, its long lease is revoked. On the loop.
+/// </summary>
+/// <remarks>
+/// A paused process leaves its connections open, and sends nothing. So this node keeps a connection to each of them.
+/// </remarks>
+internal sealed partial class PausingMembers(
+    EventLoop loop,
+    TcpNetwork network,
+    NodeSettings settings,
+    Func<string, bool> isKeptByQuorum,
+    ILogger log
+) : IDisposable
+{
+    /// <summary>How often such nodes, and those that watch them, send a sign of life.</summary>
+    public static readonly TimeSpan PingInterval = TimeSpan.FromMilliseconds(200);
+
+    private static readonly TimeSpan Silence = PingInterval * 2.5;
+
+    /// <summary>A node that merely connects, or is busy, is not worth a line in the log.</summary>
+    private const int LooksUntilLogged = 10;
+
+    /// <summary>The nodes that this one dials.</summary>
+    private readonly Dictionary<string, (PeerId Peer, string Endpoint)> kept = new(StringComparer.Ordinal);
+    private readonly HashSet<string> undialable = new(StringComparer.Ordinal);
+
+    /// <summary>The leases that are being revoked, or cannot be.</summary>
+    private readonly HashSet<long> reported = [];
+    private NodeServices? services;
+    private LoopTimer? timer;
+    private int looksHeld;
+
+    public CallClock Calls { get; } = new(loop.Time);
+
+    /// <summary>Whether this object keeps a connection to a node. Then other code must not close it.</summary>
+    public bool Keeps(string name) => kept.ContainsKey(name);
+
+    public void Start(NodeServices started)
+    {
+        services = started;
+        network.MayPause = name => started.Members!.Find(name) is { Process.Length: > 0 };
+        timer = loop.CreateTimer(static s => ((PausingMembers)s!).Look(), this);
+        timer.Arm(PingInterval);
+    }
+
+    public void Dispose()
+    {
+        timer?.Dispose();
+        Calls.Hold(false);
+    }
+
+    private void Look()
+    {
+        timer!.Arm(PingInterval);
+        Member[] members = [.. services!.Members!.AllSessions.Where(static m => m.Process.Length > 0)];
+        long own = services.Sessions.Record.Incarnation;
+        string? waitsFor = null;
+        foreach (Member member in members.Where(m => m.Name != settings.Name || m.Incarnation != own))
+        {
+            // This node has the lock of the data directory, which an earlier start of it held as long as it ran.
+            bool? exists = ProcessMark.Exists(member.Process)
+                ?? (member.Name == settings.Name && settings.DataDirectory is not null ? false : null);
+            if (exists == false)
+                Revoke(member);
+            else if (member.Name != settings.Name && IsPaused(member, exists == true))
+                waitsFor = member.Name;
+        }
+
+        reported.IntersectWith(members.Select(static m => m.Lease.Value));
+        foreach ((string name, (PeerId peer, _)) in kept)
+        {
+            // A node that leaves closes the connection itself, after its last replies.
+            if (Array.Exists(members, m => m.Name == name) || network.IsConnected(peer))
+                continue;
+            kept.Remove(name);
+            if (!isKeptByQuorum(name))
+                network.Close(peer);
+        }
+
+        looksHeld = waitsFor is null ? 0 : looksHeld + 1;
+        if (looksHeld == LooksUntilLogged)
+            LogPaused(log, waitsFor!);
+        Calls.Hold(waitsFor is not null);
+    }
+
+    private void Revoke(Member member)
+    {
+        if (settings.Security.Access.Role == AccessRole.Operator && reported.Add(member.Lease.Value))
+            services!.CrashNotices.Revoke(
+                member.Name,
+                member.Incarnation,
+                new CrashNotice(member.Lease, settings.SessionCrashDelay)
+            );
+    }
+
+    private bool IsPaused(Member member, bool isHere)
+    {
+        if (!ReferenceEquals(services!.Members!.Find(member.Name), member))
+            return false;
+        Keep(member);
+        // One that was paused before this node started cannot complete a connection.
+        return network.SilenceOf(member.Name) is { } silence ? silence >= Silence : isHere && Keeps(member.Name);
+    }
+
+    private void Keep(Member member)
+    {
+        if (
+            member.Endpoint is not { } endpoint
+            || kept.GetValueOrDefault(member.Name).Endpoint == endpoint
+            || isKeptByQuorum(member.Name)
+            || undialable.Contains(endpoint)
+        )
+            return;
+        try
+        {
+            kept[member.Name] = (network.Open(member.Name, endpoint), endpoint);
+        }
+        catch (TransportException)
+        {
+            undialable.Add(endpoint); // a call to that node fails with the same exception
+        }
+    }
+
+    [LoggerMessage(
+        EventId = 233,
+        Level = LogLevel.Information,
+        Message = "The node {Node} is paused, as at a breakpoint. Calls do not time out until it continues."
+    )]
+    private static partial void LogPaused(ILogger log, string node);
+}

@@ -1,0 +1,60 @@
+using System.Diagnostics;
+using Paxtor.Transport;
+
+namespace Paxtor.Node;
+
+/// <summary>What <see cref="PaxtorOptions.SurvivePauses"/> means for a node.</summary>
+/// <param name="Reason">Why the node survives its own pauses, for the log. Null if it does not.</param>
+/// <param name="Allowance">
+/// How much longer its lease is for that. Zero for the only voter, whose store pauses together with it.
+/// </param>
+/// <param name="AwaitsOthers">Whether it waits for other nodes that survive their pauses.</param>
+internal sealed record PauseSetting(string? Reason, TimeSpan Allowance, bool AwaitsOthers)
+{
+    public static readonly PauseSetting Off = new(null, TimeSpan.Zero, AwaitsOthers: false);
+
+    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(2);
+
+    /// <param name="options">The settings, with times that are checked.</param>
+    /// <param name="isSingle">Whether they make the node the only voter.</param>
+    /// <param name="role">The role of the node's credential.</param>
+    public static PauseSetting Read(PaxtorOptions options, bool isSingle, AccessRole role)
+    {
+        // A program without a host has no environment, but may have the variable.
+        bool isDevelopment = options.IsDevelopment
+            ?? (
+                (isSingle && Debugger.IsAttached)
+                || "Development".Equals(
+                    Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT"),
+                    StringComparison.OrdinalIgnoreCase
+                )
+            );
+        if (!(options.SurvivePauses ?? isDevelopment))
+            return Off;
+        string? reason =
+            options.SurvivePauses is true ? "Paxtor:SurvivePauses is set"
+            : isSingle ? "it is the only voter, in development"
+            : Debugger.IsAttached ? "it runs under a debugger, in development"
+            : IsUnderAspire() ? "it runs under Aspire, in development"
+            : null;
+        TimeSpan allowance =
+            reason is null || isSingle ? TimeSpan.Zero
+            : role == AccessRole.Operator ? LongestPause
+            // The voters give other roles no lease beyond that.
+            : TimeSpan.FromSeconds(
+                Math.Floor(
+                    (
+                        TimingSetting.LargestTimeToLive - options.SessionTimeToLive - options.SessionCrashDelay
+                    ).TotalSeconds
+                )
+            );
+        return new PauseSetting(reason, allowance, AwaitsOthers: true);
+    }
+
+    /// <summary>Aspire has no variable of its own. It sets these two for projects that it runs, and not on publishing.</summary>
+    private static bool IsUnderAspire() =>
+        Environment.GetEnvironmentVariable("DOTNET_SYSTEM_CONSOLE_ALLOW_ANSI_COLOR_REDIRECTION") is not null
+        && Environment
+            .GetEnvironmentVariable("OTEL_RESOURCE_ATTRIBUTES")
+            ?.Contains("service.instance.id=", StringComparison.Ordinal) == true;
+}
