@@ -101,7 +101,7 @@ internal sealed partial class ClusterDirectory : IDisposable
             else if (recorded != voters)
                 throw new PaxtorConfigurationException(
                     $"The data directory '{path}' was created with WithVoters({recorded}), but the resource now has "
-                        + $"{voters}. Call WithVoters({recorded}) to keep the data, or delete the directory to start over."
+                        + $"{voters}. Call WithVoters({recorded}) to keep the data, or delete the directory."
                 );
             return file;
         }

@@ -25,6 +25,8 @@ public static class PaxtorBuilderExtensions
     /// <remarks>
     /// <para>The cluster has one voter, and its data lasts until the AppHost exits. Its secret is the parameter
     /// <c>NAME-secret</c>, which is generated once and kept in the AppHost's user secrets.</para>
+    /// <para>A breakpoint in the AppHost, or in a test that hosts it, pauses the voters. The projects then have no
+    /// quorum, and lose their locks after the session TTL.</para>
     /// <para>Publishing deploys no voters. It asks for the secret parameter <c>NAME-connection</c> instead: the
     /// connection string of your voters or your etcd.</para>
     /// </remarks>

@@ -101,7 +101,11 @@ internal sealed class BareAppHost(DistributedApplication app) : IAsyncDisposable
     {
         HostApplicationBuilder builder = new(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Configuration["ConnectionStrings:paxtor"] = await ConnectionStringAsync(name);
-        builder.AddPaxtor();
+        builder.AddPaxtor(static options =>
+        {
+            options.SessionTimeToLive = TestOptions.SessionTimeToLive;
+            options.RequestTimeout = TestOptions.RequestTimeout;
+        });
         IHost host = builder.Build();
         await host.StartAsync();
         return new Client(host);
