@@ -4,7 +4,7 @@ using Paxtor.Node;
 
 namespace Paxtor.Hosting;
 
-/// <summary>Reads the settings of a node from its section of the configuration, and from its connection string.</summary>
+/// <summary>Reads the settings of a node from its configuration section and its connection string.</summary>
 internal sealed class ConfigurationBinding(string name, IConfiguration configuration)
     : IConfigureNamedOptions<PaxtorOptions>
 {

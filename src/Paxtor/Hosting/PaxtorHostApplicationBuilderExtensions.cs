@@ -21,8 +21,8 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// <remarks>
     /// <para>The settings are the properties of <see cref="PaxtorOptions"/>. The host checks them when it starts. If a
     /// setting is wrong, the host does not start, and the message names the setting and says what to do.</para>
-    /// <para>The connection string <c>ConnectionStrings:paxtor</c> overrides the section, and selects the engine. It has
-    /// the same settings: <c>Quorum=n1@a:4700,n2@b:4700,n3@c:4700;SecretFile=/run/secret</c>, or
+    /// <para>The connection string <c>ConnectionStrings:paxtor</c> overrides the section, and selects the engine. It
+    /// has the same settings: <c>Quorum=n1@a:4700,n2@b:4700,n3@c:4700;SecretFile=/run/secret</c>, or
     /// <c>Etcd:Endpoints=https://a:2379</c>.</para>
     /// <para>In the environment Development, a node without <c>Paxtor:Quorum</c> is the only voter. Its data is in the
     /// directory <c>.paxtor</c> below the content root.</para>

@@ -59,7 +59,7 @@ internal static class SettingNames
         return row[^1];
     }
 
-    /// <summary>Returns the path of a setting that is in another section, or joined to it by a wrong separator.</summary>
+    /// <summary>Returns the path of a setting that is in another section, or has a wrong separator.</summary>
     private static string? Misplaced(string name)
     {
         string[] paths =

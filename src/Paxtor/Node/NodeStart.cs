@@ -87,8 +87,8 @@ internal static partial class NodeStart
     }
 
     /// <summary>
-    /// Returns the clock of a node that survives pauses. Its session counts by that clock and its lease by real time, so
-    /// within one time to live the clock may leave out no more than the lease is longer.
+    /// Returns the clock of a node that survives pauses. Its session counts by that clock and its lease by real time,
+    /// so within one time to live the clock may leave out no more than the lease is longer.
     /// </summary>
     private static PausingClock? StartPausingClock(NodeSettings settings, ILogger logger)
     {
@@ -176,8 +176,8 @@ internal static partial class NodeStart
     [LoggerMessage(
         EventId = 232,
         Level = LogLevel.Information,
-        Message = "The node {Node} survives breakpoints, because {Reason}: during a pause, calls do not time out, and it "
-            + "keeps its locks and actors.{Price} Paxtor:SurvivePauses=false turns this off."
+        Message = "The node {Node} survives breakpoints, because {Reason}: during a pause, calls do not time out, and "
+            + "it keeps its locks and actors.{Price} Paxtor:SurvivePauses=false turns this off."
     )]
     private static partial void LogSurvivesPauses(ILogger logger, string node, string reason, string price);
 

@@ -203,8 +203,8 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// </summary>
     /// <param name="options">The settings. They are read once.</param>
     /// <param name="loggerFactory">
-    /// Receives the log of the node. Null for no log; a node that waits for its first quorum then says so on the standard
-    /// error.
+    /// Receives the log of the node. Null for no log; a node that waits for its first quorum then says so on the
+    /// standard error.
     /// </param>
     /// <param name="cancellationToken">Abandons the start.</param>
     /// <exception cref="PaxtorConfigurationException">

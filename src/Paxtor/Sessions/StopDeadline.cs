@@ -67,8 +67,8 @@ internal sealed record StopDeadline(long Due, SessionResource[] Owned, bool Only
         return session.LostAt < session.Deadline ? ""
             : pause > TimeSpan.Zero
                 ? $" The process was paused for {pause.TotalSeconds:0} s (by a breakpoint, a suspended machine or "
-                    + $"garbage collection), so it could not renew its session within {setting}. Raise that setting, or "
-                    + "set Paxtor:SurvivePauses for debugging."
+                    + $"garbage collection), so it could not renew its session within {setting}. Raise that setting, "
+                    + "or set Paxtor:SurvivePauses for debugging."
             : $" The node could not renew its session within {setting}: it had no quorum, or was paused or overloaded. "
                 + "Make the owner stop when its token is cancelled, or give it more time with Paxtor:SessionMargin.";
     }

@@ -132,6 +132,17 @@ public sealed class ProductionPauseTests : PauseFixture
     }
 }
 
+public sealed class FirstQuorumTests : PauseFixture
+{
+    [Fact]
+    public async Task ApplicationWithoutItsVoters_SaysThatItWaits()
+    {
+        string voter = $"absent@127.0.0.1:{OwnPorts.Take()}";
+        ChildProcess app = Start("Production", $"--Paxtor:Quorum={voter}");
+        await Wait.UntilAsync(() => app.HasSaid("is waiting for a quorum") && app.HasSaid($"voters {voter}, or"));
+    }
+}
+
 public sealed class PauseSettingTests
 {
     [Theory]

@@ -31,7 +31,7 @@ public sealed partial class Stepper(DurableState<int> state) : IStepper
         if (step is Step.PauseThenSave or Step.PauseThenBlock)
             Pause();
         if (step == Step.PauseThenBlock)
-            await Task.Delay(Timeout.Infinite);
+            await new TaskCompletionSource().Task;
         ValueTask save = state.SaveAsync(state.Value + 1);
         if (step == Step.PauseInSave)
             Pause();

@@ -35,7 +35,7 @@ internal static class ProcessMark
         return StartOf(id) is { } present ? present == started : null;
     }
 
-    /// <summary>Returns when a process has started, -1 if there is none with this id, or null if that is unknown.</summary>
+    /// <summary>Returns when a process has started, -1 if there is none, or null if that is unknown.</summary>
     private static long? StartOf(int id)
     {
         if (OperatingSystem.IsLinux())

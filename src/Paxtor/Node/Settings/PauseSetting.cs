@@ -51,7 +51,7 @@ internal sealed record PauseSetting(string? Reason, TimeSpan Allowance, bool Awa
         return new PauseSetting(reason, allowance, AwaitsOthers: true);
     }
 
-    /// <summary>Aspire has no variable of its own. It sets these two for projects that it runs, and not on publishing.</summary>
+    /// <summary>Aspire has no variable of its own. It sets these two only for projects that it runs.</summary>
     private static bool IsUnderAspire() =>
         Environment.GetEnvironmentVariable("DOTNET_SYSTEM_CONSOLE_ALLOW_ANSI_COLOR_REDIRECTION") is not null
         && Environment

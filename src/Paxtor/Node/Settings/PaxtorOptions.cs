@@ -192,9 +192,9 @@ public sealed class PaxtorOptions
     public TimeSpan SessionCrashDelay { get; set; }
 
     /// <summary>
-    /// Whether the node keeps its locks and names while its process is paused, as at a breakpoint, and calls do not time
-    /// out meanwhile. Default null: true in the Development environment if the node is the only voter, or starts under
-    /// a debugger or Aspire; otherwise false.
+    /// Whether the node keeps its locks and names while its process is paused, as at a breakpoint, and calls do not
+    /// time out meanwhile. Default null: true in the Development environment if the node is the only voter, or starts
+    /// under a debugger or Aspire; otherwise false.
     /// </summary>
     /// <remarks>
     /// In a cluster, the node's lease is two hours longer for that. If its process ends, nodes of the same machine take

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Paxtor.Node;
 
-/// <summary>What reading a configuration has found besides the values. It is reported when the options are checked.</summary>
+/// <summary>What reading a configuration has found besides the values, for the check of the options.</summary>
 internal sealed class SettingsRead
 {
     /// <summary>The errors, each with its remedy.</summary>
