@@ -64,6 +64,17 @@ type KeyTests() =
         Assert.Equal(Key.from (Key.from "a"), Key.from "a")
 
     [<Fact>]
+    member _.Values_ComeBack() =
+        let back (value: 'T) = Assert.Equal<'T>(value, (Key.from value).As<'T>())
+        back { Customer = "Ada"; Number = 7 }
+        back ("a", struct (1, 2.5))
+        back [ Some 1; None ]
+        back (None: int option)
+        back [| ValueSome "a"; ValueNone |]
+        back [ Nowhere; Table 1; Room(1, Some "red"); Room(2, None) ]
+        Assert.Throws<InvalidCastException>(fun () -> (Key.from (Table 1)).As<Loose>() |> ignore) |> ignore
+
+    [<Fact>]
     member _.Keys_AreWrittenAsTheyAlwaysWere() =
         // These texts stand for bytes that are in users' stores.
         Assert.Equal("(\"a\", @\"fsharp.option\"{[\"b\"]})", (Key.from ("a", Some "b")).ToString())

@@ -12,6 +12,7 @@ internal static class KnownTypes
     public const string OneWayAttribute = "Paxtor.OneWayAttribute";
     public const string ProcessAttribute = "Paxtor.ProcessAttribute";
     public const string StartArgumentAttribute = "Paxtor.StartArgumentAttribute";
+    public const string KeyAttribute = "Paxtor.PaxtorKeyAttribute";
     public const string Body = "Paxtor.IProcessBody";
 
     public static bool Is(ITypeSymbol? type, string fullName) =>
@@ -22,6 +23,9 @@ internal static class KnownTypes
 
     public static bool IsToken(ITypeSymbol type) =>
         type.Name == "CancellationToken" && Is(type, "System.Threading.CancellationToken");
+
+    /// <summary>Whether a type has <c>[PaxtorKey]</c>. A start argument is then read from the key, not serialized.</summary>
+    public static bool IsKey(ITypeSymbol type) => Attribute(type, KeyAttribute) is not null;
 
     public static bool IsContract(INamedTypeSymbol type) =>
         type.TypeKind == TypeKind.Interface && Attribute(type, ContractAttribute) is not null;

@@ -100,7 +100,10 @@ internal sealed class PayloadGraph
     {
         foreach (IParameterSymbol parameter in Parameters(owner))
         {
-            if (KnownTypes.Attribute(parameter, KnownTypes.StartArgumentAttribute) is not null)
+            if (
+                KnownTypes.Attribute(parameter, KnownTypes.StartArgumentAttribute) is not null
+                && !KnownTypes.IsKey(parameter.Type)
+            )
                 Walk(parameter.Type, parameter, new(parameter, $"sending the start argument of {owner.Name} fails"));
         }
 

@@ -46,7 +46,7 @@ internal static class ProcessClassRules
                 .Where(static p => KnownTypes.Attribute(p, KnownTypes.StartArgumentAttribute) is not null)
         )
         {
-            if (PayloadRules.Check(parameter.Type) is { } reason)
+            if (PayloadRules.Check(parameter.Type, KnownTypes.IsKey) is { } reason)
                 yield return new(Rules.StartArgument, parameter, parameter.Name, type.Name, reason);
         }
     }

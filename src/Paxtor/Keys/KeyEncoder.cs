@@ -264,8 +264,9 @@ internal static class KeyEncoder
         }
     }
 
-    private static bool IsTuple(Type type) =>
-        type.FullName is { } name
+    public static bool IsTuple(Type type) =>
+        !type.IsArray
+        && type.FullName is { } name
         && (
             name.StartsWith("System.ValueTuple", StringComparison.Ordinal)
             || name.StartsWith("System.Tuple`", StringComparison.Ordinal)

@@ -7,6 +7,9 @@ namespace Paxtor;
 /// <summary>Writes values of a type with <see cref="PaxtorKeyAttribute"/>.</summary>
 internal sealed class KeyRecordType
 {
+    /// <summary>Why reflection on such a type is safe in a trimmed program.</summary>
+    public const string IsKept = "The source generator keeps the members of types with [PaxtorKey].";
+
     /// <summary>
     /// The instances by type; null for a type without the attribute. Never enumerated, so its order does not matter.
     /// </summary>
@@ -37,6 +40,9 @@ internal sealed class KeyRecordType
                 $"The type {type} with [PaxtorKey(\"{name}\")] has the public field {field.Name}, which is not part of the key. Two values that differ only in it would be the same key. Make it a property."
             );
     }
+
+    /// <summary>The properties, in the order of the key's parts.</summary>
+    public IReadOnlyList<PropertyInfo> Properties => properties;
 
     public static KeyRecordType? Find(Type type) =>
         Known.GetOrAdd(type, static t =>
@@ -75,7 +81,7 @@ internal sealed class KeyRecordType
 
     /// <summary>
     /// Returns the properties in the order of declaration. Metadata has that order, but reflection does not promise it.
-    /// So they are sorted by metadata token.
+    /// So they are sorted by metadata token. Native AOT has no tokens, and keeps the order.
     /// </summary>
     private static PropertyInfo[] PropertiesOf(Type type)
     {
@@ -92,7 +98,7 @@ internal sealed class KeyRecordType
                         && p.GetIndexParameters().Length == 0
                         && get.GetBaseDefinition() == get
                     )
-                    .OrderBy(static p => p.MetadataToken)
+                    .OrderBy(static p => p.HasMetadataToken() ? p.MetadataToken : 0)
             );
         }
 

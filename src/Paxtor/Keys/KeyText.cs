@@ -147,7 +147,17 @@ internal static class KeyText
     {
         if ((KeyKind)encoded[0] == KeyKind.String)
             return LeadingText(encoded);
+        int at = 1;
+        if ((KeyKind)encoded[0] == KeyKind.Integer)
+            return Integer(encoded, ref at);
         return (KeyKind)encoded[0] >= KeyKind.Tuple ? null : new KeyTextParser(Format(encoded)).ReadScalar();
+    }
+
+    /// <summary>Returns the name in a valid key of the kind <see cref="KeyKind.Record"/>.</summary>
+    public static string RecordName(ReadOnlySpan<byte> encoded)
+    {
+        int at = 1;
+        return String(encoded, ref at);
     }
 
     private static void Append(StringBuilder text, ReadOnlySpan<byte> data, ref int at, int depth)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -37,6 +38,13 @@ public readonly struct LockKey : IEquatable<LockKey>
 
     /// <param name="encoded">Canonical bytes. For bytes from the store or another node, use <see cref="Read"/>.</param>
     internal LockKey(byte[] encoded) => this.encoded = encoded;
+
+    /// <summary>
+    /// The items of a tuple or list, or the properties of a type with <see cref="PaxtorKeyAttribute"/>, each as a key.
+    /// Empty for all other keys. Each call creates a new list.
+    /// </summary>
+    public IReadOnlyList<LockKey> Parts =>
+        encoded is [>= (byte)KeyKind.Tuple and var kind, ..] ? KeyText.Parts(encoded, (KeyKind)kind)! : [];
 
     /// <summary>The canonical bytes. Empty for the default value, which is not a key.</summary>
     internal ReadOnlySpan<byte> Encoded => encoded;
@@ -80,6 +88,43 @@ public readonly struct LockKey : IEquatable<LockKey>
     {
         ArgumentNullException.ThrowIfNull(text);
         return KeyText.Parse(text);
+    }
+
+    /// <summary>
+    /// Returns the value that the key was made from, the reverse of <see cref="From"/>:
+    /// <c>var (table, id) = key.As&lt;(string, int)&gt;();</c>
+    /// </summary>
+    /// <remarks>
+    /// A number can be read as any type of its kind that holds it exactly. A point in time is returned in UTC. A type
+    /// with <see cref="PaxtorKeyAttribute"/> is created through its constructor and setters. An enum without that
+    /// attribute is read from an integer.
+    /// </remarks>
+    /// <typeparam name="T">The type of the value. <see cref="LockKey"/> stands for any part.</typeparam>
+    /// <exception cref="InvalidCastException">The key is not a value of this type.</exception>
+    public T As<T>()
+    {
+        if (encoded is null)
+            throw new InvalidCastException("The default value of LockKey is not a key, so it has no value.");
+        KeyDecoder decoder = new();
+        return decoder.TryRead(this, typeof(T), out object? value)
+            ? (T)value!
+            : throw new InvalidCastException(
+                $"The key {KeyMismatch.Show(this)} is not of type {KeyMismatch.Show(typeof(T))}: "
+                    + $"{decoder.Mismatch!.Explain(this)}.",
+                decoder.Mismatch.Cause
+            );
+    }
+
+    /// <summary>Returns the value as <see cref="As"/> does, if the key is a value of this type.</summary>
+    /// <typeparam name="T">The type of the value.</typeparam>
+    /// <param name="value">The value.</param>
+    /// <returns>Whether the key is a value of this type.</returns>
+    public bool TryAs<T>([MaybeNullWhen(false)] out T value)
+    {
+        object? read = null;
+        bool fits = encoded is not null && new KeyDecoder().TryRead(this, typeof(T), out read);
+        value = fits ? (T)read! : default;
+        return fits;
     }
 
     /// <summary>

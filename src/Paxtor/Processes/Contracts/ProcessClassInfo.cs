@@ -201,9 +201,13 @@ internal sealed class ProcessClassInfo
                     : throw new ContractException(
                         $"{this} takes {Count(values.Length)}, but the key {key} has no part for '{parameter.Info.Name}'."
                     );
-            else if (!parameter.TryRead(parts[i], out values[i]))
+            else if (parameter.Read(parts[i], out values[i]) is { } mismatch)
                 throw new ContractException(
-                    $"{this}: the start argument '{parameter.Info.Name}' is the key, {parts[i]}, which is not of type {WireTypeNames.Of(parameter.Type)}. A parameter of type LockKey accepts every key."
+                    $"{this}: the start argument '{parameter.Info.Name}' is {(parts[i] == key ? "the key" : $"part {i + 1} of the key")}, "
+                        + $"{KeyMismatch.Show(parts[i])}, which is not of type {WireTypeNames.Of(parameter.Type)}: "
+                        + $"{mismatch.Explain(parts[i])}. Pass a key of that type, or give the parameter the type "
+                        + "LockKey, which accepts every key.",
+                    mismatch.Cause
                 );
         }
 

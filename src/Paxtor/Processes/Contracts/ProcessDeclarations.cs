@@ -162,6 +162,8 @@ internal sealed class ProcessDeclarations
             && first == name
         )
             return ProcessSpec.Of(declaration.Type, declaration.Info.ReadArguments(own));
+        if (!arguments.IsEmpty && declaration.Unsendable is { } reason)
+            throw new ContractException($"{reason} Without that, the argument can only be passed as the actor's key.");
         return ProcessSpec.Of(
             declaration.Type,
             declaration.Info.ReadArguments(new PayloadReader(arguments, Serializer))
@@ -171,8 +173,7 @@ internal sealed class ProcessDeclarations
     private ProcessDeclaration Declare(Type type, NameOptions names)
     {
         ProcessClassInfo info = ProcessClassInfo.Of(type);
-        foreach (StartParameter parameter in info.StartParameters)
-            PayloadCheck.Run(Serializer, parameter.Type, () => $"{type.Name} start argument '{parameter.Info.Name}'");
+        string? unsendable = CheckStartParameters(info);
         ContractDefinition[] contracts = [.. ContractCatalog.ContractsOf(type).Select(CheckContract)];
         if (contracts.Length > 0 && typeof(IProcessBody).IsAssignableFrom(type))
             throw new ContractException(
@@ -180,7 +181,29 @@ internal sealed class ProcessDeclarations
                     + $"{WireTypeNames.Of(contracts[0].Contract)}. Remove one of the two interfaces."
             );
         CheckState(info);
-        return new ProcessDeclaration(info, contracts, names with { });
+        return new ProcessDeclaration(info, contracts, names with { }) { Unsendable = unsendable };
+    }
+
+    /// <summary>Refuses what can be neither serialized nor read from a key.</summary>
+    /// <returns>See <see cref="ProcessDeclaration.Unsendable"/>.</returns>
+    private string? CheckStartParameters(ProcessClassInfo info)
+    {
+        string? unsendable = null;
+        foreach (StartParameter parameter in info.StartParameters)
+        {
+            try
+            {
+                PayloadCheck.Run(Serializer, parameter.Type, () =>
+                    $"{info.Type.Name} start argument '{parameter.Info.Name}'"
+                );
+            }
+            catch (ContractException e) when (KeyDecoder.IsKeyType(parameter.Type))
+            {
+                unsendable ??= e.Message;
+            }
+        }
+
+        return unsendable;
     }
 
     private void CheckState(ProcessClassInfo info)
@@ -228,6 +251,9 @@ internal sealed record ProcessDeclaration(
 )
 {
     public Type Type => Info.Type;
+
+    /// <summary>Why a start argument cannot be serialized, so that it must come from the key. Null if all can.</summary>
+    public string? Unsendable { get; init; }
 
     /// <summary>The name of the class between nodes.</summary>
     public string Name => Info.Name;

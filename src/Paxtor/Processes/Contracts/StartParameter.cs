@@ -37,31 +37,28 @@ internal sealed record StartParameter(ParameterInfo Info, int Field)
         return true;
     }
 
-    /// <summary>
-    /// Reads the value of the parameter from a key: its text, number, date or other value, or the key itself.
-    /// </summary>
-    /// <returns>False when the key has another type.</returns>
-    public bool TryRead(LockKey key, out object? value)
+    /// <summary>Reads the value of the parameter from a key, as <see cref="LockKey.As"/> does.</summary>
+    /// <returns>Null if the key fits.</returns>
+    public KeyMismatch? Read(LockKey key, out object? value)
     {
-        Type plain = Nullable.GetUnderlyingType(Type) ?? Type;
-        value = plain == typeof(LockKey) ? key : KeyText.Scalar(key.Encoded);
-        try
-        {
-            // A key does not keep the integer type of its value, nor whether it was a float or a double.
-            if (value is BigInteger integer && plain.IsPrimitive)
-                value = Convert.ChangeType((decimal)integer, plain);
-            else if (value is double && plain == typeof(float))
-                value = Convert.ToSingle(value);
-            else if (value is DateTimeOffset time && plain == typeof(DateTime))
-                value = time.UtcDateTime;
-        }
-        catch (Exception e) when (e is OverflowException or InvalidCastException)
-        {
-            return false;
-        }
-
-        return plain.IsInstanceOfType(value);
+        KeyDecoder decoder = new();
+        return decoder.TryRead(key, Type, out value) || (value = ConvertNumber(key)) is not null
+            ? null
+            : decoder.Mismatch;
     }
+
+    /// <summary>
+    /// Converts a number of another kind, which only a start argument accepts: actors that are in stores have such keys.
+    /// </summary>
+    private object? ConvertNumber(LockKey key) =>
+        (KeyText.Scalar(key.Encoded), Type.GetTypeCode(Nullable.GetUnderlyingType(Type) ?? Type)) switch
+        {
+            (BigInteger integer, TypeCode.Double) => (object)(double)integer,
+            (BigInteger integer, TypeCode.Single) => (float)integer,
+            (BigInteger integer, TypeCode.Boolean) => !integer.IsZero,
+            (double real, TypeCode.Single) => (float)real,
+            _ => null,
+        };
 
     private static bool Widens(TypeCode from, TypeCode to) =>
         from switch
