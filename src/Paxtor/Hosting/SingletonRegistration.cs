@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Processes;
 
 namespace Paxtor.Hosting;
 
@@ -41,6 +42,13 @@ internal static class SingletonRules
                     + $"(AddHostedService<{registration.Service.Name}>), which runs on every node. Remove one of the two."
             );
         }
+    }
+
+    /// <summary>Refuses a service that could never be created, which would show only once this node owns it.</summary>
+    public static void CheckServices(SingletonRegistration registration, IServiceProvider services)
+    {
+        if (ConstructorServices.OfSingleton(registration.Service, services).ToList() is [_, ..] missing)
+            throw new PaxtorConfigurationException(string.Join(Environment.NewLine, missing));
     }
 
     /// <summary>Refuses two services with the same key, because a key has only one owner.</summary>

@@ -62,6 +62,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     {
         // Some hosts do not call StartingAsync.
         SingletonRules.CheckNotHosted(registration, services);
+        SingletonRules.CheckServices(registration, services);
         await Node.StartAsync(cancellationToken).ConfigureAwait(false);
         if (registration.State is { } state)
             StateReader.Check(

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Loop;
+using Paxtor.Processes;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;
@@ -36,6 +37,7 @@ internal static partial class NodeStart
         try
         {
             cancellationToken.ThrowIfCancellationRequested();
+            CheckServices(settings, services, logger);
             embeddedEngine = settings.Engine is null ? EmbeddedEngine.Open(settings, failure, loggers) : null;
             loop = new SerialLoop(
                 settings.Engine?.Time ?? BootTimeProvider.Instance,
@@ -82,6 +84,38 @@ internal static partial class NodeStart
                 throw new PaxtorConfigurationException($"{Subject(settings)}: {transport.Message}", transport);
             throw;
         }
+    }
+
+    /// <exception cref="PaxtorConfigurationException">An actor's constructor needs a missing service.</exception>
+    private static void CheckServices(NodeSettings settings, IServiceProvider? services, ILogger logger)
+    {
+        List<string> errors = [];
+        foreach (
+            ProcessDeclaration declared in settings.Declarations.All.OrderBy(static d => d.Name, StringComparer.Ordinal)
+        )
+        {
+            // Such a node may never host the class.
+            bool mayOnlyCall =
+                declared.Names.Placement is not null || settings.Security.Access.Role == AccessRole.Viewer;
+            foreach (string missing in ConstructorServices.OfActor(declared.Info, services))
+            {
+                if (mayOnlyCall)
+                    LogWarning(logger, $"{missing} Until then, the actor cannot run on this node.");
+                else
+                    errors.Add(missing);
+            }
+        }
+
+        if (errors.Count > 0)
+            throw new PaxtorConfigurationException(
+                string.Join(
+                    Environment.NewLine,
+                    [
+                        .. errors,
+                        "A node that only calls an actor needs AddProcessClient or AddClient instead of its class.",
+                    ]
+                )
+            );
     }
 
     private static void LogOrigin(ILogger logger, NodeSettings settings)

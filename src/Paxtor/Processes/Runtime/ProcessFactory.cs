@@ -1,5 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Paxtor.State;
 
 namespace Paxtor.Processes;
@@ -26,6 +27,29 @@ internal sealed class ProcessFactory
             sources[i] = new Source(
                 parameters[i],
                 parameters[i].IsDefined(typeof(StartArgumentAttribute), inherit: false) ? argument++ : -1
+            );
+    }
+
+    /// <summary>Whether Paxtor itself supplies a parameter, so that it needs no service of the application.</summary>
+    /// <param name="parameter">A parameter of the constructor.</param>
+    /// <param name="hasServices">Whether the node has services. Without them, Paxtor also supplies loggers.</param>
+    public static bool Supplies(ParameterInfo parameter, bool hasServices)
+    {
+        if (parameter.IsDefined(typeof(StartArgumentAttribute), inherit: false))
+            return true;
+        Type type = parameter.ParameterType;
+        bool isLogger =
+            type == typeof(ILoggerFactory)
+            || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ILogger<>));
+        return ConstructorServices.KeyOf(parameter) is null
+            && (
+                type == typeof(ProcessContext)
+                || type == typeof(ILocks)
+                || type == typeof(IProcesses)
+                || type == typeof(INames)
+                || type == typeof(NameTenure)
+                || ConstructorServices.IsState(type)
+                || (isLogger && !hasServices)
             );
     }
 
@@ -76,21 +100,18 @@ internal sealed class ProcessFactory
         if (cell.Runtime.Services is null)
             return source.Key is null && cell.Runtime.FindLogger(type) is { } logger
                 ? logger
-                : Missing(
-                    parameter,
-                    "this node was started without services (PaxtorNode.StartAsync), so only start arguments, ProcessContext, ILocks, IProcesses, INames, NameTenure and ILogger<T> can be injected"
-                );
+                : NoService(parameter, hasServices: false);
         IServiceProvider services = cell.OpenScope();
         object? found = source.Key is null
             ? services.GetService(type)
             : ((IKeyedServiceProvider)services).GetKeyedService(type, source.Key);
-        return found
-            ?? Missing(
-                parameter,
-                "no such service is registered. Mark it with [StartArgument] if it is a start argument, such as "
-                    + "the key of a virtual actor"
-            );
+        return found ?? NoService(parameter, hasServices: true);
     }
+
+    private static object? NoService(ParameterInfo parameter, bool hasServices) =>
+        parameter.HasDefaultValue
+            ? parameter.DefaultValue
+            : throw new InvalidOperationException(ConstructorServices.ForActor(parameter, hasServices));
 
     /// <exception cref="ContractException">The stored state cannot be read.</exception>
     private object MakeState(ConstructorInvoker state, IStateOwner owner, ProcessCell cell)
@@ -123,7 +144,7 @@ internal sealed class ProcessFactory
     private readonly struct Source(ParameterInfo parameter, int argument)
     {
         public readonly int Argument = argument;
-        public readonly object? Key = parameter.GetCustomAttribute<FromKeyedServicesAttribute>(inherit: false)?.Key;
+        public readonly object? Key = ConstructorServices.KeyOf(parameter);
 
         /// <summary>Makes the <see cref="DurableState{T}"/>, if the parameter is one.</summary>
         public readonly ConstructorInvoker? State =

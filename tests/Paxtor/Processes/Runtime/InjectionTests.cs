@@ -65,17 +65,6 @@ public sealed class InjectionTests
         Assert.NotEqual(pid, await scope.ServiceProvider.GetRequiredService<Ledger>().OwnerAsync("other"));
         await host.StopAsync();
     }
-
-    [Fact]
-    public async Task ServiceIsMissing_TheStartSaysWhich()
-    {
-        await using TestNode node = await TestNode.StartAsync(static o => o.Processes.Add<Injected>());
-        ProcessStartException error = await Assert.ThrowsAsync<ProcessStartException>(() =>
-            node.Processes.StartAsync(ProcessSpec.For<Injected>(1))
-        );
-        Assert.Contains("'scoped'", error.Message, StringComparison.Ordinal);
-        Assert.Contains("without services", error.Message, StringComparison.Ordinal);
-    }
 }
 
 [ProcessContract("injected")]
