@@ -42,7 +42,11 @@ public sealed class MutexTests(MemoryNode node)
     {
         Mutex mutex = Make(kind);
         using IDistributedSynchronizationHandle held = mutex.Acquire();
-        Assert.Throws<TimeoutException>(() => mutex.Acquire(Short));
+        Assert.Contains(
+            "It is held by <",
+            Assert.Throws<TimeoutException>(() => mutex.Acquire(Short)).Message,
+            StringComparison.Ordinal
+        );
         Assert.Throws<TimeoutException>(() => mutex.Acquire(TimeSpan.Zero));
         await Assert.ThrowsAsync<TimeoutException>(async () => await mutex.AcquireAsync(Short));
         await Assert.ThrowsAsync<TimeoutException>(async () => await mutex.AcquireAsync(TimeSpan.Zero));

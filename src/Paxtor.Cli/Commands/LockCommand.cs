@@ -223,7 +223,8 @@ internal static class LockCommand
                 string message =
                     $"'{VisibleText.Line(key)}' could not be locked within "
                     + $"{options.Timeout!.Value.TotalSeconds.ToString(CultureInfo.InvariantCulture)} s";
-                return e.InnerException is not QuorumUnavailableException ? Conflict(message)
+                return e.InnerException is not QuorumUnavailableException
+                        ? Conflict($"{message}. {e.Data[LockRivals.DataKey]}")
                     : options.NoQuorum == NoQuorum.Return ? ExitCodes.NoQuorum
                     : Output.Fail(ExitCodes.NoQuorum, $"{message}: there is no quorum");
             }
@@ -299,7 +300,10 @@ internal static class LockCommand
             catch (TimeoutException e) when (e.InnerException is QuorumUnavailableException)
             {
                 // The quorum has just answered that the lock is held.
-                throw new TimeoutException(held.Message, e);
+                throw new TimeoutException(held.Message, e)
+                {
+                    Data = { [LockRivals.DataKey] = held.Data[LockRivals.DataKey] },
+                };
             }
         }
 

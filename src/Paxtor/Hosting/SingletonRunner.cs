@@ -50,10 +50,13 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     /// <summary>The state of the singleton on this node. Thread-safe.</summary>
     public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(SingletonPhase.Waiting);
 
-    /// <exception cref="PaxtorConfigurationException">The same service would also run on every node.</exception>
+    /// <exception cref="PaxtorConfigurationException">
+    /// The same service would also run on every node, or its constructor needs a missing service.
+    /// </exception>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         SingletonRules.CheckNotHosted(registration, services);
+        SingletonRules.CheckServices(registration, services);
         return Task.CompletedTask;
     }
 

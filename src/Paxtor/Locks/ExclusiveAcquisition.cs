@@ -136,13 +136,12 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
                     );
 
                 case FencedOutcome.Refused:
-                    AnswerBusy(
-                        commit.Result!.Results[1].First
-                            ?? throw new InvalidOperationException(
-                                $"The queue of {Key} is neither empty nor has an entry."
-                            ),
-                        askedAt
-                    );
+                    OperationResult head = commit.Result!.Results[1];
+                    KeyValue holder = head.First
+                        ?? throw new InvalidOperationException(
+                            $"The queue of {Key} is neither empty nor has an entry."
+                        );
+                    AnswerBusy(new LockRivals(holder, [head]), askedAt);
                     break;
 
                 case FencedOutcome.NoQuorum:

@@ -86,6 +86,8 @@ internal abstract class LockAcquisition : SessionResource
 
     public EventLoop Loop => loop;
 
+    public LockService Service => service;
+
     /// <summary>The key of the lock. With several locks, a list of their keys.</summary>
     public LockKey Key { get; }
 
@@ -272,14 +274,14 @@ internal abstract class LockAcquisition : SessionResource
     /// Answers the requests that do not wait in the queue with the owner that the store has named. Requests that are
     /// newer than the question need another answer: the owner may have released the lock before they were made.
     /// </summary>
-    /// <param name="holder">The entry of the owner.</param>
+    /// <param name="rivals">The answer of the store.</param>
     /// <param name="askedAt">The timestamp of the question.</param>
-    public void AnswerBusy(KeyValue holder, long askedAt)
+    public void AnswerBusy(LockRivals rivals, long askedAt)
     {
         foreach (LockRequest request in requests.ToArray())
         {
             if (!request.Blocks && request.AskedAt <= askedAt)
-                AnswerBusy(request, holder);
+                AnswerBusy(request, rivals);
         }
     }
 
@@ -471,8 +473,6 @@ internal abstract class LockAcquisition : SessionResource
     /// <inheritdoc/>
     public override string ToString() => $"The lock {Key} (token {Token}, owner {Pid})";
 
-    protected LockService Service => service;
-
     protected LoopAutoResetEvent WakeUp => wake;
 
     protected List<LockRequest> Requests => requests;
@@ -655,11 +655,11 @@ internal abstract class LockAcquisition : SessionResource
             request.ExpectQuorum();
     }
 
-    private static void AnswerBusy(LockRequest request, KeyValue holder)
+    private static void AnswerBusy(LockRequest request, LockRivals rivals)
     {
         try
         {
-            request.Busy(LockQueueRecord.Decode(holder).Pid);
+            request.Busy(LockQueueRecord.Decode(rivals.Blocker).Pid, rivals);
         }
         catch (ForeignValueException e)
         {

@@ -81,6 +81,9 @@ internal abstract class LockRequest : LoopItem
 
     internal sealed override bool IsPaced => true;
 
+    /// <summary>Whether the caller may see the message of a time-out, so that it is worth naming the holders.</summary>
+    protected virtual bool IsExplained => true;
+
     /// <summary>How long it may wait. One that does not wait in the queue still waits for the store's answer.</summary>
     private TimeSpan Limit => Options.Timeout == TimeSpan.Zero ? LockService.QuorumTimeout : Options.Timeout!.Value;
 
@@ -188,11 +191,11 @@ internal abstract class LockRequest : LoopItem
         return IsAnswered;
     }
 
-    public void Busy(Pid holder)
+    public void Busy(Pid holder, LockRivals rivals)
     {
         isSeenHeld = true;
         if (Options.Block)
-            Fail(TimedOut());
+            Fail(TimedOut(Acquisition is { } refused && IsExplained ? rivals.Describe(refused, Call) : null));
         else
             Answer(LockResult.HeldBy(holder));
     }
@@ -278,16 +281,14 @@ internal abstract class LockRequest : LoopItem
         Acquisition?.AnswerTries();
     }
 
-    private TimeoutException TimedOut() =>
-        service.Store.HasQuorum && (isSeenHeld || Acquisition is not { IsWithoutQuorum: true })
-            ? new TimeoutException(
-                $"The lock {VisibleText.Line(Key.ToString())} was not acquired within {Options.Timeout}."
-            )
-            : new TimeoutException(
-                $"The lock {VisibleText.Line(Key.ToString())} was not acquired within {Options.Timeout}: "
-                    + "there is no quorum.",
-                WithoutQuorum()
-            );
+    private TimeoutException TimedOut(string? holders = null)
+    {
+        string late = $"The lock {VisibleText.Line(Key.ToString())} was not acquired within {Options.Timeout}";
+        if (!service.Store.HasQuorum || (!isSeenHeld && Acquisition is { IsWithoutQuorum: true }))
+            return new TimeoutException($"{late}: there is no quorum.", WithoutQuorum());
+        holders ??= LockRivals.Unknown;
+        return new TimeoutException($"{late}. {holders}") { Data = { [LockRivals.DataKey] = holders } };
+    }
 
     private QuorumUnavailableException WithoutQuorum() =>
         new($"There is no quorum, so the lock {Key} was not acquired. This request will not acquire it later.");

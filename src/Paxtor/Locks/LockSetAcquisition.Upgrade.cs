@@ -150,7 +150,7 @@ internal sealed partial class LockSetAcquisition
             await PutAsync(UpgradeStage.Exclusive, Compare.CreateIs(writer.Key, writer.CreateRevision))
                 .ConfigureAwait(false);
         else if (before.Length < ReadEntries)
-            request.TimeOut();
+            request.TimeOut([reader]);
         else
             return false;
         return true;
@@ -173,7 +173,7 @@ internal sealed partial class LockSetAcquisition
             }
             else if (!request.Blocks && view.Revision >= modRevision)
             {
-                request.TimeOut();
+                request.TimeOut(view.ReadersBefore(modRevision));
             }
             else
             {

@@ -154,7 +154,9 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
                     bool isFull = IsWanted && isSure && mode.Limit - 1 == (waits ? commit.Result.Results[1].Count : 0);
                     tries?.Found(
                         waits ? 0 : mode.Limit - 1,
-                        before ?? (isFull ? EntryOf(session, value) : null),
+                        (before ?? (isFull ? EntryOf(session, value) : null)) is { } blocker
+                            ? new LockRivals(blocker, waits ? commit.Result.Results[..2] : [])
+                            : null,
                         askedAt
                     );
                     return before is null && isSure ? Entered.AsOwner : Entered.AsWaiter;
@@ -166,12 +168,12 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
 
                 case FencedOutcome.Refused:
                     OperationResult[] seen = commit.Result!.Results[1..];
-                    KeyValue? holder = FindBlocking(seen, out _).FirstOrDefault();
-                    if (holder is not null)
-                        AnswerBusy(holder, askedAt);
+                    LockRivals? rivals = FindBlocking(seen, out _) is [var first, ..] ? new(first, seen) : null;
+                    if (rivals is not null)
+                        AnswerBusy(rivals.Value, askedAt);
                     else
                         mayBeFree = true;
-                    tries?.Found(mode.Limit - 1 - seen[1].Count, holder, askedAt);
+                    tries?.Found(mode.Limit - 1 - seen[1].Count, rivals, askedAt);
                     break;
 
                 case FencedOutcome.NoQuorum:

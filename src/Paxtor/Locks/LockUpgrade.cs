@@ -1,4 +1,6 @@
+using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Locks;
 
@@ -67,7 +69,9 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
     }
 
     /// <summary>Fails the request, because shared owners hold the lock.</summary>
-    public void TimeOut() => GiveUp(TimedOut(hasQuorum: acquisition.HasQuorum));
+    /// <param name="readers">Their entries, or the first of them.</param>
+    public void TimeOut(IReadOnlyList<KeyValue> readers) =>
+        GiveUp(TimedOut(acquisition.HasQuorum ? LockRivals.DescribeReaders(acquisition, readers, call) : null));
 
     /// <summary>Called when the store no longer shows an upgrade that has given up, so that readers get in.</summary>
     public void Undone() => delayed?.Give();
@@ -88,10 +92,13 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
             completion.SetException(error);
     }
 
-    private TimeoutException TimedOut(bool hasQuorum) =>
+    /// <param name="readers">The text that names the readers. Null if there is no quorum.</param>
+    private TimeoutException TimedOut(string? readers) =>
         new(
-            $"The lock {acquisition.Key} was not upgraded within {timeout}. It is still held in its previous mode.",
-            hasQuorum
+            $"The lock {VisibleText.Line(acquisition.Key.ToString())} was not upgraded within {timeout}"
+                + (readers is null ? ": there is no quorum." : $". {readers}")
+                + " The lock is still held in its previous mode.",
+            readers is not null
                 ? null
                 : new QuorumUnavailableException($"There is no quorum to upgrade the lock {acquisition.Key}.")
         );
@@ -109,7 +116,7 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
 
         if (!Blocks || !acquisition.HasQuorum)
         {
-            Fail(TimedOut(hasQuorum: false));
+            Fail(TimedOut(readers: null));
             return;
         }
 

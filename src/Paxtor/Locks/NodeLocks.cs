@@ -308,6 +308,8 @@ internal sealed class TryAcquireRequest(
     LockOptions options
 ) : TaskLockRequest<LockHandle?>(service, owner, pid, key, options)
 {
+    protected override bool IsExplained => false;
+
     protected override void SetResult(LockResult result) => Completion.SetResult(result.Handle);
 
     protected override void SetException(Exception error)

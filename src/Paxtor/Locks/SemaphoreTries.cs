@@ -1,4 +1,3 @@
-using Paxtor.Coordination;
 using Paxtor.Store;
 
 namespace Paxtor.Locks;
@@ -44,18 +43,18 @@ internal sealed class SemaphoreTries(AdmittingStore store)
 
     /// <summary>Reports the answer of the store to an acquisition that has its turn.</summary>
     /// <param name="free">The number of free places, besides the one that it takes itself.</param>
-    /// <param name="holder">The entry of an owner if there is no place at all, otherwise null.</param>
+    /// <param name="rivals">The owners if there is no place at all, otherwise null.</param>
     /// <param name="askedAt">The timestamp of the question.</param>
-    public void Found(long free, KeyValue? holder, long askedAt)
+    public void Found(long free, LockRivals? rivals, long askedAt)
     {
         // While each answer finds a free place, the last in line waits for many of them. That is no loss of the quorum.
         if (waiting.Count > 0)
             store.QueueAdvanced();
-        places = holder is null ? places + free : 0;
-        if (holder is not null)
+        places = rivals is null ? places + free : 0;
+        if (rivals is not null)
         {
             foreach (LockSetAcquisition other in waiting)
-                other.AnswerBusy(holder, askedAt);
+                other.AnswerBusy(rivals.Value, askedAt);
         }
 
         GiveTurns();

@@ -71,7 +71,7 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
         await using ChildProcess holder = await HoldAsync("slow");
         (int code, _, string errors) = await RunAsync("slow", "--timeout", "0.001", "--", "true");
         Assert.Equal(75, code);
-        Assert.Contains("0.001 s", errors, StringComparison.Ordinal);
+        Assert.Contains("0.001 s. It is held by <holder@127.0.0.1#", errors, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 
 namespace Paxtor.Tests.Locks;
 
@@ -56,6 +57,50 @@ public abstract class LockConformance : IAsyncLifetime
                 Assert.Equal(owner.Pid, Assert.Single(await B.GetQueueAsync(key)).Pid);
             }
         }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Timeout_NamesTheHolder_InEachMode(int milliseconds)
+    {
+        TimeSpan timeout = TimeSpan.FromMilliseconds(milliseconds);
+        // Until it has connected, a node has no quorum.
+        await (await B.AcquireAsync("k")).DisposeAsync();
+        foreach (LockMode held in Modes)
+        {
+            LockKey key = held.ToString();
+            await using LockHandle owner = await A.AcquireAsync(key, held);
+            string holder = Regex.Escape($"{owner.Pid} ({held}, token {owner.Token}, for ") + @"[0-9:]+\)\.$";
+            foreach (LockMode asked in Modes.Where(m => !LockCrowd.MayMeet(held, m)))
+                Assert.Matches($"It is held by {holder}", await LateAsync(B.AcquireAsync(key, asked, timeout)));
+            Assert.Matches(
+                $"The lock {key} is held by {holder}",
+                await LateAsync(B.AcquireAllAsync(["a", key, "a much longer key"], timeout))
+            );
+        }
+
+        await using LockHandle reader = await A.AcquireAsync("k", Shared);
+        await using LockHandle upgradeable = await B.AcquireAsync("k", Upgradeable);
+        Assert.Contains(
+            $"The upgrade waited for {reader.Pid} (shared, token {reader.Token}, ",
+            await LateAsync(upgradeable.UpgradeAsync(timeout)),
+            StringComparison.Ordinal
+        );
+
+        // Without the advice for a caller that holds the lock itself, as this method does.
+        static async Task<string> LateAsync(Task request) =>
+            (await Assert.ThrowsAsync<TimeoutException>(() => request)).Message.Split(" The calling code")[0];
+    }
+
+    [Fact]
+    public async Task Timeout_OfANestedRequest_SaysThatLocksAreNotReentrant()
+    {
+        await using LockHandle outer = await A.AcquireAsync("k");
+        TimeoutException error = await Assert.ThrowsAsync<TimeoutException>(() =>
+            A.AcquireAsync("k", TimeSpan.FromMilliseconds(1))
+        );
+        Assert.Matches(@"\(this node, exclusive, .*holds the lock itself.*LockOwner", error.Message);
     }
 
     [Fact]

@@ -104,6 +104,16 @@ internal sealed class LockQueueView : IDisposable
         return true;
     }
 
+    /// <summary>Returns the shared entries that hold the lock while an upgrade waits.</summary>
+    /// <param name="since">The revision since which the upgrade keeps out new shared entries.</param>
+    public KeyValue[] ReadersBefore(long since) =>
+        [
+            .. entries
+                .TakeWhile(e => e.Key < since && e.Value.Mode.Kind != LockKind.Exclusive)
+                .Where(static e => e.Value.Mode.IsShared)
+                .Select(static e => e.Value.Item),
+        ];
+
     private void Read(IReadOnlyDictionary<StoreKey, KeyValue> items, long readAt)
     {
         entries.Clear();
@@ -141,7 +151,7 @@ internal sealed class LockQueueView : IDisposable
 
         LockQueueRecord record = LockQueueRecord.Read(item, foreign);
         created[item.Key] = item.CreateRevision;
-        entries[item.CreateRevision] = new Entry(item.Key, item.ModRevision, record.Mode, record.Upgrade)
+        entries[item.CreateRevision] = new Entry(item, record.Mode, record.Upgrade)
         {
             Waiter = waiters.GetValueOrDefault(item.CreateRevision),
         };
@@ -176,11 +186,13 @@ internal sealed class LockQueueView : IDisposable
             acquisition.TurnHasCome(this);
     }
 
-    private sealed class Entry(StoreKey key, long modRevision, LockMode mode, UpgradeStage upgrade)
+    private sealed class Entry(KeyValue item, LockMode mode, UpgradeStage upgrade)
     {
-        public StoreKey Key => key;
+        public KeyValue Item => item;
 
-        public long ModRevision => modRevision;
+        public StoreKey Key => item.Key;
+
+        public long ModRevision => item.ModRevision;
 
         public LockMode Mode => mode;
 

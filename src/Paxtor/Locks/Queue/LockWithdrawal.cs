@@ -68,7 +68,7 @@ internal static class LockWithdrawal
                     continue;
             }
 
-            acquisition.AnswerBusy(blockers[0], askedAt);
+            acquisition.AnswerBusy(new LockRivals(blockers[0], read.Results), askedAt);
             return outcome;
         }
     }
