@@ -24,7 +24,7 @@ internal static class KnownTypes
     public static bool IsToken(ITypeSymbol type) =>
         type.Name == "CancellationToken" && Is(type, "System.Threading.CancellationToken");
 
-    /// <summary>Whether a type has <c>[PaxtorKey]</c>. A start argument is then read from the key, not serialized.</summary>
+    /// <summary>Whether a type has <c>[PaxtorKey]</c>. As a key, it needs no serializer.</summary>
     public static bool IsKey(ITypeSymbol type) => Attribute(type, KeyAttribute) is not null;
 
     public static bool IsContract(INamedTypeSymbol type) =>

@@ -18,7 +18,7 @@ internal sealed class KeyRecordReader
     private readonly IReadOnlyList<PropertyInfo> properties;
     private readonly ConstructorInfo? constructor;
 
-    /// <summary>For each parameter of the constructor, the index of its property; -1 for an optional one without.</summary>
+    /// <summary>The index of each constructor parameter's property; -1 for an optional one without.</summary>
     private readonly int[] passed = [];
 
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = KeyRecordType.IsKept)]
@@ -104,7 +104,7 @@ internal sealed class KeyRecordReader
         return true;
     }
 
-    /// <summary>Finds the property of each parameter, by name or else by type. Null if a required one has none.</summary>
+    /// <summary>Finds the property of each parameter, by name or type. Null if a required one has none.</summary>
     private int[]? Bind(ConstructorInfo candidate)
     {
         ParameterInfo[] parameters = candidate.GetParameters();

@@ -59,7 +59,7 @@ internal static class KeyScalars
         return type.IsInstanceOfType(value) ? value : null;
     }
 
-    /// <summary>Returns the member of an enum that has the number in a key. Null if the key is no such number.</summary>
+    /// <summary>Converts a key to an enum. Null unless it is an integer that the enum can hold.</summary>
     public static object? ReadEnum(LockKey number, Type type) =>
         (KeyKind)number.Encoded[0] == KeyKind.Integer && Read(number, type.GetEnumUnderlyingType()) is { } value
             ? Enum.ToObject(type, value)

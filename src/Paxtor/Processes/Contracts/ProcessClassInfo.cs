@@ -203,7 +203,8 @@ internal sealed class ProcessClassInfo
                     );
             else if (parameter.Read(parts[i], out values[i]) is { } mismatch)
                 throw new ContractException(
-                    $"{this}: the start argument '{parameter.Info.Name}' is {(parts[i] == key ? "the key" : $"part {i + 1} of the key")}, "
+                    $"{this}: the start argument '{parameter.Info.Name}' is "
+                        + (parts[i] == key ? "the key, " : $"part {i + 1} of the key, ")
                         + $"{KeyMismatch.Show(parts[i])}, which is not of type {WireTypeNames.Of(parameter.Type)}: "
                         + $"{mismatch.Explain(parts[i])}. Pass a key of that type, or give the parameter the type "
                         + "LockKey, which accepts every key.",

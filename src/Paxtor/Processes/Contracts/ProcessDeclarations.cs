@@ -252,7 +252,7 @@ internal sealed record ProcessDeclaration(
 {
     public Type Type => Info.Type;
 
-    /// <summary>Why a start argument cannot be serialized, so that it must come from the key. Null if all can.</summary>
+    /// <summary>Why a start argument cannot be serialized, and must come from the key. Null if all can.</summary>
     public string? Unsendable { get; init; }
 
     /// <summary>The name of the class between nodes.</summary>

@@ -48,7 +48,7 @@ internal sealed record StartParameter(ParameterInfo Info, int Field)
     }
 
     /// <summary>
-    /// Converts a number of another kind, which only a start argument accepts: actors that are in stores have such keys.
+    /// Converts a number of another kind, which only a start argument accepts, since stored actors have such keys.
     /// </summary>
     private object? ConvertNumber(LockKey key) =>
         (KeyText.Scalar(key.Encoded), Type.GetTypeCode(Nullable.GetUnderlyingType(Type) ?? Type)) switch

@@ -90,7 +90,8 @@ internal static class ConstructorServices
     }
 
     private static string Subject(string kind, ParameterInfo parameter) =>
-        $"The constructor parameter '{parameter.Name}' of the {kind} {WireTypeNames.Of(parameter.Member.DeclaringType!)} "
+        $"The constructor parameter '{parameter.Name}' of the {kind} "
+        + $"{WireTypeNames.Of(parameter.Member.DeclaringType!)} "
         + $"has the type {WireTypeNames.Of(parameter.ParameterType)}, which"
         + (KeyOf(parameter) is { } key ? $", with the key '{key}'," : "");
 
