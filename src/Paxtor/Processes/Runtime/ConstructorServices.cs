@@ -109,7 +109,7 @@ internal static class ConstructorServices
     }
 
     private static string SingletonRemedy(ParameterInfo parameter) =>
-        parameter.ParameterType == typeof(ProcessContext) || parameter.ParameterType == typeof(NameTenure)
+        ProcessFactory.IsPartOfActor(parameter.ParameterType)
             ? "Only actors have it. Use SingletonTenure."
             : Register(parameter);
 

@@ -43,15 +43,16 @@ internal sealed class ProcessFactory
             || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ILogger<>));
         return ConstructorServices.KeyOf(parameter) is null
             && (
-                type == typeof(ProcessContext)
+                IsPartOfActor(type)
                 || type == typeof(ILocks)
                 || type == typeof(IProcesses)
                 || type == typeof(INames)
-                || type == typeof(NameTenure)
                 || ConstructorServices.IsState(type)
                 || (isLogger && !hasServices)
             );
     }
+
+    public static bool IsPartOfActor(Type type) => type == typeof(ProcessContext) || type == typeof(NameTenure);
 
     /// <summary>Makes the object of a process.</summary>
     /// <param name="cell">The process.</param>
