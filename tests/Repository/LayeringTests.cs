@@ -64,6 +64,7 @@ public sealed partial class LayeringTests
     private static readonly string[] Folders =
     [
         "Errors",
+        "Trimming",
         "Loop",
         "Pools",
         "Keys",

@@ -41,58 +41,49 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
         PaxtorNodeStatus status = node.Status;
         ClusterView view = ClusterView.Of(node.Cluster, voters);
         long last = voters.Count == 0 ? 0 : voters.Max(static v => v.CommitIndex);
-        object[] shown =
+        VoterRow[] shown =
         [
-            .. voters.Select(v => new
-            {
+            .. voters.Select(v => new VoterRow(
                 v.Name,
                 v.Endpoint,
                 v.IsReached,
-                role = v.IsReached ? v.Role : null,
-                works = v is { IsReached: true, HasQuorum: true },
-                lag = v.IsReached && last - v.AppliedIndex > UsualLag ? last - v.AppliedIndex : 0,
+                Role: v.IsReached ? v.Role : null,
+                Works: v is { IsReached: true, HasQuorum: true },
+                Lag: v.IsReached && last - v.AppliedIndex > UsualLag ? last - v.AppliedIndex : 0,
                 v.Problem,
-                v.CertificateExpires,
-            }),
+                v.CertificateExpires
+            )),
         ];
-        return new
-        {
+        return new ClusterPart(
             view.Cluster,
-            id = view.ClusterId,
-            hasVoters = voters.Count > 0,
+            view.ClusterId,
+            HasVoters: voters.Count > 0,
             status.HasQuorum,
             view.IsSplit,
             node.Engine,
             // Who votes can change the voters, and who has the key of a voter.
-            changesVoters = node.Engine is null
+            ChangesVoters: node.Engine is null
                 && (node.Quorum.Signer is not null || voters.Any(v => v.Name == node.Name)),
             status.Problem,
             view.Leader,
             view.Term,
             // Members of etcd are no nodes, which could have locks or be replaced here.
-            voters = node.Engine is null ? shown : [],
-            servers = node.Engine is null ? null : shown,
-        };
+            Voters: node.Engine is null ? shown : [],
+            Servers: node.Engine is null ? null : shown
+        );
     }
 
     /// <summary>Reads from the leader who votes, who could, and how many voters may fail.</summary>
     private async Task<object> ReadMembersAsync(CancellationToken cancellationToken)
     {
         QuorumStatus quorum = await node.Quorum.GetAsync(cancellationToken).ConfigureAwait(false);
-        return new
-        {
+        return new MembersPart(
             quorum.Spare,
             quorum.IsReached,
             quorum.WaitsFor,
-            members = quorum.Members.Select(static m => new
-            {
-                m.Name,
-                m.Zone,
-                m.IsVoter,
-                m.IsLeaving,
-            }),
-            willing = quorum.Willing.Select(static w => new { w.Name, w.Zone }),
-        };
+            quorum.Members.Select(static m => new MemberRow(m.Name, m.Zone, m.IsVoter, m.IsLeaving)),
+            quorum.Willing.Select(static w => new WillingRow(w.Name, w.Zone))
+        );
     }
 
     /// <summary>Reads the nodes that have a session, and what each of them owns.</summary>
@@ -130,27 +121,13 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
         Task.FromResult<object>(
             RunningPools
                 .All.Select(static p => p.Read())
-                .Select(static p => new
-                {
-                    p.Name,
-                    p.Members,
-                    p.Succeeded,
-                    p.Failed,
-                    p.Failures,
-                })
+                .Select(static p => new PoolRow(p.Name, p.Members, p.Succeeded, p.Failed, p.Failures))
                 .ToArray()
         );
 
     /// <summary>Reads how many locks and names there are, and the deadlocks.</summary>
     private Task<object> ReadKeysAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<object>(
-            new
-            {
-                keys.Locks,
-                keys.Names,
-                keys.Deadlocks,
-            }
-        );
+        Task.FromResult<object>(new KeysPart(keys.Locks, keys.Names, keys.Deadlocks));
 
     /// <summary>Reads what has happened lately.</summary>
     private async Task<object> ReadEventsAsync(CancellationToken cancellationToken)
@@ -170,7 +147,7 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
 
         Volatile.Write(ref mostLeft, most);
         Volatile.Write(ref silent, ends);
-        return read.Events;
+        return read.Events.ToArray();
     }
 
     /// <summary>Reads the singletons that have a schedule.</summary>
@@ -184,50 +161,20 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
         {
             if (info.Run is { } run)
                 services.Add(
-                    new
-                    {
-                        key = info.Address.Key.ToString(),
-                        schedule = run.Schedule.ToString(),
-                        node = info.Owner?.Node,
+                    new ServiceRow(
+                        info.Address.Key.ToString(),
+                        run.Schedule.ToString(),
+                        info.Owner?.Node,
                         run.Begun,
                         run.Ended,
-                        run.Next,
-                    }
+                        run.Next
+                    )
                 );
         }
 
         services.AddRange(
-            skipped.All.Select(static s => new
-            {
-                key = StateAddress.Read(s.Key)?.Key.ToString() ?? s.Key.ToString(),
-                problem = s.Reason,
-            })
+            skipped.All.Select(static s => new SkippedRow(StateAddress.Read(s.Key)?.Key.ToString() ?? s.Key.ToString(), s.Reason))
         );
         return services;
-    }
-
-    /// <summary>A node that has a session, or has lost one lately.</summary>
-    private sealed record NodeRow(string Name)
-    {
-        public string? Endpoint { get; init; }
-
-        /// <summary>The number of process classes that it declares.</summary>
-        public int Classes { get; init; }
-
-        /// <summary>Whether it takes no names, for maintenance.</summary>
-        public bool KeepsOutNames { get; init; }
-
-        public int Locks { get; init; }
-
-        public int Names { get; init; }
-
-        /// <summary>How many seconds its session lives after a renewal, as far as seen; 0 if unknown.</summary>
-        public int TimeToLive { get; init; }
-
-        /// <summary>When its session ends if it stays silent. Null while it renews the session.</summary>
-        public DateTimeOffset? EndsAt { get; init; }
-
-        /// <summary>When it crashed or its session expired. Null for nodes that have a session.</summary>
-        public DateTimeOffset? LostAt { get; init; }
     }
 }

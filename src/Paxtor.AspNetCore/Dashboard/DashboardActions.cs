@@ -47,7 +47,7 @@ internal sealed class DashboardActions(PaxtorNode node)
             }
 
             ActionRequest request = await context
-                .Request.ReadFromJsonAsync<ActionRequest>(DashboardFeed.Format, context.RequestAborted)
+                .Request.ReadFromJsonAsync(DashboardFeed.FormatOf<ActionRequest>(), context.RequestAborted)
                 .ConfigureAwait(false)
                 ?? throw new JsonException("The request body is empty.");
             Step step = await PrepareAsync(action, request, end.Token).ConfigureAwait(false);
@@ -99,7 +99,7 @@ internal sealed class DashboardActions(PaxtorNode node)
     public static Task RefuseAsync(HttpContext context, int status, string message)
     {
         context.Response.StatusCode = status;
-        return context.Response.WriteAsJsonAsync(new { message }, DashboardFeed.Format, context.RequestAborted);
+        return context.Response.WriteAsJsonAsync(new Refusal(message), DashboardFeed.FormatOf<Refusal>(), contentType: null, context.RequestAborted);
     }
 
     /// <summary>Returns the role that an action needs. Null if there is no such action.</summary>
@@ -182,7 +182,7 @@ internal sealed class DashboardActions(PaxtorNode node)
     private sealed record Step(string Change, Func<CancellationToken, Task> RunAsync);
 
     /// <summary>What the page sends with an action.</summary>
-    private sealed record ActionRequest(
+    internal sealed record ActionRequest(
         string? Key = null,
         long Token = 0,
         string? Pid = null,

@@ -1,9 +1,11 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
+using Paxtor.Node;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -18,7 +20,8 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
+        TypeInfoResolver = DashboardJson.Default,
+        Converters = { new JsonStringEnumConverter<DashboardRole>(JsonNamingPolicy.CamelCase), new JsonStringEnumConverter<ClusterEventKind>(JsonNamingPolicy.CamelCase) },
     };
 
     /// <summary>
@@ -57,14 +60,7 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
             await SendAsync(
                     response,
                     "you",
-                    Write(
-                        new
-                        {
-                            role,
-                            node = node.Name,
-                            version = Version,
-                        }
-                    ),
+                    Write(new Viewer(role, node.Name, Version)),
                     cancellationToken
                 )
                 .ConfigureAwait(false);
@@ -100,7 +96,17 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
     }
 
     /// <summary>Writes a part of the state as JSON.</summary>
-    public static byte[] Write(object part) => JsonSerializer.SerializeToUtf8Bytes(part, Format);
+    public static byte[] Write(object part) => JsonSerializer.SerializeToUtf8Bytes(part, FormatOf(part.GetType()));
+
+    /// <summary>Returns the <see cref="Format"/> of a type that <see cref="DashboardJson"/> has.</summary>
+    public static JsonTypeInfo<T> FormatOf<T>() => (JsonTypeInfo<T>)FormatOf(typeof(T));
+
+    private static JsonTypeInfo FormatOf(Type type)
+    {
+        // Only then are the metadata cached.
+        Format.MakeReadOnly();
+        return Format.GetTypeInfo(type);
+    }
 
     private static async Task SendAsync(HttpResponse response, string name, byte[] json, CancellationToken cancellation)
     {

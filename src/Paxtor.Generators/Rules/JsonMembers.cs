@@ -65,15 +65,21 @@ internal static class JsonMembers
     /// </summary>
     public static IEnumerable<ISymbol> Returned(ISymbol member)
     {
-        IMethodSymbol? getter = (member as IPropertySymbol)?.GetMethod;
-        getter = getter?.PartialImplementationPart ?? getter;
-        string? name = NameIn(getter?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax());
+        string? name = ReturnedName(member);
         return name is null
             ? []
             : PayloadRules
                 .DataMembers(member.ContainingType)
                 .Where(m => m.Name == name)
                 .Select(static m => m.OriginalDefinition);
+    }
+
+    /// <summary>Returns the name that <see cref="Returned"/> looks for; null if the getter computes.</summary>
+    public static string? ReturnedName(ISymbol member)
+    {
+        IMethodSymbol? getter = (member as IPropertySymbol)?.GetMethod;
+        getter = getter?.PartialImplementationPart ?? getter;
+        return NameIn(getter?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax());
     }
 
     private static string? NameIn(SyntaxNode? node) =>

@@ -103,6 +103,14 @@ internal static class Rules
         Contracts
     );
 
+    public static readonly DiagnosticDescriptor NoProxy = Error(
+        "PAX013",
+        "Contract has no generated proxy",
+        "{0} has no generated proxy, and a trimmed or Native AOT program cannot make one at run time: declare it in a "
+            + "C# project that references the package Paxtor, or set PublishAot and PublishTrimmed to false",
+        Contracts
+    );
+
     public static readonly DiagnosticDescriptor Blocking = Warning(
         "PAX020",
         "Actor blocks its thread",

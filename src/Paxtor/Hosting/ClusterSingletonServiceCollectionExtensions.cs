@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Paxtor;
 using Paxtor.Foundation.Time;
 using Paxtor.Hosting;
+using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -45,7 +47,7 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// pauses before it tries again (<see cref="ClusterSingletonOptions.BackOff"/>). During the pause the health check
     /// <c>paxtor.singletons</c> is degraded. The host goes on.</para>
     /// </remarks>
-    public static IServiceCollection AddClusterSingleton<TService>(
+    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
         LockKey key,
         Action<ClusterSingletonOptions>? configure = null,
@@ -90,7 +92,7 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// <para>Setting the clock back by up to an hour repeats nothing. Beyond that, an error is logged and due times
     /// are counted from the current time.</para>
     /// </remarks>
-    public static IServiceCollection AddClusterSingleton<TService>(
+    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
         LockKey key,
         Schedule schedule,
@@ -117,7 +119,7 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// <param name="services">The services.</param>
     /// <param name="configure">Sets the options. Null for the defaults.</param>
     /// <exception cref="InvalidOperationException">The singleton was added before.</exception>
-    public static IServiceCollection AddClusterSingleton<TService>(
+    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
         Action<ClusterSingletonOptions>? configure = null
     )
@@ -130,7 +132,7 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// <param name="key">The key, different for each singleton of a cluster.</param>
     /// <param name="configure">Sets the options. Null for the defaults.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection AddClusterSingleton<TService>(
+    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
         LockKey key,
         Action<ClusterSingletonOptions>? configure
@@ -146,7 +148,7 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// <param name="configure">Sets the options. Null for the defaults.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [OverloadResolutionPriority(-1)]
-    public static IServiceCollection AddClusterSingleton<TService>(
+    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
         string name,
         LockKey key,
@@ -162,7 +164,7 @@ public static class ClusterSingletonServiceCollectionExtensions
         IServiceCollection services,
         string cluster,
         LockKey key,
-        Type service,
+        [DynamicallyAccessedMembers(Instances.Constructors)] Type service,
         Action<ClusterSingletonOptions>? configure,
         Schedule? schedule = null
     )

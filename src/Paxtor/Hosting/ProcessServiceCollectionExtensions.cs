@@ -1,6 +1,8 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Paxtor;
+using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -21,7 +23,7 @@ public static class ProcessServiceCollectionExtensions
     /// options on every node. Null for the defaults.
     /// </param>
     /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
-    public static IServiceCollection AddProcess<TProcess>(
+    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
         this IServiceCollection services,
         Action<NameOptions>? configure = null,
         string? cluster = null
@@ -38,7 +40,7 @@ public static class ProcessServiceCollectionExtensions
     /// <typeparam name="TProcess">The class.</typeparam>
     /// <param name="services">The services.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection AddProcess<TProcess>(this IServiceCollection services)
+    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(this IServiceCollection services)
         where TProcess : class => AddProcess<TProcess>(services, configure: null);
 
     /// <summary>Declares a process class with the default options, for one of several clusters.</summary>
@@ -47,7 +49,7 @@ public static class ProcessServiceCollectionExtensions
     /// <param name="name">The name that was given to <c>AddPaxtor</c>.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [OverloadResolutionPriority(-1)]
-    public static IServiceCollection AddProcess<TProcess>(this IServiceCollection services, string name)
+    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(this IServiceCollection services, string name)
         where TProcess : class => AddProcess<TProcess>(services, configure: null, cluster: name);
 
     /// <summary>

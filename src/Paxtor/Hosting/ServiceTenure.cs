@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation;
+using Paxtor.State;
 
 namespace Paxtor.Hosting;
 
@@ -104,16 +104,7 @@ internal sealed class ServiceTenure(
         HostedNode node = services.GetRequiredKeyedService<HostedNode>(registration.Cluster);
         try
         {
-            return
-            [
-                Activator.CreateInstance(
-                    type,
-                    BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.DoNotWrapExceptions,
-                    binder: null,
-                    [owner, node.Node.ProcessRuntime.States],
-                    CultureInfo.InvariantCulture
-                )!,
-            ];
+            return [StateReader.For(type.GenericTypeArguments[0]).Open(owner, node.Node.ProcessRuntime.States)];
         }
 #pragma warning disable CA1031 // The application's serializer may throw any exception.
         catch (Exception e)

@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Trimming;
 
 namespace Paxtor.Hosting;
 
@@ -12,7 +14,7 @@ namespace Paxtor.Hosting;
 internal sealed record SingletonRegistration(
     string Cluster,
     LockKey Key,
-    Type Service,
+    [DynamicallyAccessedMembers(Instances.Constructors)] [property: DynamicallyAccessedMembers(Instances.Constructors)] Type Service,
     ClusterSingletonOptions Options,
     Schedule? Schedule = null
 )

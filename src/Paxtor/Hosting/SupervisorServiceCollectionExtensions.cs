@@ -1,9 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor;
 using Paxtor.Hosting;
 using Paxtor.Node;
+using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -40,7 +42,7 @@ public static class SupervisorServiceCollectionExtensions
     /// <param name="services">The services.</param>
     /// <param name="name">The local name of the supervisor.</param>
     /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
-    public static IServiceCollection AddSupervisor<TSupervisor>(
+    public static IServiceCollection AddSupervisor<[DynamicallyAccessedMembers(KeptTypes.Actor)] TSupervisor>(
         this IServiceCollection services,
         string name,
         string? cluster = null

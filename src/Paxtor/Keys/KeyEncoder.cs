@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using Paxtor.Trimming;
 
 namespace Paxtor;
 
@@ -282,7 +283,7 @@ internal static class KeyEncoder
         if (value is not IEnumerable || value is IDictionary)
             return false;
         return value is IList
-            || Array.Exists(type.GetInterfaces(), static i =>
+            || Array.Exists(KeptTypes.Members(type).GetInterfaces(), static i =>
                 i.IsGenericType && i.GetGenericTypeDefinition() == typeof(IReadOnlyList<>)
             );
     }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Numerics;
 using System.Text.Json;
@@ -191,20 +192,26 @@ public readonly struct LockKey : IEquatable<LockKey>
 /// <summary>
 /// Writes a key in JSON as the text of <see cref="LockKey.ToString"/>. The default value is an empty text.
 /// </summary>
-internal sealed class LockKeyJsonConverter : JsonConverter<LockKey>
+/// <remarks>Public only so that the application's <see cref="JsonSerializerContext"/> can use it.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class LockKeyJsonConverter : JsonConverter<LockKey>
 {
+    /// <inheritdoc/>
     public override LockKey Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         Parse(reader.GetString());
 
+    /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, LockKey value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());
 
+    /// <inheritdoc/>
     public override LockKey ReadAsPropertyName(
         ref Utf8JsonReader reader,
         Type typeToConvert,
         JsonSerializerOptions options
     ) => Parse(reader.GetString());
 
+    /// <inheritdoc/>
     public override void WriteAsPropertyName(Utf8JsonWriter writer, LockKey value, JsonSerializerOptions options) =>
         writer.WritePropertyName(value.ToString());
 

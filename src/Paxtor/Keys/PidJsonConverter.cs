@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -6,20 +7,26 @@ namespace Paxtor;
 /// <summary>
 /// Writes a pid inside other values as its text. The default value, which is not a pid, is empty text.
 /// </summary>
-internal sealed class PidJsonConverter : JsonConverter<Pid>
+/// <remarks>Public only so that the application's <see cref="JsonSerializerContext"/> can use it.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class PidJsonConverter : JsonConverter<Pid>
 {
+    /// <inheritdoc/>
     public override Pid Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         Parse(reader.GetString());
 
+    /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, Pid value, JsonSerializerOptions options) =>
         writer.WriteStringValue(Text(value));
 
+    /// <inheritdoc/>
     public override Pid ReadAsPropertyName(
         ref Utf8JsonReader reader,
         Type typeToConvert,
         JsonSerializerOptions options
     ) => Parse(reader.GetString());
 
+    /// <inheritdoc/>
     public override void WriteAsPropertyName(Utf8JsonWriter writer, Pid value, JsonSerializerOptions options) =>
         writer.WritePropertyName(Text(value));
 

@@ -1,11 +1,13 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
+using Paxtor.Trimming;
 
 namespace Paxtor;
 
 /// <summary>The process classes that a node declares, and how messages are sent.</summary>
 public sealed class ProcessOptions
 {
-    private readonly OrderedDictionary<Type, NameOptions> classes = new() { [typeof(Supervisor)] = new NameOptions() };
+    private readonly OrderedDictionary<Type, DeclaredClass> classes = new() { [typeof(Supervisor)] = new(typeof(Supervisor)) };
     private readonly Dictionary<Type, string> clients = [];
 
     /// <summary>
@@ -43,7 +45,7 @@ public sealed class ProcessOptions
     public long? MaxWaitingBytes { get; set; }
 
     /// <summary>The declared classes in their order, with the options of processes that are started by a key.</summary>
-    internal IReadOnlyDictionary<Type, NameOptions> Classes => classes;
+    internal IReadOnlyDictionary<Type, DeclaredClass> Classes => classes;
 
     /// <summary>The class names that <see cref="AddClient"/> has set for contracts.</summary>
     internal IReadOnlyDictionary<Type, string> Clients => clients;
@@ -58,32 +60,32 @@ public sealed class ProcessOptions
     /// Sets how processes are started by a key, such as <c>o =&gt; o.Restart = NameRestart.Permanent</c>. Use the same
     /// options on every node. Null for the defaults.
     /// </param>
-    public ProcessOptions Add<TProcess>(Action<NameOptions>? configure = null)
+    public ProcessOptions Add<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(Action<NameOptions>? configure = null)
         where TProcess : class => Add(typeof(TProcess), configure);
 
     /// <inheritdoc cref="Add{TProcess}(Action{NameOptions})"/>
     /// <param name="type">The class.</param>
     /// <param name="configure">Sets how processes are started by a key. Null for the defaults.</param>
-    public ProcessOptions Add(Type type, Action<NameOptions>? configure = null)
+    public ProcessOptions Add([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, Action<NameOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(type);
-        if (!classes.TryGetValue(type, out NameOptions? names))
-            classes.Add(type, names = new NameOptions());
-        configure?.Invoke(names);
-        names.Validate();
+        if (!classes.TryGetValue(type, out DeclaredClass? declared))
+            classes.Add(type, declared = new DeclaredClass(type));
+        configure?.Invoke(declared.Names);
+        declared.Names.Validate();
         return this;
     }
 
     /// <summary>Declares a process class with the default options.</summary>
     /// <typeparam name="TProcess">The class.</typeparam>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public ProcessOptions Add<TProcess>()
+    public ProcessOptions Add<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>()
         where TProcess : class => Add<TProcess>(configure: null);
 
     /// <summary>Declares a process class with the default options.</summary>
     /// <param name="type">The class.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public ProcessOptions Add(Type type) => Add(type, configure: null);
+    public ProcessOptions Add([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type) => Add(type, configure: null);
 
     /// <summary>
     /// Sets which process class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not declare
@@ -100,4 +102,13 @@ public sealed class ProcessOptions
         clients[typeof(TContract)] = process;
         return this;
     }
+}
+
+/// <summary>A class that is declared, with the options of processes that are started by a key.</summary>
+internal sealed class DeclaredClass([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type)
+{
+    [DynamicallyAccessedMembers(KeptTypes.Actor)]
+    public Type Type { get; } = type;
+
+    public NameOptions Names { get; } = new();
 }

@@ -1,17 +1,20 @@
+using System.Diagnostics.CodeAnalysis;
 using Paxtor.Processes;
+using Paxtor.Trimming;
 
 namespace Paxtor;
 
 /// <summary>A process class and its start arguments. Can be sent to other nodes.</summary>
 public sealed class ProcessSpec
 {
-    private ProcessSpec(Type type, object?[] arguments)
+    private ProcessSpec([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, object?[] arguments)
     {
         Type = type;
         Arguments = arguments;
     }
 
     /// <summary>The process class.</summary>
+    [DynamicallyAccessedMembers(KeptTypes.Actor)]
     public Type Type { get; }
 
     /// <summary>
@@ -31,7 +34,7 @@ public sealed class ProcessSpec
     /// <exception cref="ContractException">
     /// The number or the types of the arguments do not fit the constructor.
     /// </exception>
-    public static ProcessSpec For<TProcess>(params object?[] arguments)
+    public static ProcessSpec For<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(params object?[] arguments)
         where TProcess : class
     {
         ArgumentNullException.ThrowIfNull(arguments);
@@ -39,5 +42,5 @@ public sealed class ProcessSpec
     }
 
     // The arguments were checked, and there is one for each parameter.
-    internal static ProcessSpec Of(Type type, object?[] arguments) => new(type, arguments);
+    internal static ProcessSpec Of([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, object?[] arguments) => new(type, arguments);
 }

@@ -36,39 +36,28 @@ internal sealed class CollectionConverter(JsonNumberHandling? numbers = null, bo
 
     public override bool CanConvert(Type typeToConvert) => reverses || Handles(typeToConvert);
 
-    public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
+    public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
+        CollectionBuilder
+            .For(typeToConvert.GenericTypeArguments)
+            .Converter(typeToConvert.GetGenericTypeDefinition(), this, options);
+
+    /// <summary>Makes a converter that writes a collection as one type, and reads it as another.</summary>
+    /// <remarks>The caller makes the metadata, because a source-generated context has only that of the items.</remarks>
+    public JsonConverter Make<T, TWritten, TRead>(JsonTypeInfo<TWritten> written, JsonTypeInfo<TRead> read)
+        where T : TWritten
     {
-        Type[] arguments = typeToConvert.GenericTypeArguments;
-        (Type written, Type read) =
-            arguments.Length == 1
-                ? (typeof(IEnumerable<>), typeof(List<>))
-                : (typeof(IReadOnlyDictionary<,>), typeof(Dictionary<,>));
-        Type converter = typeof(Through<,,>).MakeGenericType(
-            typeToConvert,
-            written.MakeGenericType(arguments),
-            read.MakeGenericType(arguments)
-        );
-        return (JsonConverter)Activator.CreateInstance(converter, options, numbers, reverses)!;
+        written.NumberHandling = read.NumberHandling = numbers;
+        return new Through<T, TWritten, TRead>(written, read, reverses);
     }
 
-    // It makes the metadata itself, because a source-generated context has only that of the items.
-    private sealed class Through<T, TWritten, TRead> : JsonConverter<T>
+    private sealed class Through<T, TWritten, TRead>(
+        JsonTypeInfo<TWritten> written,
+        JsonTypeInfo<TRead> read,
+        bool reverses
+    ) : JsonConverter<T>
         where T : TWritten
-        where TRead : new()
     {
         private readonly CollectionType type = CollectionType.Of(typeof(T));
-        private readonly JsonTypeInfo<TWritten> written;
-        private readonly JsonTypeInfo<TRead> read;
-        private readonly bool reverses;
-
-        public Through(JsonSerializerOptions options, JsonNumberHandling? numbers, bool reverses)
-        {
-            this.reverses = reverses;
-            written = JsonTypeInfo.CreateJsonTypeInfo<TWritten>(options);
-            read = JsonTypeInfo.CreateJsonTypeInfo<TRead>(options);
-            read.CreateObject = static () => new TRead();
-            written.NumberHandling = read.NumberHandling = numbers;
-        }
 
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {

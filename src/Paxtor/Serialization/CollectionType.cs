@@ -1,16 +1,28 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Collections.ObjectModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Paxtor.Trimming;
 
 namespace Paxtor.Serialization;
 
 /// <summary>Builds the collections of .NET from their items, and finds their comparers. Thread-safe.</summary>
 internal sealed class CollectionType
 {
-    /// <summary>What can be built. An interface is built as the first that implements it.</summary>
+    private static readonly Type[] Keyed =
+    [
+        typeof(ISet<>),
+        typeof(IReadOnlySet<>),
+        typeof(IImmutableSet<>),
+        typeof(IDictionary<,>),
+        typeof(IReadOnlyDictionary<,>),
+    ];
+
+    /// <summary>What can be built.</summary>
     private static readonly Type[] Known =
     [
         typeof(List<>),
@@ -42,27 +54,62 @@ internal sealed class CollectionType
         typeof(ConcurrentDictionary<,>),
     ];
 
+    private static readonly Dictionary<Type, Type> BuiltAs = new()
+    {
+        [typeof(IEnumerable<>)] = typeof(List<>),
+        [typeof(ICollection<>)] = typeof(List<>),
+        [typeof(IList<>)] = typeof(List<>),
+        [typeof(IReadOnlyCollection<>)] = typeof(List<>),
+        [typeof(IReadOnlyList<>)] = typeof(List<>),
+        [typeof(IDictionary<,>)] = typeof(Dictionary<,>),
+        [typeof(IReadOnlyDictionary<,>)] = typeof(Dictionary<,>),
+        [typeof(ISet<>)] = typeof(HashSet<>),
+        [typeof(IReadOnlySet<>)] = typeof(HashSet<>),
+        [typeof(IImmutableList<>)] = typeof(ImmutableList<>),
+        [typeof(IImmutableDictionary<,>)] = typeof(ImmutableDictionary<,>),
+        [typeof(IImmutableSet<>)] = typeof(ImmutableHashSet<>),
+        [typeof(IImmutableQueue<>)] = typeof(ImmutableQueue<>),
+        [typeof(IImmutableStack<>)] = typeof(ImmutableStack<>),
+        [typeof(IProducerConsumerCollection<>)] = typeof(ConcurrentBag<>),
+    };
+
     private static readonly ConditionalWeakTable<Type, CollectionType> All = [];
 
+    /// <summary>The generic type to build, or <see cref="Array"/>.</summary>
     private readonly Type? concrete;
     private readonly PropertyInfo? comparer;
     private readonly PropertyInfo? wrapped;
-    private Func<Type, object, object?, object>? build;
+    private readonly Type[] arguments;
+    private CollectionBuilder? builder;
 
+    [DynamicDependency("Comparer", typeof(Dictionary<,>))]
+    [DynamicDependency("Comparer", typeof(HashSet<>))]
+    [DynamicDependency("Comparer", typeof(SortedSet<>))]
+    [DynamicDependency("Comparer", typeof(SortedDictionary<,>))]
+    [DynamicDependency("Comparer", typeof(SortedList<,>))]
+    [DynamicDependency("Comparer", typeof(OrderedDictionary<,>))]
+    [DynamicDependency("Comparer", typeof(ConcurrentDictionary<,>))]
+    [DynamicDependency("Comparer", typeof(FrozenDictionary<,>))]
+    [DynamicDependency("Comparer", typeof(FrozenSet<>))]
+    [DynamicDependency("KeyComparer", typeof(ImmutableDictionary<,>))]
+    [DynamicDependency("KeyComparer", typeof(ImmutableHashSet<>))]
+    [DynamicDependency("KeyComparer", typeof(ImmutableSortedSet<>))]
+    [DynamicDependency("KeyComparer", typeof(ImmutableSortedDictionary<,>))]
+    [DynamicDependency("Dictionary", typeof(ReadOnlyDictionary<,>))]
+    [DynamicDependency("Set", typeof(ReadOnlySet<>))]
     private CollectionType(Type type)
     {
-        Type[] interfaces = [.. type.GetInterfaces().Append(type).Where(static i => i.IsInterface && i.IsGenericType)];
+        Type[] interfaces = [.. KeptTypes.Members(type).GetInterfaces().Append(type).Where(static i => i.IsInterface && i.IsGenericType)];
         Item = Array.Find(interfaces, static i => i.Name == "IEnumerable`1")?.GenericTypeArguments[0];
-        IsKeyed = interfaces.Any(static i =>
-            i.Name is "ISet`1" or "IReadOnlySet`1" or "IImmutableSet`1" or "IDictionary`2" or "IReadOnlyDictionary`2"
-        );
+        IsKeyed = interfaces.Any(static i => Array.IndexOf(Keyed, i.GetGenericTypeDefinition()) >= 0);
+        arguments = type.IsSZArray ? [type.GetElementType()!] : type.GenericTypeArguments;
         IsLazy =
             !typeof(ICollection).IsAssignableFrom(type)
             && interfaces.All(static i => i.Name is "IEnumerable`1" or "IEnumerator`1" or "IOrderedEnumerable`1");
         concrete = Item is null ? null : Concrete(type);
         if (!IsKeyed)
             return;
-        PropertyInfo[] properties = type.GetProperties(
+        PropertyInfo[] properties = KeptTypes.Members(type).GetProperties(
             BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
         );
         comparer = Array.Find(properties, static p => p.Name is "KeyComparer" or "Comparer" && p.GetMethod!.IsPublic);
@@ -82,6 +129,8 @@ internal sealed class CollectionType
 
     public bool CanBuild => concrete is not null;
 
+    private CollectionBuilder Builder => builder ??= CollectionBuilder.For(arguments);
+
     public static CollectionType Of(Type type) => All.GetValue(type, static t => new CollectionType(t));
 
     /// <summary>Returns how a set or dictionary compares its keys; null for anything else.</summary>
@@ -99,83 +148,17 @@ internal sealed class CollectionType
     /// <summary>Builds a collection that enumerates the items in their order, if it has one.</summary>
     /// <param name="items">An enumerable of <see cref="Item"/>.</param>
     /// <param name="comparer">The comparer of a set or dictionary; null for the default.</param>
-    public object Build(object items, object? comparer = null)
-    {
-        Type[] arguments = concrete!.IsArray ? [Item!] : concrete.GenericTypeArguments;
-        build ??= typeof(CollectionType)
-            .GetMethod(
-                arguments.Length == 1 ? nameof(OfItems) : nameof(OfPairs),
-                BindingFlags.Static | BindingFlags.NonPublic
-            )!
-            .MakeGenericMethod(arguments)
-            .CreateDelegate<Func<Type, object, object?, object>>();
-        return build(concrete, items, comparer);
-    }
+    public object Build(object items, object? comparer = null) => Builder.Build(concrete!, items, comparer);
 
     /// <summary>Builds a collection with the items in the opposite order.</summary>
-    public object Reverse(object collection)
-    {
-        object?[] items = [.. ((IEnumerable)collection).Cast<object?>().Reverse()];
-        Array typed = Array.CreateInstance(Item!, items.Length);
-        items.CopyTo(typed, 0);
-        return Build(typed);
-    }
+    public object Reverse(object collection) => Builder.Build(concrete!, collection, comparer: null, reverses: true);
 
     private static Type? Concrete(Type type)
     {
-        Type[] arguments = type.GenericTypeArguments;
-        if (type.IsSZArray || type.IsGenericType && Array.IndexOf(Known, type.GetGenericTypeDefinition()) >= 0)
-            return type;
-        return type.IsInterface
-            ? Known
-                .Where(k => k.GetGenericArguments().Length == arguments.Length)
-                .Select(k => k.MakeGenericType(arguments))
-                .FirstOrDefault(type.IsAssignableFrom)
-            : null;
-    }
-
-    private static object OfItems<T>(Type type, object source, object? comparer)
-    {
-        IEnumerable<T> items = (IEnumerable<T>)source;
-        IEqualityComparer<T>? equality = comparer as IEqualityComparer<T>;
-        return type.IsArray ? items.ToArray()
-            : type == typeof(HashSet<T>) ? items.ToHashSet(equality)
-            : type == typeof(SortedSet<T>) ? new SortedSet<T>(items, comparer as IComparer<T>)
-            : type == typeof(ReadOnlySet<T>) ? new ReadOnlySet<T>(items.ToHashSet(equality))
-            : type == typeof(ImmutableHashSet<T>) ? items.ToImmutableHashSet(equality)
-            : type == typeof(ImmutableSortedSet<T>) ? items.ToImmutableSortedSet(comparer as IComparer<T>)
-            : type == typeof(ImmutableList<T>) ? items.ToImmutableList()
-            : type == typeof(ImmutableArray<T>) ? items.ToImmutableArray()
-            : type == typeof(ImmutableQueue<T>) ? ImmutableQueue.CreateRange(items)
-            : type == typeof(ImmutableStack<T>) ? ImmutableStack.CreateRange(items.Reverse())
-            : type == typeof(Stack<T>) ? new Stack<T>(items.Reverse())
-            : type == typeof(ConcurrentStack<T>) ? new ConcurrentStack<T>(items.Reverse())
-            : Activator.CreateInstance(type, items.ToList())!;
-    }
-
-    private static object OfPairs<TKey, TValue>(Type type, object source, object? comparer)
-        where TKey : notnull
-    {
-        IEqualityComparer<TKey>? equality = comparer as IEqualityComparer<TKey>;
-        IComparer<TKey>? order = comparer as IComparer<TKey>;
-        IDictionary<TKey, TValue> pairs =
-            type == typeof(ImmutableDictionary<TKey, TValue>)
-                ? ImmutableDictionary.CreateBuilder<TKey, TValue>(equality)
-            : type == typeof(ImmutableSortedDictionary<TKey, TValue>)
-                ? ImmutableSortedDictionary.CreateBuilder<TKey, TValue>(order)
-            : type == typeof(SortedDictionary<TKey, TValue>) ? new SortedDictionary<TKey, TValue>(order)
-            : type == typeof(SortedList<TKey, TValue>) ? new SortedList<TKey, TValue>(order)
-            : type == typeof(OrderedDictionary<TKey, TValue>) ? new OrderedDictionary<TKey, TValue>(equality)
-            : type == typeof(ConcurrentDictionary<TKey, TValue>) ? new ConcurrentDictionary<TKey, TValue>(equality)
-            : new Dictionary<TKey, TValue>(equality);
-        foreach ((TKey key, TValue value) in (IEnumerable<KeyValuePair<TKey, TValue>>)source)
-            pairs[key] = value;
-        return pairs switch
-        {
-            ImmutableDictionary<TKey, TValue>.Builder builder => builder.ToImmutable(),
-            ImmutableSortedDictionary<TKey, TValue>.Builder builder => builder.ToImmutable(),
-            _ => type.IsInstanceOfType(pairs) ? pairs : new ReadOnlyDictionary<TKey, TValue>(pairs),
-        };
+        if (!type.IsGenericType)
+            return type.IsSZArray ? typeof(Array) : null;
+        Type open = type.GetGenericTypeDefinition();
+        return Array.IndexOf(Known, open) >= 0 ? open : BuiltAs.GetValueOrDefault(open);
     }
 }
 

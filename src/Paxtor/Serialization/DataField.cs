@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
+using Paxtor.Trimming;
 
 namespace Paxtor.Serialization;
 
@@ -29,9 +30,9 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         List<PropertyInfo> properties = [];
         for (Type? t = type; t is not null && !IsLibraryCollection(t); t = t.BaseType)
         {
-            properties.AddRange(t.GetProperties(Declared).Where(IsReadable));
+            properties.AddRange(KeptTypes.Members(t).GetProperties(Declared).Where(IsReadable));
             all.AddRange(
-                t.GetFields(Declared)
+                KeptTypes.Members(t).GetFields(Declared)
                     .Where(f => !IsPlumbing(f) && !IsIgnored(f, isJson))
                     .Select(f => Describe(f, properties, p => IsIgnored(p, isJson)))
                     .OfType<DataField>()
@@ -40,6 +41,10 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
 
         return [.. all];
     }
+
+    /// <summary>Returns the field of an automatic property; null for another property.</summary>
+    public static FieldInfo? BackingField(PropertyInfo property) =>
+        KeptTypes.Members(property.DeclaringType!).GetField($"<{property.Name}>k__BackingField", Declared);
 
     /// <summary>Whether a type belongs to .NET or to the library of F#.</summary>
     public static bool IsLibrary(Type type) =>
@@ -68,7 +73,8 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
 
     /// <summary>Whether the field always has a literal value, which a newer program may change.</summary>
     public bool IsConstant() =>
-        Field.IsInitOnly
+        !ProgramCode.IsDynamic ? FieldUses.Of(Field)?.IsConstant == true
+        : Field.IsInitOnly
         && Field
             .DeclaringType!.GetConstructors(Declared)
             .Where(static c => !c.IsDefined(typeof(CompilerGeneratedAttribute)))
@@ -86,18 +92,35 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         if (owner is not null && ignored(owner))
             return null;
         // Records and other usual types need no look at their code.
-        if (field.IsPublic || owner?.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute)) == true)
+        if (
+            field.IsPublic
+            || owner is not null && (!ProgramCode.IsDynamic || owner.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute)))
+        )
             return new DataField(field, owner is null ? [] : [owner], []);
-        PropertyInfo[] readers = [.. properties.Where(p => MethodCode.Of(p.GetMethod).Exists(i => i.Loads(field)))];
-        PropertyInfo[] views = [.. readers.Where(p => MethodCode.Of(p.GetMethod).TrueForAll(i => Returns(i, field)))];
+        (PropertyInfo[] readers, PropertyInfo[] views) = ReadersOf(field, properties);
         PropertyInfo[] showing = views.Length > 0 ? views : [.. readers.Where(p => StandsFor(p, field))];
-        return showing.Length > 0 && showing.All(ignored) || views.Length == 0 && LazyCache.Is(field)
+        return showing.Length > 0 && showing.All(ignored) || views.Length == 0 && ProgramCode.IsDynamic && LazyCache.Is(field)
             ? null
             : new DataField(field, [.. views.Where(p => !ignored(p))], [.. readers.Except(views)]);
     }
 
+    /// <summary>Returns the properties that read a field, and those of them that return it.</summary>
+    private static (PropertyInfo[] Readers, PropertyInfo[] Views) ReadersOf(FieldInfo field, List<PropertyInfo> properties)
+    {
+        if (!ProgramCode.IsDynamic)
+        {
+            FieldUses uses = FieldUses.Of(field) ?? new FieldUses(IsConstant: false, [], []);
+            return (Named([.. uses.Views, .. uses.Readers]), Named(uses.Views));
+        }
+
+        PropertyInfo[] readers = [.. properties.Where(p => MethodCode.Of(p.GetMethod).Exists(i => i.Loads(field)))];
+        return (readers, [.. readers.Where(p => MethodCode.Of(p.GetMethod).TrueForAll(i => Returns(i, field)))]);
+
+        PropertyInfo[] Named(string[] names) => [.. properties.Where(p => Array.IndexOf(names, p.Name) >= 0)];
+    }
+
     /// <summary>Whether a property that reads a field is its public side, and not a figure such as a count.</summary>
-    private static bool StandsFor(PropertyInfo property, FieldInfo field) =>
+    public static bool StandsFor(PropertyInfo property, FieldInfo field) =>
         property.PropertyType == field.FieldType
         || CollectionType.Of(field.FieldType).Item is { } item && item == CollectionType.Of(property.PropertyType).Item
         || MethodCode.Of(property.SetMethod).Exists(i => i.Uses(field));

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Paxtor.Trimming;
 
 namespace Paxtor.Serialization;
 
@@ -17,7 +18,7 @@ internal static class Doubt
     /// <summary>Watches the objects of a type.</summary>
     public static void Watch(JsonTypeInfo info, DataField[] fields)
     {
-        if (fields.All(f => info.Properties.Any(p => f.IsShownBy(p.AttributeProvider) && IsPlain(info, p, f))))
+        if (KeptTypes.Has(info.Type) && fields.All(f => info.Properties.Any(p => f.IsShownBy(p.AttributeProvider) && IsPlain(info, p, f))))
             WatchDerived(info);
         else
             info.OnSerializing += Raise;
@@ -73,7 +74,8 @@ internal static class Doubt
         bool isLeftOut =
             property.ShouldSerialize is not null || info.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never;
         return !isLeftOut
-            || property.AssociatedParameter?.DefaultValue is null
+            || ProgramCode.IsDynamic
+                && property.AssociatedParameter?.DefaultValue is null
                 && field.In(info.ConstructorAttributeProvider as ConstructorInfo)
                     is not
                     (IsSet: true, IsComputed: false);

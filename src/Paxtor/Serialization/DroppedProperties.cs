@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -26,7 +25,7 @@ internal sealed class DroppedProperties : IDisposable
             UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
             // A source-generated context lacks the type of the extension data.
             TypeInfoResolver = JsonTypeInfoResolver
-                .Combine(options.TypeInfoResolver, JsonSerializerOptions.Default.TypeInfoResolver)
+                .Combine(options.TypeInfoResolver, PrimitiveJson.Default)
                 .WithAddedModifier(AddRest),
         };
 
@@ -65,10 +64,20 @@ internal sealed class DroppedProperties : IDisposable
         ];
         foreach (JsonPropertyInfo property in computed)
             info.Properties.Remove(property);
-        JsonPropertyInfo rest = info.CreateJsonPropertyInfo(typeof(Dictionary<string, JsonElement>), "<rest>");
-        rest.IsExtensionData = true;
-        rest.Get = owner => current!.Add(info.Type, owner, computed);
-        rest.Set = static (_, _) => { };
+        JsonPropertyInfo rest = JsonMetadataServices.CreatePropertyInfo(
+            info.Options,
+            new JsonPropertyInfoValues<Dictionary<string, JsonElement>>
+            {
+                IsProperty = true,
+                IsPublic = true,
+                IsExtensionData = true,
+                DeclaringType = info.Type,
+                PropertyName = "<rest>",
+                JsonPropertyName = "<rest>",
+                Getter = owner => current!.Add(info.Type, owner, computed),
+                Setter = static (_, _) => { },
+            }
+        );
         info.Properties.Add(rest);
     }
 
@@ -90,7 +99,7 @@ internal sealed class DroppedProperties : IDisposable
         if (computed.CustomConverter is not null)
             return false;
         JsonElement written = JsonSerializer.SerializeToElement(now, options.GetTypeInfo(computed.PropertyType));
-        bool isDefault = now is ValueType && now.Equals(RuntimeHelpers.GetUninitializedObject(now.GetType()));
+        bool isDefault = now is ValueType && now.Equals(ValueComparer.DefaultOf(now.GetType()));
         return (isDefault || IsEmpty(written)) && !JsonElement.DeepEquals(stored, written);
     }
 

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Paxtor.Trimming;
 
 namespace Paxtor.Serialization;
 
@@ -24,6 +25,8 @@ internal static class JsonRestorer
                 {
                     Restore(info, property, Array.Find(fields, f => f.IsShownBy(property.AttributeProvider)));
                     KeepConverting(info, property);
+                    if (!ProgramCode.IsDynamic)
+                        RefuseUnknownView(info, property, fields);
                 }
             }
 
@@ -32,11 +35,7 @@ internal static class JsonRestorer
         else if (info.Kind != JsonTypeInfoKind.None)
         {
             if (IsStack(info.Type))
-                info.OnDeserialized =
-                    typeof(JsonRestorer)
-                        .GetMethod(nameof(Turn), BindingFlags.Static | BindingFlags.NonPublic)!
-                        .MakeGenericMethod(info.ElementType!)
-                        .CreateDelegate<Action<object>>() + info.OnDeserialized;
+                info.OnDeserialized = CollectionBuilder.For(info.ElementType!).Turn + info.OnDeserialized;
             Doubt.Watch(info);
         }
     }
@@ -60,6 +59,22 @@ internal static class JsonRestorer
             property.Set = PrivateSetter(property, field) ?? FieldSetter(info, property, field);
         if (property.Set is { } set && field is not null && CollectionType.Of(field.Field.FieldType).IsKeyed)
             property.Set = (owner, value) => set(owner, WithComparer(value, field.Field.GetValue(owner), property));
+    }
+
+    /// <summary>Reading would skip such a property without an error, where other nodes restore its field.</summary>
+    private static void RefuseUnknownView(JsonTypeInfo info, JsonPropertyInfo property, DataField[] fields)
+    {
+        if (
+            property is { Get: not null, AttributeProvider: PropertyInfo member }
+            && !IsCarried(info, property)
+            && Array.Find(fields, f => !f.IsVisible && FieldUses.Of(f.Field) is null && DataField.StandsFor(member, f.Field))
+                is { } field
+        )
+            throw new NotSupportedException(
+                $"{Difference.NameOf(info.Type)}.{member.Name} may show the field {field.Name}, which a trimmed, Native "
+                    + "AOT or file-based app cannot tell for a type of another project. Add a setter or a constructor "
+                    + "parameter, or mark the field with [JsonIgnore]."
+            );
     }
 
     /// <summary>Honors how a class treats a stack, or a collection of <see cref="CollectionConverter"/>.</summary>
@@ -91,6 +106,14 @@ internal static class JsonRestorer
     /// <summary>Whether a class reverses a stack while it is read, as <c>Items = new(items)</c> does.</summary>
     private static bool TurnsStack(JsonTypeInfo info, JsonPropertyInfo property)
     {
+        if (!ProgramCode.IsDynamic)
+            return MayTurnStack(info, property)
+                ? throw new NotSupportedException(
+                    $"{Difference.NameOf(info.Type)} may reverse the stack {property.Name} while it is read, which a "
+                        + "trimmed, Native AOT or file-based app cannot tell. Use a record or an auto-property with a "
+                        + "setter."
+                )
+                : false;
         MethodBase?[] reading =
         [
             property.AssociatedParameter is null
@@ -107,6 +130,15 @@ internal static class JsonRestorer
                 && m.GetParameters() is [{ ParameterType.Name: "IEnumerable`1" }]
             );
     }
+
+    private static bool MayTurnStack(JsonTypeInfo info, JsonPropertyInfo property) =>
+        typeof(IJsonOnDeserialized).IsAssignableFrom(info.Type)
+        || (
+            property.AssociatedParameter is { IsMemberInitializer: false }
+                ? KeptTypes.Members(info.Type).GetProperty("EqualityContract", DataField.Declared) is null
+                : property.AttributeProvider is PropertyInfo { SetMethod: not null } member
+                    && DataField.BackingField(member) is null
+        );
 
     private static Action<object, object?>? PrivateSetter(JsonPropertyInfo property, DataField? field)
     {
@@ -187,8 +219,10 @@ internal static class JsonRestorer
         return type == typeof(string)
             || CollectionType.Of(type) is not { Item: { } item } collection
             || collection.CanBuild
-            || type.GetConstructor(Type.EmptyTypes) is not null
-                && typeof(ICollection<>).MakeGenericType(item).IsAssignableFrom(type);
+            || KeptTypes.Members(type).GetConstructor(Type.EmptyTypes) is not null
+                && Array.Exists(KeptTypes.Members(type).GetInterfaces(), i =>
+                    KeptTypes.Definition(i) == typeof(ICollection<>) && i.GenericTypeArguments[0] == item
+                );
     }
 
     private static bool IsStack(Type? type) =>
@@ -199,13 +233,4 @@ internal static class JsonRestorer
                 && (open == typeof(Stack<>) || open == typeof(ConcurrentStack<>))
             || IsStack(type.BaseType)
         );
-
-    // A stack is written top first, and reading pushes in that order.
-    private static void Turn<T>(object stack)
-    {
-        T[] items = [.. (IEnumerable<T>)stack];
-        (stack as Stack<T>)?.Clear();
-        (stack as ConcurrentStack<T>)?.Clear();
-        Array.ForEach(items, stack is Stack<T> plain ? plain.Push : ((ConcurrentStack<T>)stack).Push);
-    }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Paxtor.Serialization;
 
@@ -24,18 +25,25 @@ internal sealed class JsonStateReader(JsonSerializerOptions options, JsonSeriali
         try
         {
             if (!isStrict)
-                state = (true, JsonSerializer.Deserialize<T>(bytes, options));
+                state = (true, Deserialize<T>(bytes, options));
             using DroppedProperties collected = new();
-            T? read = JsonSerializer.Deserialize<T>(bytes, isStrict ? strict : collecting);
+            T? read = Deserialize<T>(bytes, isStrict ? strict : collecting);
             dropped.AddRange(collected.Describe(options));
             return isStrict ? read : state.Value;
         }
         catch (Exception e) when (state.IsRead || e is not (JsonException or OutOfMemoryException))
         {
             // A state must open although a setter, getter or converter throws that plain reading does not call.
-            T? read = state.IsRead ? state.Value : JsonSerializer.Deserialize<T>(bytes, plain);
+            T? read = state.IsRead ? state.Value : Deserialize<T>(bytes, plain);
             dropped.Add($"possibly some of {Encoding.UTF8.GetString(bytes)} ({e.Message})");
             return read;
         }
+    }
+
+    private static T? Deserialize<T>(ReadOnlySpan<byte> bytes, JsonSerializerOptions with)
+    {
+        // Only then are the metadata cached.
+        with.MakeReadOnly();
+        return JsonSerializer.Deserialize(bytes, (JsonTypeInfo<T>)with.GetTypeInfo(typeof(T)));
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
 
@@ -9,6 +10,7 @@ namespace Paxtor.Serialization;
 /// </summary>
 internal static class LazyCache
 {
+    [RequiresUnreferencedCode("Reads the code of all methods.")]
     public static bool Is(FieldInfo field)
     {
         if (field.IsInitOnly)

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
+using Paxtor.Trimming;
 
 namespace Paxtor.Serialization;
 
@@ -12,10 +14,12 @@ internal static class MethodCode
         .Select(static f => (OpCode)f.GetValue(null)!)
         .ToDictionary(static c => c.Value);
 
-    /// <summary>Returns the instructions; none for a method without a body.</summary>
+    /// <summary>Returns the instructions; none for a method without a body, or if code cannot be read.</summary>
     public static List<Instruction> Of(MethodBase? method)
     {
         List<Instruction> all = [];
+        if (!ProgramCode.IsDynamic)
+            return all;
         byte[] il = method?.GetMethodBody()?.GetILAsByteArray() ?? [];
         for (int at = 0; at < il.Length; )
         {
@@ -39,6 +43,7 @@ internal static class MethodCode
 
     private static int Int32(byte[] il, int at) => BinaryPrimitives.ReadInt32LittleEndian(il.AsSpan(at));
 
+    [RequiresUnreferencedCode("Trimming changes the tokens.")]
     private static MemberInfo? Resolve(MethodBase method, int token)
     {
         try

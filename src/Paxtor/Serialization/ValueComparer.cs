@@ -1,11 +1,13 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Paxtor.Trimming;
 
 namespace Paxtor.Serialization;
 
@@ -38,6 +40,10 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
     public Difference? Compare(object? value, object? copy, Type declared, bool runsQueries) =>
         new Walk(this, runsQueries).Compare(value, copy, declared);
 
+    /// <summary>Returns the default value of a struct.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "No constructor runs, and a value exists.")]
+    public static object DefaultOf(Type type) => RuntimeHelpers.GetUninitializedObject(type);
+
     private Shape ShapeOf(Type type) =>
         shapes.TryGetValue(type, out Shape? known) ? known : shapes[type] = new Shape(type, hasConverter(type), isJson);
 
@@ -46,8 +52,10 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
         public Shape(Type type, bool hasConverter, bool isJson)
         {
             bool isLibrary = type.IsEnum || DataField.IsLibrary(type);
-            bool hasEquals = type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
-            ToArray = isLibrary && type.Name is "Memory`1" or "ReadOnlyMemory`1" ? type.GetMethod("ToArray") : null;
+            bool hasEquals = ProgramCode.IsUntrimmed
+                ? type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object)
+                : !isLibrary || type.IsValueType || type == typeof(Uri) || type == typeof(Version);
+            ToArray = isLibrary && type.Name is "Memory`1" or "ReadOnlyMemory`1" ? ToArrayOf(type) : null;
             Kind =
                 type == typeof(string)
                 || type == typeof(StringBuilder)
@@ -57,10 +65,12 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 : typeof(IEnumerable).IsAssignableFrom(type) ? Kind.Collection
                 : isLibrary && !type.IsGenericType ? (hasEquals ? Kind.Leaf : Kind.Opaque)
                 : hasConverter && !type.IsValueType && type.Assembly == typeof(Shape).Assembly ? Kind.Opaque
-                : Kind.Object;
+                // Equals is all that is left of a type whose fields are trimmed.
+                : KeptTypes.Has(type) || ToArray is not null ? Kind.Object
+                : Kind.Leaf;
             Fields = Kind is Kind.Object or Kind.Collection ? DataField.Of(type, isJson) : [];
             TrustsEquals = hasConverter && hasEquals && !isLibrary;
-            Default = type.IsValueType ? RuntimeHelpers.GetUninitializedObject(type) : null;
+            Default = type.IsValueType ? DefaultOf(type) : null;
             for (Type? t = type; t is not null && Kind == Kind.Collection; t = t.BaseType)
                 HasItems |= DataField.IsLibrary(t) && typeof(IEnumerable).IsAssignableFrom(t);
         }
@@ -77,6 +87,11 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
         public object? Default { get; }
 
         public MethodInfo? ToArray { get; }
+
+        private static MethodInfo ToArrayOf(Type memory) =>
+            (MethodInfo)memory.GetMemberWithSameMetadataDefinitionAs(
+                memory.Name == "Memory`1" ? typeof(Memory<>).GetMethod("ToArray")! : typeof(ReadOnlyMemory<>).GetMethod("ToArray")!
+            );
     }
 
     private sealed class Walk(ValueComparer comparer, bool runsQueries)

@@ -1,12 +1,21 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.ExceptionServices;
 using Paxtor.Serialization;
+using Paxtor.Trimming;
 
 namespace Paxtor.State;
 
 /// <summary>Reads stored states, also those that were saved as an older type.</summary>
 internal abstract class StateReader
 {
+    /// <exception cref="ContractException">The native program has no code for the type.</exception>
+    public static StateReader For(Type type) => Instances.Of<StateReader>(typeof(StateReader<>), [type]);
+
+    /// <summary>Makes the <see cref="DurableState{T}"/> of an owner, with its stored value.</summary>
+    /// <exception cref="Exception">The serializer cannot read the bytes, or a constructor throws.</exception>
+    public abstract object Open(IStateOwner owner, StateSerializer serializer);
+
     /// <exception cref="Exception">The serializer cannot read the bytes, or a constructor throws.</exception>
     public abstract object ReadObject(
         IPayloadSerializer serializer,
@@ -21,6 +30,7 @@ internal abstract class StateReader
     public static void Check(IPayloadSerializer serializer, Type type, int version)
     {
         serializer.Check(type);
+        _ = For(type);
         if (type.GetCustomAttribute<StateFromAttribute>(inherit: false) is not { } from)
             return;
         if (from.LastVersion >= version)
@@ -36,6 +46,7 @@ internal abstract class StateReader
     }
 
     // Not a constructor: with two public ones, System.Text.Json cannot read a record.
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Generated code keeps it, or Check throws.")]
     protected static MethodInfo? FindFrom(Type type, Type old) =>
         type.GetMethod("From", BindingFlags.Public | BindingFlags.Static, [old]) is { } method
         && method.ReturnType == type
@@ -74,8 +85,7 @@ internal sealed class StateReader<T> : StateReader
             return read ?? throw new ContractException("The stored state is null.");
         }
 
-        StateReader old = (StateReader)Activator.CreateInstance(typeof(StateReader<>).MakeGenericType(from.Type))!;
-        object value = old.ReadObject(serializer, state, version, from.LastVersion, dropped);
+        object value = For(from.Type).ReadObject(serializer, state, version, from.LastVersion, dropped);
         try
         {
             return (T)FindFrom(typeof(T), from.Type)!.Invoke(null, [value])!;
@@ -86,6 +96,8 @@ internal sealed class StateReader<T> : StateReader
             throw;
         }
     }
+
+    public override object Open(IStateOwner owner, StateSerializer serializer) => new DurableState<T>(owner, serializer);
 
     public override object ReadObject(
         IPayloadSerializer serializer,

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.RegularExpressions;
 
@@ -52,6 +53,7 @@ internal sealed partial class LockCall(Pid[] callerPids)
         return name.Length <= MaxNameLength ? name : name[..MaxNameLength];
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "A method without metadata is not named.")]
     private static MethodBase[] Trace()
     {
         long now = TimeProvider.System.GetTimestamp() / TimeProvider.System.TimestampFrequency;

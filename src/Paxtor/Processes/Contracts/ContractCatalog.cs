@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -8,6 +10,8 @@ namespace Paxtor.Processes;
 /// </summary>
 internal static class ContractCatalog
 {
+    public const string Reflects = "A contract without generated code is read by reflection, and its proxy is emitted.";
+
     private static readonly ConcurrentDictionary<Type, Lazy<ContractDefinition>> Definitions = new();
 
     /// <summary>Returns the definition of a contract.</summary>
@@ -27,7 +31,7 @@ internal static class ContractCatalog
     /// <see cref="ProcessContractAttribute"/>.
     /// </summary>
     /// <param name="process">The class.</param>
-    public static IEnumerable<Type> ContractsOf(Type process) =>
+    public static IEnumerable<Type> ContractsOf([DynamicallyAccessedMembers(KeptTypes.Actor)] Type process) =>
         process
             .GetInterfaces()
             .Where(static i => i.IsDefined(typeof(ProcessContractAttribute), inherit: false))
@@ -36,6 +40,8 @@ internal static class ContractCatalog
     /// <summary>Makes a definition by reflection, even if there is generated code.</summary>
     /// <param name="contract">The contract.</param>
     /// <exception cref="ContractException">The interface cannot be used as a contract.</exception>
+[RequiresUnreferencedCode(ContractCatalog.Reflects)]
+[RequiresDynamicCode(ContractCatalog.Reflects)]
     public static ContractDefinition Reflect(Type contract)
     {
         // Throws a clear error before the generic type is made, which would fail with an unclear one.
@@ -46,15 +52,21 @@ internal static class ContractCatalog
     private static ContractDefinition Make(Type contract)
     {
         Type open = contract.IsGenericType ? contract.GetGenericTypeDefinition() : contract;
-        Type? definition = contract
+        GeneratedContractAttribute? generated = contract
             .Assembly.GetCustomAttributes<GeneratedContractAttribute>()
-            .FirstOrDefault(a => a.Contract == open)
-            ?.Definition;
-        if (definition is null)
+            .FirstOrDefault(a => a.Contract == open);
+        if (generated is not null)
+            return contract.IsGenericType
+                ? Instances.Of<ContractDefinition>(generated.Definition, contract.GetGenericArguments())
+                : (ContractDefinition)Activator.CreateInstance(generated.Definition)!;
+        if (ProgramCode.IsDynamic)
             return Reflect(contract);
-        if (contract.IsGenericType)
-            definition = definition.MakeGenericType(contract.GetGenericArguments());
-        return (ContractDefinition)Activator.CreateInstance(definition, nonPublic: true)!;
+        ContractInfo.Check(contract);
+        throw new ContractException(
+            $"{WireTypeNames.Of(contract)} has no generated proxy, and a trimmed, Native AOT or file-based app cannot "
+                + "make one at run time. Declare it in a C# project that references the package Paxtor, or set "
+                + "PublishAot and PublishTrimmed to false."
+        );
     }
 
     private static class Holder<TContract>
@@ -83,6 +95,8 @@ internal class ReflectedProxy : DispatchProxy
     private IReadOnlyDictionary<MethodInfo, ReflectedMethod>? methods;
     private ProcessEndpoint? endpoint;
 
+[RequiresUnreferencedCode(ContractCatalog.Reflects)]
+[RequiresDynamicCode(ContractCatalog.Reflects)]
     public static TContract Create<TContract>(
         IReadOnlyDictionary<MethodInfo, ReflectedMethod> methods,
         ProcessEndpoint endpoint
@@ -109,6 +123,8 @@ internal class ReflectedProxy : DispatchProxy
 /// generator. It uses the same names and bytes as generated code. Its calls allocate more.
 /// </summary>
 /// <typeparam name="TContract">The contract.</typeparam>
+[RequiresUnreferencedCode(ContractCatalog.Reflects)]
+[RequiresDynamicCode(ContractCatalog.Reflects)]
 internal sealed class ReflectedDefinition<TContract> : ContractDefinition<TContract>
     where TContract : class
 {

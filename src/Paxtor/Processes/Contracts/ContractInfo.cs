@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace Paxtor.Processes;
@@ -20,12 +21,10 @@ internal sealed class ContractInfo
 
     /// <summary>Reads the contract that an interface declares.</summary>
     /// <exception cref="ContractException">The interface cannot be used as a contract.</exception>
+    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
     public static ContractInfo Of(Type contract)
     {
-        if (!contract.IsInterface || !contract.IsDefined(typeof(ProcessContractAttribute), inherit: false))
-            throw new ContractException(
-                $"{WireTypeNames.Of(contract)} is not a contract: use an interface marked with [ProcessContract]."
-            );
+        Check(contract);
         // The names come from the open interface, because those of overloads must not depend on the type arguments.
         Type open = contract.IsGenericType ? contract.GetGenericTypeDefinition() : contract;
         List<MethodInfo> named = All(open);
@@ -34,8 +33,18 @@ internal sealed class ContractInfo
         return new ContractInfo(contract, [.. actual.Select((m, i) => new ContractMethodInfo(m, names[i]))]);
     }
 
+    /// <exception cref="ContractException">The type is not marked as a contract.</exception>
+    public static void Check(Type contract)
+    {
+        if (!contract.IsInterface || !contract.IsDefined(typeof(ProcessContractAttribute), inherit: false))
+            throw new ContractException(
+                $"{WireTypeNames.Of(contract)} is not a contract: use an interface marked with [ProcessContract]."
+            );
+    }
+
     // First the methods of the interface itself, then those of each inherited interface, each once, in the order of
     // their declaration.
+[RequiresUnreferencedCode(ContractCatalog.Reflects)]
     private static List<MethodInfo> All(Type contract)
     {
         List<MethodInfo> all = [];

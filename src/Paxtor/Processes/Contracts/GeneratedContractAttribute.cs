@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -10,11 +12,12 @@ namespace Paxtor.Processes;
 /// </param>
 [AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GeneratedContractAttribute(Type contract, Type definition) : Attribute
+public sealed class GeneratedContractAttribute(Type contract, [DynamicallyAccessedMembers(Instances.Constructors)] Type definition) : Attribute
 {
     /// <summary>The interface.</summary>
     public Type Contract { get; } = contract;
 
     /// <summary>The class that describes the contract.</summary>
+    [DynamicallyAccessedMembers(Instances.Constructors)]
     public Type Definition { get; } = definition;
 }

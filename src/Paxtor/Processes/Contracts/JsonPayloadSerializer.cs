@@ -14,7 +14,10 @@ namespace Paxtor;
 /// are unchanged. NaN and infinities are written as text. It also restores what System.Text.Json writes and does not
 /// read, such as properties with a private setter. Types and values that it cannot restore are refused.
 /// </summary>
-/// <remarks>In a message, an unpaired surrogate may arrive as U+FFFD. A save rejects it.</remarks>
+/// <remarks>
+/// In a message, an unpaired surrogate may arrive as U+FFFD. A save rejects it. In a trimmed, Native AOT or file-based
+/// app, it takes the metadata of your types from the project's <see cref="JsonSerializerContext"/> classes.
+/// </remarks>
 public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 {
     // One writer for each thread, made for the serializer that used it last. It is taken out while it is in use,
@@ -60,13 +63,12 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
                 [new ExitReasonJsonConverter(), new ProcessRefJsonConverter(this), .. SegmentedValues.Converters]
         )
             this.options.Converters.Add(converter);
-        JsonSerializerOptions plain = new(this.options);
+        IJsonTypeInfoResolver resolver = JsonMetadata.For(options);
+        JsonSerializerOptions plain = new(this.options) { TypeInfoResolver = resolver };
         // A converter starts a serialization of its own, which would number references anew.
         if (options.ReferenceHandler is null)
             this.options.Converters.Add(new CollectionConverter());
-        this.options.TypeInfoResolver = (
-            options.TypeInfoResolver ?? JsonSerializerOptions.Default.TypeInfoResolver!
-        ).WithAddedModifier(JsonRestorer.Modify);
+        this.options.TypeInfoResolver = resolver.WithAddedModifier(JsonRestorer.Modify);
         this.options.MakeReadOnly();
         comparer = new ValueComparer(type =>
             type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
@@ -137,7 +139,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     {
         Known<T>? known = Known<T>.Last;
         if (known is null || known.Options != options)
-            Known<T>.Last = known = new Known<T>(options, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+            Known<T>.Last = known = new Known<T>(options, (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of));
         return known.Info;
     }
 

@@ -1,11 +1,11 @@
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Paxtor.Serialization;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -89,7 +89,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
     {
         try
         {
-            return options.GetTypeInfo(type);
+            return JsonMetadata.Of(options, type, WireTypeNames.Of);
         }
         catch (Exception e) when (e is NotSupportedException or InvalidOperationException or ArgumentException)
         {
@@ -182,7 +182,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
             !type.IsArray
             && info.CreateObject is null
             && (
-                type.IsAbstract && !type.IsInterface || !IsBuiltIn(type) && type.GetConstructor(Type.EmptyTypes) is null
+                type.IsAbstract && !type.IsInterface || !IsBuiltIn(type) && KeptTypes.Members(type).GetConstructor(Type.EmptyTypes) is null
             )
         )
             throw new ContractException(
@@ -201,12 +201,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
     private static bool IsStored(JsonPropertyInfo property) =>
         property.AttributeProvider switch
         {
-            PropertyInfo p => p.DeclaringType!.GetField(
-                $"<{p.Name}>k__BackingField",
-                BindingFlags.NonPublic | BindingFlags.Instance
-            )
-                is { } field
-                && field.IsDefined(typeof(CompilerGeneratedAttribute)),
+            PropertyInfo p => DataField.BackingField(p) is not null,
             FieldInfo => true,
             _ => false,
         };
@@ -219,7 +214,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
         for (Type? t = type; t is not null && t != typeof(object) && t != typeof(ValueType); t = t.BaseType)
         {
             if (
-                t.GetFields(
+                KeptTypes.Members(t).GetFields(
                     BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly
                 ).Length > 0
             )

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Paxtor.Foundation.Wire;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -9,10 +10,7 @@ internal abstract class NullableCodec<T>
 {
     // Read-only and always of the same class, so that the JIT compiler calls it directly.
     public static readonly NullableCodec<T> Instance =
-        (NullableCodec<T>)
-            Activator.CreateInstance(
-                typeof(NullableValueCodec<>).MakeGenericType(Nullable.GetUnderlyingType(typeof(T))!)
-            )!;
+        Instances.Of<NullableCodec<T>>(typeof(NullableValueCodec<>), [Nullable.GetUnderlyingType(typeof(T))!]);
 
     public abstract void Write(PayloadWriter writer, int field, T value);
 

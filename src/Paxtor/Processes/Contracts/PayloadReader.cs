@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.ComponentModel;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using Paxtor.Foundation.Wire;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -231,14 +231,39 @@ internal static class BuiltInPayloadCodec<T>
 {
     /// <summary>Reads a value. Null when the type is no <see cref="IBuiltInPayload"/>.</summary>
     public static readonly Reader? Read = typeof(IBuiltInPayload).IsAssignableFrom(typeof(T))
-        ? typeof(BuiltInPayloadCodec<T>)
-            .GetMethod(nameof(ReadBuiltIn), BindingFlags.NonPublic | BindingFlags.Static)!
-            .MakeGenericMethod(typeof(T))
-            .CreateDelegate<Reader>()
+        ? BuiltInReaders.Of<T>().Read
         : null;
 
     public delegate T Reader(PayloadReader reader);
+}
 
-    private static TSelf ReadBuiltIn<TSelf>(PayloadReader reader)
-        where TSelf : class, IBuiltInPayload<TSelf> => TSelf.Read(reader);
+/// <summary>Makes the readers of built-in payloads.</summary>
+internal static class BuiltInReaders
+{
+    // Those of the pool are not needed in a native program.
+    static BuiltInReaders()
+    {
+        Instances.Add<BuiltInReader<ChildInfo>>();
+        Instances.Add<BuiltInReader<ChildSpec>>();
+        Instances.Add<BuiltInReader<StartAnswer>>();
+        Instances.Add<BuiltInReader<SupervisedChildren>>();
+        Instances.Add<BuiltInReader<SupervisorSpec>>();
+    }
+
+    public static IBuiltInReader<T> Of<T>() => Instances.Of<IBuiltInReader<T>>(typeof(BuiltInReader<>), [typeof(T)]);
+}
+
+/// <summary>Reads a built-in payload.</summary>
+/// <typeparam name="T">Its type.</typeparam>
+internal interface IBuiltInReader<T>
+{
+    T Read(PayloadReader reader);
+}
+
+/// <inheritdoc/>
+/// <typeparam name="T">Its type.</typeparam>
+internal sealed class BuiltInReader<T> : IBuiltInReader<T>
+    where T : class, IBuiltInPayload<T>
+{
+    public T Read(PayloadReader reader) => T.Read(reader);
 }

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -17,7 +19,7 @@ internal sealed class ProcessClassInfo
     [ThreadStatic]
     private static int writeDepth;
 
-    private ProcessClassInfo(Type type)
+    private ProcessClassInfo([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type)
     {
         Type = type;
         ProcessAttribute attribute = type.GetCustomAttribute<ProcessAttribute>(inherit: false)
@@ -56,6 +58,7 @@ internal sealed class ProcessClassInfo
             );
     }
 
+    [DynamicallyAccessedMembers(KeptTypes.Actor)]
     public Type Type { get; }
 
     /// <summary>The name of the class between nodes.</summary>
@@ -88,8 +91,8 @@ internal sealed class ProcessClassInfo
 
     /// <summary>Describes a class. Each class is examined once.</summary>
     /// <exception cref="ContractException">The class cannot be a process.</exception>
-    public static ProcessClassInfo Of(Type type) =>
-        Infos.GetOrAdd(type, static t => new Lazy<ProcessClassInfo>(() => new ProcessClassInfo(t))).Value;
+    public static ProcessClassInfo Of([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type) =>
+        (Infos.TryGetValue(type, out Lazy<ProcessClassInfo>? known) ? known : Add(type)).Value;
 
     /// <summary>
     /// Returns one value for each of <see cref="StartParameters"/>. Missing arguments get their default values, and
@@ -213,9 +216,16 @@ internal sealed class ProcessClassInfo
     /// <summary>Returns the name of the class.</summary>
     public override string ToString() => WireTypeNames.Of(Type);
 
+    private static Lazy<ProcessClassInfo> Add([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type)
+    {
+        if (GeneratedTypes.AreNeeded)
+            KeptTypes.Load(type);
+        return Infos.GetOrAdd(type, new Lazy<ProcessClassInfo>(() => new ProcessClassInfo(type)));
+    }
+
     private static string Count(int count) => count == 1 ? "1 start argument" : $"{count} start arguments";
 
-    private ConstructorInfo Choose(Type type)
+    private ConstructorInfo Choose([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type)
     {
         ConstructorInfo[] all = type.GetConstructors();
         return all switch

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
 using Paxtor.State;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -32,7 +34,7 @@ internal sealed class ProcessDeclarations
         MaxWaitingBytes = options.MaxWaitingBytes;
         (plainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
         Serializer = new DeclaringSerializer(plainSerializer, verifies, this);
-        List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Key, c.Value))];
+        List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Value.Type, c.Value.Names))];
         byType = declared.ToFrozenDictionary(static d => d.Type);
         byName = DuplicateNames.Refuse(
             declared,
@@ -112,7 +114,7 @@ internal sealed class ProcessDeclarations
 
     private (string Class, NameOptions Names) ReadByContract(Type contract)
     {
-        string name = WireTypeNames.Of(ContractInfo.Of(contract).Contract);
+        string name = WireTypeNames.Of(ContractCatalog.Get(contract).Contract);
         if (clients.TryGetValue(contract, out string? called))
             return (called, Find(called)?.Names ?? NameOptions.Default);
         ProcessDeclaration[] found = [.. All.Where(d => d.Contracts.Any(c => c.Contract == contract))];
@@ -168,7 +170,7 @@ internal sealed class ProcessDeclarations
         );
     }
 
-    private ProcessDeclaration Declare(Type type, NameOptions names)
+    private ProcessDeclaration Declare([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, NameOptions names)
     {
         ProcessClassInfo info = ProcessClassInfo.Of(type);
         foreach (StartParameter parameter in info.StartParameters)
@@ -227,6 +229,7 @@ internal sealed record ProcessDeclaration(
     NameOptions Names
 )
 {
+    [DynamicallyAccessedMembers(KeptTypes.Actor)]
     public Type Type => Info.Type;
 
     /// <summary>The name of the class between nodes.</summary>
@@ -294,6 +297,8 @@ internal static class PayloadCheck
 
     private static string Find(Type contract, ContractMethod method, Type type)
     {
+        if (!ProgramCode.IsUntrimmed)
+            return $"{contract.Name}.{method.Name}";
         ContractMethodInfo info = ContractInfo.Of(contract).Methods.First(m => m.Name == method.Name);
         string name = $"{contract.Name}.{info.Info.Name}";
         return info.Sent.FirstOrDefault(p => p.ParameterType == type) is { } parameter

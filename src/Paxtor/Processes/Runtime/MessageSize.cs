@@ -1,9 +1,11 @@
 using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -72,10 +74,16 @@ internal struct MessageSize
         + Unsafe.SizeOf<T>()
         + (unread ?? (RuntimeHelpers.IsReferenceOrContainsReferences<T>() ? LoopDecodableTypes.MostBytes : 0));
 
+    /// <summary>Whether objects of a type lead to the whole program.</summary>
+    public static bool IsOpaque(Type type) => Array.Exists(Opaque, type.IsAssignableTo);
+
     private static int Referenced<T>(ref T value)
     {
         MessageSize size = default;
-        AddValue(ref value, ref size);
+        if (ProgramCode.IsDynamic)
+            AddValue(ref value, ref size);
+        else
+            size.bytes = ReflectedSize.Of(value);
         return (int)Math.Min(size.bytes, Array.MaxLength / 2);
     }
 
@@ -204,7 +212,7 @@ internal struct MessageSize
             );
         }
 
-        if (Array.Exists(Opaque, type.IsAssignableTo))
+        if (IsOpaque(type))
             return new Shape(type, HeaderBytes, null);
         return new Shape(
             type,
@@ -219,7 +227,7 @@ internal struct MessageSize
     }
 
     private static IEnumerable<FieldInfo> FieldsOf(Type? type) =>
-        type is null ? [] : type.GetFields(OwnFields).Concat(FieldsOf(type.BaseType));
+        type is null ? [] : KeptTypes.Members(type).GetFields(OwnFields).Concat(FieldsOf(type.BaseType));
 
     private static bool IsAddress(Type type) => type.IsPointer || type.IsFunctionPointer;
 
@@ -228,6 +236,8 @@ internal struct MessageSize
             ? !type.IsPrimitive && FieldsOf(type).Any(static f => HasReferences(f.FieldType))
             : !IsAddress(type);
 
+    [RequiresUnreferencedCode("Finds a method by its name.")]
+    [RequiresDynamicCode("Makes a generic method.")]
     private static MethodInfo Method(string name, params Type[] arguments)
     {
         MethodInfo method = typeof(MessageSize).GetMethod(name, BindingFlags.Static | BindingFlags.NonPublic)!;
@@ -235,12 +245,12 @@ internal struct MessageSize
     }
 
     private static Visit<T>? Bind<T>(string name, params Type[] arguments) =>
-        RuntimeFeature.IsDynamicCodeSupported ? Method(name, arguments).CreateDelegate<Visit<T>>() : null;
+        ProgramCode.IsDynamic ? Method(name, arguments).CreateDelegate<Visit<T>>() : null;
 
     /// <summary>Makes the code that visits the fields of a type. Reflection would box the structs among them.</summary>
     private static Visit<T>? Compile<T>(Type type)
     {
-        if (!RuntimeFeature.IsDynamicCodeSupported || (type.IsValueType && !HasReferences(type)))
+        if (!ProgramCode.IsDynamic || (type.IsValueType && !HasReferences(type)))
             return null;
         Type[] parameters = [typeof(object), typeof(T).MakeByRefType(), typeof(MessageSize).MakeByRefType()];
         DynamicMethod method = new("Fields", null, parameters, restrictedSkipVisibility: true);

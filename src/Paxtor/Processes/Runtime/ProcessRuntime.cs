@@ -4,6 +4,7 @@ using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Locks;
 using Paxtor.Sessions;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -227,7 +228,7 @@ internal sealed partial class ProcessRuntime
         if (type == typeof(ILoggerFactory))
             return loggers;
         return type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ILogger<>)
-            ? Activator.CreateInstance(typeof(Logger<>).MakeGenericType(type.GetGenericArguments()), loggers)
+            ? Instances.Of<ILogger>(typeof(Logger<>), type.GetGenericArguments(), loggers)
             : null;
     }
 

@@ -1,0 +1,226 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Paxtor.Generators;
+
+/// <summary>Writes the calls of <c>GeneratedTypes</c> for a type and all that its values consist of.</summary>
+internal sealed class TypeParts(Compilation compilation)
+{
+    private const string Immutable = "global::System.Collections.Immutable.";
+    private const string Created = "(o, new() {{ ObjectCreator = static () => new() }})";
+
+    /// <summary>The collections that need no context. {0} is the collection, and {1} its type arguments.</summary>
+    private static readonly Dictionary<string, string> Metadata = new(StringComparer.Ordinal)
+    {
+        ["List"] = "CreateListInfo<{0}, {1}>" + Created,
+        ["HashSet"] = "CreateISetInfo<{0}, {1}>" + Created,
+        ["Dictionary"] = "CreateDictionaryInfo<{0}, {1}>" + Created,
+        ["IEnumerable"] = "CreateIEnumerableInfo<{0}, {1}>(o, new())",
+        ["IReadOnlyCollection"] = "CreateIEnumerableInfo<{0}, {1}>(o, new())",
+        ["IReadOnlyList"] = "CreateIEnumerableInfo<{0}, {1}>(o, new())",
+        ["IReadOnlyDictionary"] = "CreateIReadOnlyDictionaryInfo<{0}, {1}>(o, new())",
+        ["ImmutableArray"] = Ranged("Enumerable", "ImmutableArray"),
+        ["ImmutableList"] = Ranged("Enumerable", "ImmutableList"),
+        ["ImmutableQueue"] = Ranged("Enumerable", "ImmutableQueue"),
+        ["ImmutableHashSet"] = Ranged("Enumerable", "ImmutableHashSet"),
+        ["ImmutableSortedSet"] = Ranged("Enumerable", "ImmutableSortedSet"),
+        ["ImmutableDictionary"] = Ranged("Dictionary", "ImmutableDictionary"),
+        ["ImmutableSortedDictionary"] = Ranged("Dictionary", "ImmutableSortedDictionary"),
+    };
+
+    private readonly HashSet<ITypeSymbol> seen = new(SymbolEqualityComparer.Default);
+
+    public List<string> Lines { get; } = [];
+
+    /// <summary>The type arguments of a type, after those of the types around it.</summary>
+    public static IEnumerable<ITypeSymbol> Arguments(INamedTypeSymbol? type) =>
+        type is null ? [] : Arguments(type.ContainingType).Concat(type.TypeArguments);
+
+    /// <summary>Returns null for a type that generated code cannot use as a type argument.</summary>
+    public string? NameOf(ITypeSymbol? type) =>
+        type is not null && !PayloadRules.IsEndless(type) && CanName(type)
+            ? type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat)
+            : null;
+
+    public void Add(ITypeSymbol? type)
+    {
+        if (NameOf(type) is not { } name || !seen.Add(type!) || UnsendableSymbols.Reason(type!) is not null)
+            return;
+        if (type!.IsValueType)
+            Lines.Add($"AddValue<{name}>();");
+        if (type is IArrayTypeSymbol array)
+        {
+            Add(array.ElementType);
+            Lines.Add($"KeepInterfaces(typeof({name}));");
+            Lines.Add($"AddJson<{name}>(static o => CreateArrayInfo<{NameOf(array.ElementType)}>(o, new()));");
+        }
+        else if (type.TypeKind == TypeKind.Enum)
+        {
+            if (!PayloadRules.HasConverter(type))
+                Lines.Add($"AddEnum<{name}>();");
+        }
+        else if (IsSystem(type))
+        {
+            AddLibrary((INamedTypeSymbol)type, name);
+        }
+        else if (type.ContainingAssembly.Name != "Paxtor" || type.Name == "FaultInfo")
+        {
+            AddObject((INamedTypeSymbol)type, name);
+        }
+    }
+
+    private static string Ranged(string kind, string type) =>
+        $"CreateImmutable{kind}Info<{{0}}, {{1}}>(o, new(), {Immutable}{type}.CreateRange)";
+
+    private static bool IsSystem(ITypeSymbol type) =>
+        (type.ContainingNamespace.ToDisplayString() + ".").StartsWith("System.", StringComparison.Ordinal);
+
+    private static ITypeSymbol? ItemOf(ITypeSymbol type) =>
+        type.AllInterfaces.Concat(new[] { type }.OfType<INamedTypeSymbol>())
+            .FirstOrDefault(static i => i.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T)
+            ?.TypeArguments[0];
+
+    private bool CanName(ITypeSymbol type) =>
+        type switch
+        {
+            IArrayTypeSymbol array => CanName(array.ElementType),
+            INamedTypeSymbol
+            {
+                TypeKind: not TypeKind.Error,
+                SpecialType: not SpecialType.System_Void,
+                IsRefLikeType: false,
+                IsStatic: false,
+                IsAnonymousType: false,
+                IsUnboundGenericType: false
+            } named => IsVisible(named.OriginalDefinition) && Arguments(named).All(CanName),
+            _ => false,
+        };
+
+    // Not so if it is private, file-local, behind an extern alias, in two assemblies, or obsolete as an error.
+    private bool IsVisible(INamedTypeSymbol type) =>
+        !type.IsFileLocal
+        && compilation.IsSymbolAccessibleWithin(type, compilation.Assembly)
+        && !type.GetAttributes()
+            .Any(static a => a.AttributeClass?.Name == "ObsoleteAttribute" && a.ConstructorArguments.Any(static c => c.Value is true))
+        && (
+            type.ContainingType is { } outer
+                ? IsVisible(outer)
+                : compilation
+                    .GetCompilationNamespace(type.ContainingNamespace)
+                    ?.GetTypeMembers(type.Name, type.Arity)
+                    .Where(t => compilation.IsSymbolAccessibleWithin(t, compilation.Assembly))
+                    .SequenceEqual<ISymbol>([type], SymbolEqualityComparer.Default) == true
+        );
+
+    private void AddLibrary(INamedTypeSymbol type, string name)
+    {
+        foreach (ITypeSymbol argument in type.TypeArguments)
+            Add(argument);
+        string arguments = string.Join(", ", type.TypeArguments.Select(NameOf));
+        if (type.Name is "Tuple" or "ValueTuple" or "KeyValuePair")
+            Lines.Add($"Keep(typeof({name}));");
+        if (type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T)
+            Lines.Add($"AddNullable<{arguments}>();");
+        if (type.Arity == 0 || ItemOf(type) is not { } item)
+            return;
+        Add(item);
+        Lines.Add($"KeepInterfaces(typeof({name}));");
+        if (Metadata.TryGetValue(type.Name, out string? make))
+            Lines.Add($"AddJson<{name}>(static o => {string.Format(null, make, name, arguments)});");
+        // These have a comparer or an order to restore, or are read as another collection.
+        if (
+            type.Arity == 2
+            || type.Name is "ReadOnlyCollection" or "ConcurrentBag"
+            || type.Name.EndsWith("Set", StringComparison.Ordinal)
+            || type.Name.EndsWith("Stack", StringComparison.Ordinal)
+        )
+            AddBuilder(type);
+    }
+
+    private void AddBuilder(ITypeSymbol type)
+    {
+        if (NameOf(type) is null || type.SpecialType == SpecialType.System_String || NameOf(ItemOf(type)) is not { } item)
+            return;
+        Lines.Add(
+            type is INamedTypeSymbol { Arity: 2 } pairs
+                ? $"AddPairs<{string.Join(", ", pairs.TypeArguments.Select(NameOf))}>();"
+                : $"AddItems<{item}>();"
+        );
+    }
+
+    private void AddObject(INamedTypeSymbol type, string name)
+    {
+        Lines.Add($"Keep(typeof({name}));");
+        Add(type.BaseType);
+        Add(ItemOf(type));
+        foreach (ITypeSymbol derived in PayloadRules.TypesIn(type, "JsonDerivedTypeAttribute"))
+            Add(derived);
+        foreach (IParameterSymbol parameter in type.InstanceConstructors.SelectMany(static c => c.Parameters))
+            AddValue(parameter.Type);
+        foreach (ISymbol member in PayloadRules.DataMembers(type))
+        {
+            ITypeSymbol held = PayloadRules.TypeOf(member);
+            bool isHidden = JsonMembers.IsHidden(member);
+            if (isHidden ? JsonMembers.HoldsData(member) : !IsAlwaysIgnored(member))
+                Add(held);
+            else
+                AddValue(held);
+            if (isHidden && member is IFieldSymbol field && JsonMembers.HoldsData(field))
+                AddField(type, field);
+        }
+
+        // A parameter of a primary constructor that a member uses becomes a field.
+        foreach (IFieldSymbol field in type.GetMembers().OfType<IFieldSymbol>())
+        {
+            if (field.Name.EndsWith(">P", StringComparison.Ordinal) && JsonMembers.HoldsData(field))
+            {
+                Add(field.Type);
+                AddField(type, field);
+            }
+        }
+    }
+
+    private static bool IsAlwaysIgnored(ISymbol member) =>
+        member.GetAttributes().Any(static a => a is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.IsEmpty: true });
+
+    private void AddValue(ITypeSymbol type)
+    {
+        if (type.IsValueType && NameOf(type) is { } name)
+            Lines.Add($"AddValue<{name}>();");
+    }
+
+    private void AddField(INamedTypeSymbol type, IFieldSymbol field)
+    {
+        if (
+            !SymbolEqualityComparer.Default.Equals(field.ContainingAssembly, compilation.Assembly)
+            || !SymbolEqualityComparer.Default.Equals(field.ContainingType, type)
+        )
+            return;
+        string source = field.Name.TrimStart('<').Split('>')[0];
+        IPropertySymbol[] readers = [.. type.GetMembers().OfType<IPropertySymbol>().Where(p => Names(p.GetMethod, source))];
+        IPropertySymbol[] views = [.. readers.Where(p => JsonMembers.ReturnedName(p) == source)];
+        bool isConstant =
+            field.IsReadOnly
+            && field.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
+                is VariableDeclaratorSyntax { Initializer.Value: LiteralExpressionSyntax }
+            && !type.InstanceConstructors.Any(c => Names(c, source));
+        if (views.Any(v => !SymbolEqualityComparer.Default.Equals(v.Type, field.Type)))
+            AddBuilder(field.Type);
+        Lines.Add(
+            $"AddField(typeof({Formats.Open(type)}), {ContractWriter.Text(field.Name)}, {(isConstant ? "true" : "false")}, "
+                + $"{List(views)}, {List(readers.Where(r => Array.IndexOf(views, r) < 0))});"
+        );
+
+        static string List(IEnumerable<IPropertySymbol> properties) =>
+            $"new string[] {{ {string.Join(", ", properties.Select(static p => ContractWriter.Text(p.Name)))} }}";
+    }
+
+    // The syntax of a primary constructor is its whole type.
+    private static bool Names(IMethodSymbol? method, string name) =>
+        (method?.PartialImplementationPart ?? method)?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
+            is { } code and not TypeDeclarationSyntax
+        && code.DescendantNodes().OfType<IdentifierNameSyntax>().Any(n => n.Identifier.ValueText == name);
+}
