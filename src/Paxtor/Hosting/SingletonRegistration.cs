@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Processes;
 using Paxtor.Trimming;
 
 namespace Paxtor.Hosting;
@@ -43,6 +44,13 @@ internal static class SingletonRules
                     + $"(AddHostedService<{registration.Service.Name}>), which runs on every node. Remove one of the two."
             );
         }
+    }
+
+    /// <summary>Refuses a service that could never be created, which would show only once this node owns it.</summary>
+    public static void CheckServices(SingletonRegistration registration, IServiceProvider services)
+    {
+        if (ConstructorServices.OfSingleton(registration.Service, services).ToList() is [_, ..] missing)
+            throw new PaxtorConfigurationException(string.Join(Environment.NewLine, missing));
     }
 
     /// <summary>Refuses two services with the same key, because a key has only one owner.</summary>

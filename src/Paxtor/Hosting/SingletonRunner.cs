@@ -50,10 +50,13 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     /// <summary>The state of the singleton on this node. Thread-safe.</summary>
     public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(SingletonPhase.Waiting);
 
-    /// <exception cref="PaxtorConfigurationException">The same service would also run on every node.</exception>
+    /// <exception cref="PaxtorConfigurationException">
+    /// The same service would also run on every node, or its constructor needs a missing service.
+    /// </exception>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         SingletonRules.CheckNotHosted(registration, services);
+        SingletonRules.CheckServices(registration, services);
         return Task.CompletedTask;
     }
 
@@ -62,6 +65,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     {
         // Some hosts do not call StartingAsync.
         SingletonRules.CheckNotHosted(registration, services);
+        SingletonRules.CheckServices(registration, services);
         await Node.StartAsync(cancellationToken).ConfigureAwait(false);
         if (registration.State is { } state)
             StateReader.Check(
