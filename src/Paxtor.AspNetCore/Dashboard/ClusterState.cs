@@ -173,7 +173,10 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
         }
 
         services.AddRange(
-            skipped.All.Select(static s => new SkippedRow(StateAddress.Read(s.Key)?.Key.ToString() ?? s.Key.ToString(), s.Reason))
+            skipped.All.Select(static s => new SkippedRow(
+                StateAddress.Read(s.Key)?.Key.ToString() ?? s.Key.ToString(),
+                s.Reason
+            ))
         );
         return services;
     }

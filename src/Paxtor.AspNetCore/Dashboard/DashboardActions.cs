@@ -99,7 +99,12 @@ internal sealed class DashboardActions(PaxtorNode node)
     public static Task RefuseAsync(HttpContext context, int status, string message)
     {
         context.Response.StatusCode = status;
-        return context.Response.WriteAsJsonAsync(new Refusal(message), DashboardFeed.FormatOf<Refusal>(), contentType: null, context.RequestAborted);
+        return context.Response.WriteAsJsonAsync(
+            new Refusal(message),
+            DashboardFeed.FormatOf<Refusal>(),
+            contentType: null,
+            context.RequestAborted
+        );
     }
 
     /// <summary>Returns the role that an action needs. Null if there is no such action.</summary>

@@ -21,7 +21,11 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         TypeInfoResolver = DashboardJson.Default,
-        Converters = { new JsonStringEnumConverter<DashboardRole>(JsonNamingPolicy.CamelCase), new JsonStringEnumConverter<ClusterEventKind>(JsonNamingPolicy.CamelCase) },
+        Converters =
+        {
+            new JsonStringEnumConverter<DashboardRole>(JsonNamingPolicy.CamelCase),
+            new JsonStringEnumConverter<ClusterEventKind>(JsonNamingPolicy.CamelCase),
+        },
     };
 
     /// <summary>
@@ -57,12 +61,7 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
         FeedReader state = Enter();
         try
         {
-            await SendAsync(
-                    response,
-                    "you",
-                    Write(new Viewer(role, node.Name, Version)),
-                    cancellationToken
-                )
+            await SendAsync(response, "you", Write(new Viewer(role, node.Name, Version)), cancellationToken)
                 .ConfigureAwait(false);
             // Soon, since the page says after 2 s that it has no connection.
             await response.WriteAsync("retry: 1000\n\n", cancellationToken).ConfigureAwait(false);

@@ -28,11 +28,39 @@ internal sealed record Viewer(DashboardRole Role, string Node, Guid Version);
 
 internal sealed record Refusal(string Message);
 
-internal sealed record ClusterPart(string Cluster, string? Id, bool HasVoters, bool HasQuorum, bool IsSplit, string? Engine, bool ChangesVoters, string? Problem, string? Leader, long Term, VoterRow[] Voters, VoterRow[]? Servers);
+internal sealed record ClusterPart(
+    string Cluster,
+    string? Id,
+    bool HasVoters,
+    bool HasQuorum,
+    bool IsSplit,
+    string? Engine,
+    bool ChangesVoters,
+    string? Problem,
+    string? Leader,
+    long Term,
+    VoterRow[] Voters,
+    VoterRow[]? Servers
+);
 
-internal sealed record VoterRow(string Name, string? Endpoint, bool IsReached, string? Role, bool Works, long Lag, string? Problem, DateTimeOffset? CertificateExpires);
+internal sealed record VoterRow(
+    string Name,
+    string? Endpoint,
+    bool IsReached,
+    string? Role,
+    bool Works,
+    long Lag,
+    string? Problem,
+    DateTimeOffset? CertificateExpires
+);
 
-internal sealed record MembersPart(int Spare, bool IsReached, string? WaitsFor, IEnumerable<MemberRow> Members, IEnumerable<WillingRow> Willing);
+internal sealed record MembersPart(
+    int Spare,
+    bool IsReached,
+    string? WaitsFor,
+    IEnumerable<MemberRow> Members,
+    IEnumerable<WillingRow> Willing
+);
 
 internal sealed record MemberRow(string Name, string? Zone, bool IsVoter, bool IsLeaving);
 
@@ -40,10 +68,23 @@ internal sealed record WillingRow(string Name, string? Zone);
 
 internal sealed record KeysPart(IndexState Locks, IndexState Names, IReadOnlyList<DeadlockRow> Deadlocks);
 
-internal sealed record PoolRow(string Name, IReadOnlyList<PoolMemberView> Members, long Succeeded, long Failed, IReadOnlyList<FailedJob> Failures);
+internal sealed record PoolRow(
+    string Name,
+    IReadOnlyList<PoolMemberView> Members,
+    long Succeeded,
+    long Failed,
+    IReadOnlyList<FailedJob> Failures
+);
 
 /// <summary>A singleton that has a schedule.</summary>
-internal sealed record ServiceRow(string Key, string Schedule, string? Node, DateTimeOffset? Begun, DateTimeOffset? Ended, DateTimeOffset? Next);
+internal sealed record ServiceRow(
+    string Key,
+    string Schedule,
+    string? Node,
+    DateTimeOffset? Begun,
+    DateTimeOffset? Ended,
+    DateTimeOffset? Next
+);
 
 /// <summary>A singleton whose record cannot be read.</summary>
 internal sealed record SkippedRow(string Key, string Problem);

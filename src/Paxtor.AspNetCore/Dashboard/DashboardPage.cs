@@ -124,7 +124,12 @@ internal sealed class DashboardPage(
             // Null for a lock without an owner. It is no error, and browsers log each 404 as one.
             T found = await answer.ConfigureAwait(false);
             await context
-                .Response.WriteAsJsonAsync(found, DashboardFeed.FormatOf<T>(), contentType: null, context.RequestAborted)
+                .Response.WriteAsJsonAsync(
+                    found,
+                    DashboardFeed.FormatOf<T>(),
+                    contentType: null,
+                    context.RequestAborted
+                )
                 .ConfigureAwait(false);
         }
         catch (FormatException e)

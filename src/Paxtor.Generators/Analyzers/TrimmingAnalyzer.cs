@@ -22,7 +22,11 @@ public sealed class TrimmingAnalyzer : DiagnosticAnalyzer
         {
             // The SDK sets it for PublishTrimmed, PublishAot and IsTrimmable.
             AnalyzerConfigOptions options = start.Options.AnalyzerConfigOptionsProvider.GlobalOptions;
-            if (options.TryGetValue("build_property.EnableTrimAnalyzer", out string? value) && bool.TryParse(value, out bool isOn) && isOn)
+            if (
+                options.TryGetValue("build_property.EnableTrimAnalyzer", out string? value)
+                && bool.TryParse(value, out bool isOn)
+                && isOn
+            )
                 start.RegisterOperationAction(Check, OperationKind.Invocation);
         });
     }
@@ -41,7 +45,9 @@ public sealed class TrimmingAnalyzer : DiagnosticAnalyzer
         {
             if (
                 !SymbolEqualityComparer.Default.Equals(contract.ContainingAssembly, context.Compilation.Assembly)
-                && !contract.ContainingAssembly.GetAttributes().Any(static a => a.AttributeClass?.Name == "GeneratedContractAttribute")
+                && !contract
+                    .ContainingAssembly.GetAttributes()
+                    .Any(static a => a.AttributeClass?.Name == "GeneratedContractAttribute")
             )
                 context.ReportDiagnostic(
                     Diagnostic.Create(Rules.NoProxy, context.Operation.Syntax.GetLocation(), TypeNames.Of(contract))

@@ -41,12 +41,17 @@ public sealed class TrimmingGenerator : IIncrementalGenerator
             )
             .Collect();
         Include(KnownTypes.ContractAttribute, static (types, s) => types.AddContract((INamedTypeSymbol)s));
-        Include(KnownTypes.StartArgumentAttribute, static (types, s) => types.AddArgument((s as IParameterSymbol)?.Type));
-        Include("Paxtor.PaxtorKeyAttribute", static (types, s) => types.Add(s as ITypeSymbol));
+        Include(KnownTypes.StartArgumentAttribute, static (types, s) =>
+            types.AddArgument((s as IParameterSymbol)?.Type)
+        );
+        Include(KnownTypes.KeyAttribute, static (types, s) => types.AddKey((INamedTypeSymbol)s));
         Include(TypeRoots.Serializable, static (types, s) => types.AddContext(s as INamedTypeSymbol));
         context.RegisterSourceOutput(all, static (output, parts) =>
         {
-            string[] lines = [.. parts.SelectMany(static p => p).Distinct().OrderBy(static l => l, StringComparer.Ordinal)];
+            string[] lines =
+            [
+                .. parts.SelectMany(static p => p).Distinct().OrderBy(static l => l, StringComparer.Ordinal),
+            ];
             if (lines.Length > 0)
                 output.AddSource("PaxtorTypes.g.cs", Write(lines));
         });
@@ -54,8 +59,10 @@ public sealed class TrimmingGenerator : IIncrementalGenerator
         void Include(string attribute, Action<TypeRoots, ISymbol> add) =>
             all = all.Combine(
                     context
-                        .SyntaxProvider.ForAttributeWithMetadataName(attribute, static (_, _) => true, (c, _) =>
-                            Read(c.SemanticModel, types => add(types, c.TargetSymbol))
+                        .SyntaxProvider.ForAttributeWithMetadataName(
+                            attribute,
+                            static (_, _) => true,
+                            (c, _) => Read(c.SemanticModel, types => add(types, c.TargetSymbol))
                         )
                         .Collect()
                 )

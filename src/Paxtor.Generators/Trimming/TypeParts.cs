@@ -79,8 +79,11 @@ internal sealed class TypeParts(Compilation compilation)
         (type.ContainingNamespace.ToDisplayString() + ".").StartsWith("System.", StringComparison.Ordinal);
 
     private static ITypeSymbol? ItemOf(ITypeSymbol type) =>
-        type.AllInterfaces.Concat(new[] { type }.OfType<INamedTypeSymbol>())
-            .FirstOrDefault(static i => i.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T)
+        type
+            .AllInterfaces.Concat(new[] { type }.OfType<INamedTypeSymbol>())
+            .FirstOrDefault(static i =>
+                i.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T
+            )
             ?.TypeArguments[0];
 
     private bool CanName(ITypeSymbol type) =>
@@ -99,12 +102,14 @@ internal sealed class TypeParts(Compilation compilation)
             _ => false,
         };
 
-    // Not so if it is private, file-local, behind an extern alias, in two assemblies, or obsolete as an error.
-    private bool IsVisible(INamedTypeSymbol type) =>
+    /// <summary>False if it is private, behind an extern alias, in two assemblies, or obsolete as an error.</summary>
+    public bool IsVisible(INamedTypeSymbol type) =>
         !type.IsFileLocal
         && compilation.IsSymbolAccessibleWithin(type, compilation.Assembly)
         && !type.GetAttributes()
-            .Any(static a => a.AttributeClass?.Name == "ObsoleteAttribute" && a.ConstructorArguments.Any(static c => c.Value is true))
+            .Any(static a =>
+                a.AttributeClass?.Name == "ObsoleteAttribute" && a.ConstructorArguments.Any(static c => c.Value is true)
+            )
         && (
             type.ContainingType is { } outer
                 ? IsVisible(outer)
@@ -142,7 +147,11 @@ internal sealed class TypeParts(Compilation compilation)
 
     private void AddBuilder(ITypeSymbol type)
     {
-        if (NameOf(type) is null || type.SpecialType == SpecialType.System_String || NameOf(ItemOf(type)) is not { } item)
+        if (
+            NameOf(type) is null
+            || type.SpecialType == SpecialType.System_String
+            || NameOf(ItemOf(type)) is not { } item
+        )
             return;
         Lines.Add(
             type is INamedTypeSymbol { Arity: 2 } pairs
@@ -184,7 +193,9 @@ internal sealed class TypeParts(Compilation compilation)
     }
 
     private static bool IsAlwaysIgnored(ISymbol member) =>
-        member.GetAttributes().Any(static a => a is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.IsEmpty: true });
+        member
+            .GetAttributes()
+            .Any(static a => a is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.IsEmpty: true });
 
     private void AddValue(ITypeSymbol type)
     {
@@ -200,7 +211,10 @@ internal sealed class TypeParts(Compilation compilation)
         )
             return;
         string source = field.Name.TrimStart('<').Split('>')[0];
-        IPropertySymbol[] readers = [.. type.GetMembers().OfType<IPropertySymbol>().Where(p => Names(p.GetMethod, source))];
+        IPropertySymbol[] readers =
+        [
+            .. type.GetMembers().OfType<IPropertySymbol>().Where(p => Names(p.GetMethod, source)),
+        ];
         IPropertySymbol[] views = [.. readers.Where(p => JsonMembers.ReturnedName(p) == source)];
         bool isConstant =
             field.IsReadOnly
@@ -221,6 +235,7 @@ internal sealed class TypeParts(Compilation compilation)
     // The syntax of a primary constructor is its whole type.
     private static bool Names(IMethodSymbol? method, string name) =>
         (method?.PartialImplementationPart ?? method)?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
-            is { } code and not TypeDeclarationSyntax
+            is { } code
+                and not TypeDeclarationSyntax
         && code.DescendantNodes().OfType<IdentifierNameSyntax>().Any(n => n.Identifier.ValueText == name);
 }

@@ -18,7 +18,12 @@ internal sealed class TypeRoots(Compilation compilation)
     /// <summary>Statements, and attributes for the method that has them.</summary>
     public List<string> Lines => parts.Lines;
 
-    public void Add(ITypeSymbol? type) => parts.Add(type);
+    public void AddKey(INamedTypeSymbol type)
+    {
+        parts.Add(type);
+        if (type.IsGenericType && parts.IsVisible(type))
+            Lines.Add($"Keep(typeof({Formats.Open(type)}));");
+    }
 
     /// <summary>Adds a <c>DurableState</c>, or the type arguments of one of Paxtor's methods.</summary>
     public void AddUse(ISymbol? symbol)
@@ -29,7 +34,9 @@ internal sealed class TypeRoots(Compilation compilation)
             return;
         foreach (INamedTypeSymbol type in method.TypeArguments.OfType<INamedTypeSymbol>())
         {
-            foreach (INamedTypeSymbol contract in KnownTypes.ContractsOf(type).Append(type).Where(KnownTypes.IsContract))
+            foreach (
+                INamedTypeSymbol contract in KnownTypes.ContractsOf(type).Append(type).Where(KnownTypes.IsContract)
+            )
                 AddContract(contract);
             foreach (IParameterSymbol parameter in type.InstanceConstructors.SelectMany(static c => c.Parameters))
             {
@@ -62,7 +69,9 @@ internal sealed class TypeRoots(Compilation compilation)
         // The size of a waiting message is estimated from the fields of its request.
         Lines.AddRange(model.Methods.Select(m => $"Keep(typeof({holder}{open}.{m.Request}));"));
         if (open.Length > 0 && parts.NameOf(contract) is not null)
-            Lines.Add($"AddContract<{holder}<{string.Join(", ", TypeParts.Arguments(contract).Select(parts.NameOf))}>.Definition>();");
+            Lines.Add(
+                $"AddContract<{holder}<{string.Join(", ", TypeParts.Arguments(contract).Select(parts.NameOf))}>.Definition>();"
+            );
     }
 
     public void AddArgument(ITypeSymbol? type)

@@ -40,7 +40,9 @@ public static class ProcessServiceCollectionExtensions
     /// <typeparam name="TProcess">The class.</typeparam>
     /// <param name="services">The services.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(this IServiceCollection services)
+    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
+        this IServiceCollection services
+    )
         where TProcess : class => AddProcess<TProcess>(services, configure: null);
 
     /// <summary>Declares a process class with the default options, for one of several clusters.</summary>
@@ -49,7 +51,10 @@ public static class ProcessServiceCollectionExtensions
     /// <param name="name">The name that was given to <c>AddPaxtor</c>.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [OverloadResolutionPriority(-1)]
-    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(this IServiceCollection services, string name)
+    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
+        this IServiceCollection services,
+        string name
+    )
         where TProcess : class => AddProcess<TProcess>(services, configure: null, cluster: name);
 
     /// <summary>

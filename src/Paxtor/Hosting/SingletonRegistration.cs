@@ -15,7 +15,9 @@ namespace Paxtor.Hosting;
 internal sealed record SingletonRegistration(
     string Cluster,
     LockKey Key,
-    [DynamicallyAccessedMembers(Instances.Constructors)] [property: DynamicallyAccessedMembers(Instances.Constructors)] Type Service,
+    [DynamicallyAccessedMembers(Instances.Constructors)]
+    [property: DynamicallyAccessedMembers(Instances.Constructors)]
+        Type Service,
     ClusterSingletonOptions Options,
     Schedule? Schedule = null
 )

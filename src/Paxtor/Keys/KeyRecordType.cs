@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Numerics;
 using System.Reflection;
+using Paxtor.Trimming;
 
 namespace Paxtor;
 
@@ -25,17 +26,25 @@ internal sealed class KeyRecordType
             throw new ArgumentException($"The name in [PaxtorKey] on {type} is empty.");
         this.name = name;
         isEnum = type.IsEnum;
+        // Without some of its properties, it would be another key than on other nodes.
+        if (!isEnum && !KeptTypes.Has(type))
+            throw new ArgumentException(
+                $"The type {type} with [PaxtorKey(\"{name}\")] may have lost properties by trimming. Make it public or "
+                    + "internal, in a C# project that references the package Paxtor."
+            );
         properties = isEnum ? [] : PropertiesOf(type);
         if (
             !isEnum
             && properties.Length == 0
-            && type.GetFields(BindingFlags.NonPublic | BindingFlags.Instance).Length > 0
+            && KeptTypes.Members(type).GetFields(BindingFlags.NonPublic | BindingFlags.Instance).Length > 0
         )
             throw new ArgumentException(
                 $"The type {type} with [PaxtorKey(\"{name}\")] has no public property, so all its values would be the "
                     + "same key. Make the distinguishing properties public (in F#, the record itself)."
             );
-        if (!isEnum && type.GetFields(BindingFlags.Public | BindingFlags.Instance) is [var field, ..])
+        if (
+            !isEnum && KeptTypes.Members(type).GetFields(BindingFlags.Public | BindingFlags.Instance) is [var field, ..]
+        )
             throw new ArgumentException(
                 $"The type {type} with [PaxtorKey(\"{name}\")] has the public field {field.Name}, which is not part of the key. Two values that differ only in it would be the same key. Make it a property."
             );
@@ -92,7 +101,9 @@ internal sealed class KeyRecordType
         foreach (Type t in line)
         {
             found.AddRange(
-                t.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+                KeptTypes
+                    .Members(t)
+                    .GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
                     .Where(static p =>
                         p.GetMethod is { IsPublic: true } get
                         && p.GetIndexParameters().Length == 0

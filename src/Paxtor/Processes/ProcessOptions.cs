@@ -7,7 +7,10 @@ namespace Paxtor;
 /// <summary>The process classes that a node declares, and how messages are sent.</summary>
 public sealed class ProcessOptions
 {
-    private readonly OrderedDictionary<Type, DeclaredClass> classes = new() { [typeof(Supervisor)] = new(typeof(Supervisor)) };
+    private readonly OrderedDictionary<Type, DeclaredClass> classes = new()
+    {
+        [typeof(Supervisor)] = new(typeof(Supervisor)),
+    };
     private readonly Dictionary<Type, string> clients = [];
 
     /// <summary>
@@ -60,13 +63,18 @@ public sealed class ProcessOptions
     /// Sets how processes are started by a key, such as <c>o =&gt; o.Restart = NameRestart.Permanent</c>. Use the same
     /// options on every node. Null for the defaults.
     /// </param>
-    public ProcessOptions Add<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(Action<NameOptions>? configure = null)
+    public ProcessOptions Add<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
+        Action<NameOptions>? configure = null
+    )
         where TProcess : class => Add(typeof(TProcess), configure);
 
     /// <inheritdoc cref="Add{TProcess}(Action{NameOptions})"/>
     /// <param name="type">The class.</param>
     /// <param name="configure">Sets how processes are started by a key. Null for the defaults.</param>
-    public ProcessOptions Add([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, Action<NameOptions>? configure = null)
+    public ProcessOptions Add(
+        [DynamicallyAccessedMembers(KeptTypes.Actor)] Type type,
+        Action<NameOptions>? configure = null
+    )
     {
         ArgumentNullException.ThrowIfNull(type);
         if (!classes.TryGetValue(type, out DeclaredClass? declared))

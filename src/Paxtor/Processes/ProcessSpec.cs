@@ -42,5 +42,6 @@ public sealed class ProcessSpec
     }
 
     // The arguments were checked, and there is one for each parameter.
-    internal static ProcessSpec Of([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, object?[] arguments) => new(type, arguments);
+    internal static ProcessSpec Of([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, object?[] arguments) =>
+        new(type, arguments);
 }

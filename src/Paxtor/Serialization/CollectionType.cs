@@ -99,7 +99,10 @@ internal sealed class CollectionType
     [DynamicDependency("Set", typeof(ReadOnlySet<>))]
     private CollectionType(Type type)
     {
-        Type[] interfaces = [.. KeptTypes.Members(type).GetInterfaces().Append(type).Where(static i => i.IsInterface && i.IsGenericType)];
+        Type[] interfaces =
+        [
+            .. KeptTypes.Members(type).GetInterfaces().Append(type).Where(static i => i.IsInterface && i.IsGenericType),
+        ];
         Item = Array.Find(interfaces, static i => i.Name == "IEnumerable`1")?.GenericTypeArguments[0];
         IsKeyed = interfaces.Any(static i => Array.IndexOf(Keyed, i.GetGenericTypeDefinition()) >= 0);
         arguments = type.IsSZArray ? [type.GetElementType()!] : type.GenericTypeArguments;
@@ -109,9 +112,9 @@ internal sealed class CollectionType
         concrete = Item is null ? null : Concrete(type);
         if (!IsKeyed)
             return;
-        PropertyInfo[] properties = KeptTypes.Members(type).GetProperties(
-            BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic
-        );
+        PropertyInfo[] properties = KeptTypes
+            .Members(type)
+            .GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
         comparer = Array.Find(properties, static p => p.Name is "KeyComparer" or "Comparer" && p.GetMethod!.IsPublic);
         wrapped = Array.Find(properties, static p =>
             p.Name is "Dictionary" or "Set" && p.DeclaringType!.Namespace == "System.Collections.ObjectModel"

@@ -32,7 +32,9 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         {
             properties.AddRange(KeptTypes.Members(t).GetProperties(Declared).Where(IsReadable));
             all.AddRange(
-                KeptTypes.Members(t).GetFields(Declared)
+                KeptTypes
+                    .Members(t)
+                    .GetFields(Declared)
                     .Where(f => !IsPlumbing(f) && !IsIgnored(f, isJson))
                     .Select(f => Describe(f, properties, p => IsIgnored(p, isJson)))
                     .OfType<DataField>()
@@ -73,16 +75,17 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
 
     /// <summary>Whether the field always has a literal value, which a newer program may change.</summary>
     public bool IsConstant() =>
-        !ProgramCode.IsDynamic ? FieldUses.Of(Field)?.IsConstant == true
-        : Field.IsInitOnly
-        && Field
-            .DeclaringType!.GetConstructors(Declared)
-            .Where(static c => !c.IsDefined(typeof(CompilerGeneratedAttribute)))
-            .Select(MethodCode.Of)
-            .All(code =>
-                code.FindLastIndex(i => i.Stores(Field)) is > 0 and var store
-                && (code[store - 1].Is("ldc") || code[store - 1].Is("ldstr"))
-            );
+        !ProgramCode.IsDynamic
+            ? FieldUses.Of(Field)?.IsConstant == true
+            : Field.IsInitOnly
+                && Field
+                    .DeclaringType!.GetConstructors(Declared)
+                    .Where(static c => !c.IsDefined(typeof(CompilerGeneratedAttribute)))
+                    .Select(MethodCode.Of)
+                    .All(code =>
+                        code.FindLastIndex(i => i.Stores(Field)) is > 0 and var store
+                        && (code[store - 1].Is("ldc") || code[store - 1].Is("ldstr"))
+                    );
 
     private static DataField? Describe(FieldInfo field, List<PropertyInfo> properties, Func<PropertyInfo, bool> ignored)
     {
@@ -94,18 +97,24 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         // Records and other usual types need no look at their code.
         if (
             field.IsPublic
-            || owner is not null && (!ProgramCode.IsDynamic || owner.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute)))
+            || owner is not null
+                && (!ProgramCode.IsDynamic || owner.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute)))
         )
             return new DataField(field, owner is null ? [] : [owner], []);
         (PropertyInfo[] readers, PropertyInfo[] views) = ReadersOf(field, properties);
         PropertyInfo[] showing = views.Length > 0 ? views : [.. readers.Where(p => StandsFor(p, field))];
-        return showing.Length > 0 && showing.All(ignored) || views.Length == 0 && ProgramCode.IsDynamic && LazyCache.Is(field)
+        return
+            showing.Length > 0 && showing.All(ignored)
+            || views.Length == 0 && ProgramCode.IsDynamic && LazyCache.Is(field)
             ? null
             : new DataField(field, [.. views.Where(p => !ignored(p))], [.. readers.Except(views)]);
     }
 
     /// <summary>Returns the properties that read a field, and those of them that return it.</summary>
-    private static (PropertyInfo[] Readers, PropertyInfo[] Views) ReadersOf(FieldInfo field, List<PropertyInfo> properties)
+    private static (PropertyInfo[] Readers, PropertyInfo[] Views) ReadersOf(
+        FieldInfo field,
+        List<PropertyInfo> properties
+    )
     {
         if (!ProgramCode.IsDynamic)
         {

@@ -18,7 +18,10 @@ internal static class Doubt
     /// <summary>Watches the objects of a type.</summary>
     public static void Watch(JsonTypeInfo info, DataField[] fields)
     {
-        if (KeptTypes.Has(info.Type) && fields.All(f => info.Properties.Any(p => f.IsShownBy(p.AttributeProvider) && IsPlain(info, p, f))))
+        if (
+            KeptTypes.Has(info.Type)
+            && fields.All(f => info.Properties.Any(p => f.IsShownBy(p.AttributeProvider) && IsPlain(info, p, f)))
+        )
             WatchDerived(info);
         else
             info.OnSerializing += Raise;

@@ -14,7 +14,8 @@ internal sealed record FieldUses(bool IsConstant, string[] Views, string[] Reade
 {
     private static readonly ConcurrentDictionary<(Type, string), FieldUses> Known = new();
 
-    public static void Add(Type type, string field, FieldUses uses) => Known[(KeptTypes.Definition(type), field)] = uses;
+    public static void Add(Type type, string field, FieldUses uses) =>
+        Known[(KeptTypes.Definition(type), field)] = uses;
 
     /// <summary>Returns null if the generator has not seen the source of the field.</summary>
     public static FieldUses? Of(FieldInfo field) =>

@@ -48,11 +48,12 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
         if (own is null && type.IsEnum && FindPlain(type, options) is { } number)
             return number;
         IEnumerable<IJsonTypeInfoResolver> resolvers = own is null ? Contexts.Select(static c => c.Value) : [own];
-        return resolvers
-            .Append(PrimitiveJson.Default)
-            .Select(r => r.GetTypeInfo(type, options))
-            .FirstOrDefault(static i => i is not null)
-            is { } found
+        return
+            resolvers
+                .Append(PrimitiveJson.Default)
+                .Select(r => r.GetTypeInfo(type, options))
+                .FirstOrDefault(static i => i is not null)
+                is { } found
             ? InitialValues.Keep(found)
             : FindPlain(type, options);
     }
@@ -63,8 +64,12 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
 
     private JsonTypeInfo? FindPlain(Type type, JsonSerializerOptions options)
     {
-        Type[] parts = type.IsArray ? [type.GetElementType()!] : type.IsEnum ? [] : type.GenericTypeArguments;
-        return Plain.TryGetValue(type, out Func<JsonSerializerOptions, JsonTypeInfo>? make)
+        Type[] parts =
+            type.IsArray ? [type.GetElementType()!]
+            : type.IsEnum ? []
+            : type.GenericTypeArguments;
+        return
+            Plain.TryGetValue(type, out Func<JsonSerializerOptions, JsonTypeInfo>? make)
             && !options.Converters.Any(c => c.CanConvert(type))
             && Array.TrueForAll(parts, p => GetTypeInfo(p, options) is not null)
             ? make(options)

@@ -67,7 +67,9 @@ internal static class JsonRestorer
         if (
             property is { Get: not null, AttributeProvider: PropertyInfo member }
             && !IsCarried(info, property)
-            && Array.Find(fields, f => !f.IsVisible && FieldUses.Of(f.Field) is null && DataField.StandsFor(member, f.Field))
+            && Array.Find(fields, f =>
+                !f.IsVisible && FieldUses.Of(f.Field) is null && DataField.StandsFor(member, f.Field)
+            )
                 is { } field
         )
             throw new NotSupportedException(

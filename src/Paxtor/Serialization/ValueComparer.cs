@@ -89,9 +89,12 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
         public MethodInfo? ToArray { get; }
 
         private static MethodInfo ToArrayOf(Type memory) =>
-            (MethodInfo)memory.GetMemberWithSameMetadataDefinitionAs(
-                memory.Name == "Memory`1" ? typeof(Memory<>).GetMethod("ToArray")! : typeof(ReadOnlyMemory<>).GetMethod("ToArray")!
-            );
+            (MethodInfo)
+                memory.GetMemberWithSameMetadataDefinitionAs(
+                    memory.Name == "Memory`1"
+                        ? typeof(Memory<>).GetMethod("ToArray")!
+                        : typeof(ReadOnlyMemory<>).GetMethod("ToArray")!
+                );
     }
 
     private sealed class Walk(ValueComparer comparer, bool runsQueries)

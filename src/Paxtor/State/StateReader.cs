@@ -97,7 +97,8 @@ internal sealed class StateReader<T> : StateReader
         }
     }
 
-    public override object Open(IStateOwner owner, StateSerializer serializer) => new DurableState<T>(owner, serializer);
+    public override object Open(IStateOwner owner, StateSerializer serializer) =>
+        new DurableState<T>(owner, serializer);
 
     public override object ReadObject(
         IPayloadSerializer serializer,

@@ -24,7 +24,11 @@ internal static class Instances
     /// <exception cref="ContractException">The native program has no code for these types.</exception>
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Missing code is reported, with the remedy.")]
     [UnconditionalSuppressMessage("Trimming", "IL2055", Justification = "No such class reflects on its arguments.")]
-    public static TBase Of<TBase>([DynamicallyAccessedMembers(Constructors)] Type open, Type[] types, params object[] arguments)
+    public static TBase Of<TBase>(
+        [DynamicallyAccessedMembers(Constructors)] Type open,
+        Type[] types,
+        params object[] arguments
+    )
     {
         foreach ((Type type, Func<object> make) in Added.TryGetValue(open, out var added) ? added : [])
         {

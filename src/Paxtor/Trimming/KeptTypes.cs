@@ -28,7 +28,7 @@ internal static class KeptTypes
     public static void Add([DynamicallyAccessedMembers(Data)] Type type) => Kept[Definition(type)] = true;
 
     /// <summary>Whether reflection shows all data of a type.</summary>
-    public static bool Has(Type type) => ProgramCode.IsUntrimmed || Kept.ContainsKey(Definition(type));
+    public static bool Has(Type type) => ProgramCode.IsUntrimmed || IsAdded(type);
 
     /// <summary>Returns a type for reflection on its data. Where missing members matter, ask <see cref="Has"/>.</summary>
     [return: DynamicallyAccessedMembers(Data)]
@@ -37,6 +37,12 @@ internal static class KeptTypes
 
     /// <summary>Runs the module initializer of a type's assembly. A native program runs them all at its start.</summary>
     public static void Load(Type type) => RuntimeHelpers.RunModuleConstructor(type.Module.ModuleHandle);
+
+    private static bool IsAdded(Type type)
+    {
+        Load(type);
+        return Kept.ContainsKey(Definition(type));
+    }
 
     public static Type Definition(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 }

@@ -40,8 +40,8 @@ internal static class ContractCatalog
     /// <summary>Makes a definition by reflection, even if there is generated code.</summary>
     /// <param name="contract">The contract.</param>
     /// <exception cref="ContractException">The interface cannot be used as a contract.</exception>
-[RequiresUnreferencedCode(ContractCatalog.Reflects)]
-[RequiresDynamicCode(ContractCatalog.Reflects)]
+    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
+    [RequiresDynamicCode(ContractCatalog.Reflects)]
     public static ContractDefinition Reflect(Type contract)
     {
         // Throws a clear error before the generic type is made, which would fail with an unclear one.
@@ -95,8 +95,8 @@ internal class ReflectedProxy : DispatchProxy
     private IReadOnlyDictionary<MethodInfo, ReflectedMethod>? methods;
     private ProcessEndpoint? endpoint;
 
-[RequiresUnreferencedCode(ContractCatalog.Reflects)]
-[RequiresDynamicCode(ContractCatalog.Reflects)]
+    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
+    [RequiresDynamicCode(ContractCatalog.Reflects)]
     public static TContract Create<TContract>(
         IReadOnlyDictionary<MethodInfo, ReflectedMethod> methods,
         ProcessEndpoint endpoint

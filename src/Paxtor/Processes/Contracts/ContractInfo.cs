@@ -44,7 +44,7 @@ internal sealed class ContractInfo
 
     // First the methods of the interface itself, then those of each inherited interface, each once, in the order of
     // their declaration.
-[RequiresUnreferencedCode(ContractCatalog.Reflects)]
+    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
     private static List<MethodInfo> All(Type contract)
     {
         List<MethodInfo> all = [];

@@ -12,7 +12,10 @@ namespace Paxtor.Processes;
 /// </param>
 [AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GeneratedContractAttribute(Type contract, [DynamicallyAccessedMembers(Instances.Constructors)] Type definition) : Attribute
+public sealed class GeneratedContractAttribute(
+    Type contract,
+    [DynamicallyAccessedMembers(Instances.Constructors)] Type definition
+) : Attribute
 {
     /// <summary>The interface.</summary>
     public Type Contract { get; } = contract;

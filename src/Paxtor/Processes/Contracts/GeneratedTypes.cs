@@ -19,7 +19,8 @@ public static class GeneratedTypes
 
     /// <summary>Whether the program lacks reflection or dynamic code. Otherwise nothing needs to be added.</summary>
     // JsonSerializer would say it too, but its assembly takes time to load.
-    public static bool AreNeeded => !ProgramCode.IsDynamic || AppContext.TryGetSwitch(JsonReflection, out bool isOn) && !isOn;
+    public static bool AreNeeded =>
+        !ProgramCode.IsDynamic || AppContext.TryGetSwitch(JsonReflection, out bool isOn) && !isOn;
 
     /// <summary>Keeps the fields, properties and constructors of a type.</summary>
     /// <param name="type">The type.</param>
@@ -27,8 +28,9 @@ public static class GeneratedTypes
 
     /// <summary>Keeps the interfaces of a collection of .NET.</summary>
     /// <param name="type">The collection.</param>
-    public static void KeepInterfaces([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.Interfaces)] Type type) =>
-        GC.KeepAlive(type);
+    public static void KeepInterfaces(
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.Interfaces)] Type type
+    ) => GC.KeepAlive(type);
 
     /// <summary>Says how the source code uses a private field.</summary>
     /// <param name="type">The type that declares it.</param>
@@ -41,7 +43,8 @@ public static class GeneratedTypes
 
     /// <summary>Adds a value type that is part of a state or message.</summary>
     /// <typeparam name="T">The type.</typeparam>
-    public static void AddValue<T>() where T : notnull => Instances.Add<InitialValues<T>>();
+    public static void AddValue<T>()
+        where T : notnull => Instances.Add<InitialValues<T>>();
 
     /// <summary>Adds the type of a start argument.</summary>
     /// <typeparam name="T">The type.</typeparam>
@@ -57,7 +60,9 @@ public static class GeneratedTypes
         where T : struct
     {
         Instances.Add<NullableValueCodec<T>>();
-        AddJson(static o => JsonMetadataServices.CreateValueInfo<T?>(o, JsonMetadataServices.GetNullableConverter<T>(o)));
+        AddJson(static o =>
+            JsonMetadataServices.CreateValueInfo<T?>(o, JsonMetadataServices.GetNullableConverter<T>(o))
+        );
     }
 
     /// <summary>Adds an enum without a converter.</summary>

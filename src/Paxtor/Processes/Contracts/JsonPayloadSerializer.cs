@@ -139,7 +139,10 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     {
         Known<T>? known = Known<T>.Last;
         if (known is null || known.Options != options)
-            Known<T>.Last = known = new Known<T>(options, (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of));
+            Known<T>.Last = known = new Known<T>(
+                options,
+                (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of)
+            );
         return known.Info;
     }
 

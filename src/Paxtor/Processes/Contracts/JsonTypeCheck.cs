@@ -182,7 +182,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
             !type.IsArray
             && info.CreateObject is null
             && (
-                type.IsAbstract && !type.IsInterface || !IsBuiltIn(type) && KeptTypes.Members(type).GetConstructor(Type.EmptyTypes) is null
+                type.IsAbstract && !type.IsInterface
+                || !IsBuiltIn(type) && KeptTypes.Members(type).GetConstructor(Type.EmptyTypes) is null
             )
         )
             throw new ContractException(
@@ -214,9 +215,12 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
         for (Type? t = type; t is not null && t != typeof(object) && t != typeof(ValueType); t = t.BaseType)
         {
             if (
-                KeptTypes.Members(t).GetFields(
-                    BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly
-                ).Length > 0
+                KeptTypes
+                    .Members(t)
+                    .GetFields(
+                        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly
+                    )
+                    .Length > 0
             )
                 return true;
         }

@@ -9,8 +9,10 @@ namespace Paxtor.Processes;
 internal abstract class NullableCodec<T>
 {
     // Read-only and always of the same class, so that the JIT compiler calls it directly.
-    public static readonly NullableCodec<T> Instance =
-        Instances.Of<NullableCodec<T>>(typeof(NullableValueCodec<>), [Nullable.GetUnderlyingType(typeof(T))!]);
+    public static readonly NullableCodec<T> Instance = Instances.Of<NullableCodec<T>>(
+        typeof(NullableValueCodec<>),
+        [Nullable.GetUnderlyingType(typeof(T))!]
+    );
 
     public abstract void Write(PayloadWriter writer, int field, T value);
 

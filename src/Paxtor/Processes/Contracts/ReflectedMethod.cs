@@ -12,8 +12,8 @@ internal abstract class ReflectedMethod
     /// <summary>Sends the method. Returns the result for its caller.</summary>
     public abstract object? Send(ProcessEndpoint endpoint, object?[] arguments);
 
-[RequiresUnreferencedCode(ContractCatalog.Reflects)]
-[RequiresDynamicCode(ContractCatalog.Reflects)]
+    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
+    [RequiresDynamicCode(ContractCatalog.Reflects)]
     public static ReflectedMethod Make(Type contract, ContractMethodInfo info, int number)
     {
         Type marker = MethodMarkers.Of(number + 1);
@@ -34,8 +34,8 @@ internal abstract class ReflectedMethod
 /// </summary>
 internal static class MethodMarkers
 {
-[RequiresUnreferencedCode(ContractCatalog.Reflects)]
-[RequiresDynamicCode(ContractCatalog.Reflects)]
+    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
+    [RequiresDynamicCode(ContractCatalog.Reflects)]
     public static Type Of(int number)
     {
         Type tag = typeof(EndMarker);

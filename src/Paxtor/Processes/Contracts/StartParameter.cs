@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Numerics;
 using System.Reflection;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -108,9 +109,7 @@ internal abstract class ArgumentCodec
     private static readonly ConcurrentDictionary<Type, ArgumentCodec> Codecs = new();
 
     public static ArgumentCodec For(Type type) =>
-        Codecs.GetOrAdd(type, static t =>
-            (ArgumentCodec)Activator.CreateInstance(typeof(ArgumentCodec<>).MakeGenericType(t))!
-        );
+        Codecs.GetOrAdd(type, static t => Instances.Of<ArgumentCodec>(typeof(ArgumentCodec<>), [t]));
 
     /// <summary>The value of a parameter without a default value whose argument is missing.</summary>
     public abstract object? Default { get; }

@@ -114,11 +114,11 @@ internal sealed class ProcessFactory
             : throw new InvalidOperationException(ConstructorServices.ForActor(parameter, hasServices));
 
     /// <exception cref="ContractException">The stored state cannot be read.</exception>
-    private object MakeState(ConstructorInvoker state, IStateOwner owner, ProcessCell cell)
+    private object MakeState(StateReader state, IStateOwner owner, ProcessCell cell)
     {
         try
         {
-            return state.Invoke(owner, cell.Runtime.States);
+            return state.Open(owner, cell.Runtime.States);
         }
 #pragma warning disable CA1031 // The application's serializer may throw any exception.
         catch (Exception e)
@@ -147,15 +147,8 @@ internal sealed class ProcessFactory
         public readonly object? Key = ConstructorServices.KeyOf(parameter);
 
         /// <summary>Makes the <see cref="DurableState{T}"/>, if the parameter is one.</summary>
-        public readonly ConstructorInvoker? State =
-            parameter.ParameterType is { IsGenericType: true } type
-            && type.GetGenericTypeDefinition() == typeof(DurableState<>)
-                ? ConstructorInvoker.Create(
-                    type.GetConstructor(
-                        BindingFlags.Instance | BindingFlags.NonPublic,
-                        [typeof(IStateOwner), typeof(StateSerializer)]
-                    )!
-                )
-                : null;
+        public readonly StateReader? State = ConstructorServices.IsState(parameter.ParameterType)
+            ? StateReader.For(parameter.ParameterType.GenericTypeArguments[0])
+            : null;
     }
 }

@@ -33,7 +33,10 @@ internal struct ReflectedSize
 
     private static Shape ShapeOf(Type type)
     {
-        Type? item = typeof(ICollection).IsAssignableFrom(type) || type.Name == "HashSet`1" ? CollectionType.Of(type).Item : null;
+        Type? item =
+            typeof(ICollection).IsAssignableFrom(type) || type.Name == "HashSet`1"
+                ? CollectionType.Of(type).Item
+                : null;
         FieldInfo[] fields = [.. FieldsOf(type)];
         return new Shape(
             type.IsValueType ? 0 : HeaderBytes + fields.Sum(static f => RuntimeHelpers.SizeOf(f.FieldType.TypeHandle)),
@@ -43,12 +46,18 @@ internal struct ReflectedSize
     }
 
     private static IEnumerable<FieldInfo> FieldsOf(Type? type) =>
-        type is null || MessageSize.IsOpaque(type) || DataField.IsLibrary(type) && type.IsAssignableTo(typeof(IEnumerable))
+        type is null
+        || MessageSize.IsOpaque(type)
+        || DataField.IsLibrary(type) && type.IsAssignableTo(typeof(IEnumerable))
             ? []
             : KeptTypes.Members(type).GetFields(DataField.Declared).Concat(FieldsOf(type.BaseType));
 
     private static bool IsPlain(Type type) =>
-        type.IsPrimitive || type.IsEnum || type.IsPointer || type.IsFunctionPointer || type == typeof(CancellationToken);
+        type.IsPrimitive
+        || type.IsEnum
+        || type.IsPointer
+        || type.IsFunctionPointer
+        || type == typeof(CancellationToken);
 
     private double Referenced(object? value, int depth)
     {

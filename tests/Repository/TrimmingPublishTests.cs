@@ -1,0 +1,75 @@
+namespace Repository;
+
+/// <summary>Installs the packages into trimmed, native and file-based programs, and runs them.</summary>
+[Collection(nameof(PackedPackages))]
+[Trait("Run", "Long")]
+public sealed class TrimmingPublishTests(PackedPackages packages)
+{
+    [Theory]
+    [InlineData("PublishTrimmed")]
+    [InlineData("PublishAot")]
+    public async Task APublishedProgram_HasNoWarning_AndSharesAClusterWithAPlainOne(string setting)
+    {
+        Write(
+            $"{setting}/NativeWorker.csproj",
+            $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
+                <UseSharedCompilation>false</UseSharedCompilation>
+                <InvariantGlobalization>true</InvariantGlobalization>
+                <NuGetAudit>false</NuGetAudit>
+                <TrimmerSingleWarn>false</TrimmerSingleWarn>
+                <{setting}>true</{setting}>
+              </PropertyGroup>
+              <ItemGroup>
+                <Compile Include="{Tree.Root}/tests/Workers/NativeWorker/*.cs" />
+                <PackageReference Include="Paxtor.AspNetCore;Paxtor.Etcd" Version="{packages.Version}" />
+              </ItemGroup>
+            </Project>
+            """
+        );
+        string log = await packages.RunAsync(setting, "dotnet", "publish", "--use-current-runtime", "-o", "out");
+        Assert.False(log.Contains("warning", StringComparison.OrdinalIgnoreCase), log);
+
+        NativeWorker published = new(Path.Combine(packages.Folder, setting, "out/NativeWorker"));
+        await published.HandOverToAsync(NativeWorker.Plain);
+        await NativeWorker.Plain.HandOverToAsync(published);
+        await published.RefusesUnlistedStateAsync();
+        using EtcdCluster etcd = new(1);
+        await published.HandOverToAsync(published, etcd.Members[0].ClientUrl);
+    }
+
+    [Fact]
+    public async Task TheFirstProgram_RunsAsOneFile()
+    {
+        Write("one/app.cs", $"#:package Paxtor@{packages.Version}\n{Tree.Read("samples/QuickStart/Program.cs")}");
+        string output = await packages.RunAsync(
+            "one",
+            "dotnet",
+            "run",
+            "app.cs",
+            "-p:UseSharedCompilation=false",
+            "-p:NuGetAudit=false"
+        );
+        Assert.StartsWith("Only this program owns \"nightly-report\"", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task APool_IsRefusedWhenAFileIsBuilt()
+    {
+        Write("pool/app.cs", $"#:package Paxtor.Pool@{packages.Version}\nreturn 0;");
+        string output = await packages.RunAsync("pool", "sh", "-c", "! dotnet build app.cs");
+        Assert.Contains("error PAXTORPOOL1", output, StringComparison.Ordinal);
+        Assert.Contains("#:property PublishAot=false", output, StringComparison.Ordinal);
+    }
+
+    private void Write(string file, string text)
+    {
+        string path = Path.Combine(packages.Folder, file);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+    }
+}

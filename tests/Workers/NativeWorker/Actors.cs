@@ -1,0 +1,141 @@
+using System.Collections.Immutable;
+using Paxtor;
+
+namespace NativeWorker;
+
+[ProcessContract("shop")]
+public interface IShop
+{
+    /// <summary>Returns the key, and the state as this node writes it.</summary>
+    ValueTask<string> ShowAsync();
+
+    ValueTask<Order?> SwapAsync(Order order);
+
+    ValueTask SaveHiddenDataAsync();
+
+    ValueTask<int?> CountAsync(ImmutableList<string> items, Size? size, DateOnly[] days);
+
+    IAsyncEnumerable<Line> ListAsync();
+}
+
+// The test is about a state that is mutable and loses data.
+#pragma warning disable PAX040
+[Process("shop")]
+public sealed class Shop([StartArgument] Customer customer, DurableState<Order> state, ILogger<Shop> log) : IShop
+#pragma warning restore PAX040
+{
+    public ValueTask<string> ShowAsync() =>
+        new(
+            $"{LockKey.From(customer)} {Checks.Json(state.Value)} {state.Value?.Prices.ContainsKey("TEA")} {log.IsEnabled(LogLevel.Error)}"
+        );
+
+    public async ValueTask<Order?> SwapAsync(Order order)
+    {
+        Order? before = state.Value;
+        await state.SaveAsync(order);
+        return before;
+    }
+
+    public ValueTask SaveHiddenDataAsync()
+    {
+        Basket basket = new();
+        basket.Hide(5);
+        return state.SaveAsync(new Order("", null, basket));
+    }
+
+    public ValueTask<int?> CountAsync(ImmutableList<string> items, Size? size, DateOnly[] days) =>
+        new(size is null ? null : items.Count + days.Length);
+
+    public IAsyncEnumerable<Line> ListAsync() => state.Value!.Basket.Lines.ToAsyncEnumerable();
+}
+
+[ProcessContract("cell")]
+public interface ICell<T>
+{
+    /// <summary>Saves the value when a reminder comes. Returns the one before.</summary>
+    ValueTask<T?> SwapAsync(T value);
+
+    ValueTask<T?> GetAsync();
+}
+
+[Process("cell")]
+public sealed class Cell<T>([StartArgument] (int, Size) key, DurableState<T> state, ProcessContext context)
+    : ICell<T>,
+        IReminderHandler
+{
+    private T? next;
+
+    public async ValueTask<T?> SwapAsync(T value)
+    {
+        next = value;
+        await context.RemindAsync($"save {key}", Schedule.In(TimeSpan.FromMilliseconds(1)));
+        return state.Value;
+    }
+
+    public ValueTask<T?> GetAsync() => new(state.Value);
+
+    public ValueTask OnReminderAsync(Reminder reminder) => state.SaveAsync(next!, reminder);
+}
+
+[ProcessContract("profile")]
+public interface IProfile
+{
+    ValueTask<string> TouchAsync();
+}
+
+[Process("profile", StateVersion = 1)]
+public sealed class OldProfile(DurableState<Profile1> state) : IProfile
+{
+    public async ValueTask<string> TouchAsync()
+    {
+        await state.SaveAsync(new Profile1("ada") { Dropped = "gone" });
+        return Checks.Json(state.Value);
+    }
+}
+
+[Process("profile", StateVersion = 2)]
+public sealed class NewProfile(DurableState<Profile2> state) : IProfile
+{
+    public ValueTask<string> TouchAsync() => new(Checks.Json(state.Value));
+}
+
+[ProcessContract]
+public interface ISleeper
+{
+    ValueTask<string> DescribeAsync();
+
+    Task SleepAsync(List<string> ballast);
+}
+
+public sealed class Sleeper([StartArgument] Size size, [StartArgument] long? number) : ISleeper
+{
+    public static TaskCompletionSource Awake { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public ValueTask<string> DescribeAsync() => new($"{size} {number}");
+
+    public Task SleepAsync(List<string> ballast) => Awake.Task;
+}
+
+[Process("unlisted")]
+public sealed class UnlistedActor(DurableState<ImmutableList<Unlisted>> state)
+{
+    public bool HasState => state.HasValue;
+}
+
+/// <summary>Counts its starts. Its state needs no context.</summary>
+public sealed class Starts(DurableState<ImmutableList<Size>> state) : BackgroundService
+{
+    public static TaskCompletionSource<int> Count { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        await state.SaveAsync((state.Value ?? []).Add(Size.Large));
+        Count.SetResult(state.Value!.Count);
+        await Task.Delay(Timeout.Infinite, stoppingToken);
+    }
+}
+
+public sealed class Nightly : BackgroundService
+{
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;
+}

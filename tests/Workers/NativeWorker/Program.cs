@@ -1,0 +1,64 @@
+using NativeWorker;
+using Paxtor;
+
+// The program of TrimmingTests, which run it by the JIT, trimmed and native: --role host|client|unlisted --release 1|2,
+// and Paxtor's settings. A host prints READY and runs until its standard input closes. A client prints what it sees.
+WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
+builder
+    .Logging.SetMinimumLevel(LogLevel.Warning)
+    .AddConsole(static o => o.LogToStandardErrorThreshold = LogLevel.Trace);
+builder.WebHost.UseUrls("http://127.0.0.1:0");
+builder.AddPaxtor(static o => o.Processes.MaxWaitingBytes = 1 << 20);
+if (builder.Configuration.GetSection("Paxtor:Etcd").Exists())
+    builder.UsePaxtorEtcd();
+string? role = builder.Configuration["role"];
+bool isFirst = builder.Configuration["release"] == "1";
+if (role == "unlisted")
+{
+    builder.Services.AddProcess<UnlistedActor>();
+}
+else if (role == "host")
+{
+    builder.Services.AddProcess<Shop>().AddProcess<Cell<long>>().AddProcess<Sleeper>();
+    _ = isFirst ? builder.Services.AddProcess<OldProfile>() : builder.Services.AddProcess<NewProfile>();
+    builder.Services.AddClusterSingleton<Starts>("starts");
+    builder.Services.AddClusterSingleton<Nightly>("nightly", Schedule.Cron("0 2 * * *", "W. Europe Standard Time"));
+    builder.Services.AddSupervisor(
+        "tree",
+        new SupervisorSpec { Children = [ChildSpec.Of("sleeper", ProcessSpec.For<Sleeper>(Size.Large, 7))] }
+    );
+}
+else
+{
+    builder
+        .Services.AddProcessClient<IShop>("shop")
+        .AddProcessClient<ICell<long>>("cell")
+        .AddProcessClient<IProfile>("profile");
+}
+
+await using WebApplication app = builder.Build();
+app.MapHealthChecks("/health");
+app.MapPaxtorDashboard("/paxtor", static o => o.RoleOf = static _ => DashboardRole.Viewer);
+try
+{
+    await app.StartAsync();
+}
+catch (ContractException e) when (role == "unlisted")
+{
+    Console.WriteLine(e.Message);
+    return;
+}
+
+PaxtorNode node = app.Services.GetRequiredService<PaxtorNode>();
+if (role == "host")
+{
+    await Checks.OfHostAsync(node, app.Urls.Single());
+    Console.WriteLine("READY");
+    await Console.OpenStandardInput().CopyToAsync(Stream.Null);
+}
+else
+{
+    await Checks.OfClientAsync(node, isFirst);
+}
+
+await app.StopAsync();
