@@ -205,26 +205,23 @@ internal sealed class TypeParts(Compilation compilation)
 
     private void AddField(INamedTypeSymbol type, IFieldSymbol field)
     {
-        if (
-            !SymbolEqualityComparer.Default.Equals(field.ContainingAssembly, compilation.Assembly)
-            || !SymbolEqualityComparer.Default.Equals(field.ContainingType, type)
-        )
-            return;
         string source = field.Name.TrimStart('<').Split('>')[0];
         IPropertySymbol[] readers =
         [
             .. type.GetMembers().OfType<IPropertySymbol>().Where(p => Names(p.GetMethod, source)),
         ];
+        if (readers.Length == 0 && !SymbolEqualityComparer.Default.Equals(field.ContainingAssembly, compilation.Assembly))
+            return;
         IPropertySymbol[] views = [.. readers.Where(p => JsonMembers.ReturnedName(p) == source)];
         bool isConstant =
             field.IsReadOnly
             && field.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
                 is VariableDeclaratorSyntax { Initializer.Value: LiteralExpressionSyntax }
-            && !type.InstanceConstructors.Any(c => Names(c, source));
+            && !field.ContainingType.InstanceConstructors.Any(c => Names(c, source));
         if (views.Any(v => !SymbolEqualityComparer.Default.Equals(v.Type, field.Type)))
             AddBuilder(field.Type);
         Lines.Add(
-            $"AddField(typeof({Formats.Open(type)}), {ContractWriter.Text(field.Name)}, {(isConstant ? "true" : "false")}, "
+            $"AddField(typeof({Formats.Open(field.ContainingType)}), {ContractWriter.Text(field.Name)}, {(isConstant ? "true" : "false")}, "
                 + $"{List(views)}, {List(readers.Where(r => Array.IndexOf(views, r) < 0))});"
         );
 

@@ -14,8 +14,15 @@ internal sealed record FieldUses(bool IsConstant, string[] Views, string[] Reade
 {
     private static readonly ConcurrentDictionary<(Type, string), FieldUses> Known = new();
 
+    /// <summary>Adds to what is known, since derived classes can read a field too.</summary>
     public static void Add(Type type, string field, FieldUses uses) =>
-        Known[(KeptTypes.Definition(type), field)] = uses;
+        Known.AddOrUpdate(
+            (KeptTypes.Definition(type), field),
+            static (_, added) => added,
+            static (_, known, added) =>
+                new(known.IsConstant || added.IsConstant, [.. known.Views, .. added.Views], [.. known.Readers, .. added.Readers]),
+            uses
+        );
 
     /// <summary>Returns null if the generator has not seen the source of the field.</summary>
     public static FieldUses? Of(FieldInfo field) =>

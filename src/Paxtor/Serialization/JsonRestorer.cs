@@ -68,7 +68,7 @@ internal static class JsonRestorer
             property is { Get: not null, AttributeProvider: PropertyInfo member }
             && !IsCarried(info, property)
             && Array.Find(fields, f =>
-                !f.IsVisible && FieldUses.Of(f.Field) is null && DataField.StandsFor(member, f.Field)
+                f is { Field.IsPublic: false, Views: [] } && FieldUses.Of(f.Field) is null && DataField.StandsFor(member, f.Field)
             )
                 is { } field
         )

@@ -9,10 +9,11 @@ namespace Paxtor.Processes;
 internal abstract class NullableCodec<T>
 {
     // Read-only and always of the same class, so that the JIT compiler calls it directly.
-    public static readonly NullableCodec<T> Instance = Instances.Of<NullableCodec<T>>(
-        typeof(NullableValueCodec<>),
-        [Nullable.GetUnderlyingType(typeof(T))!]
-    );
+    // The first two are in Paxtor's own payloads, which no generated code adds to a native program.
+    public static readonly NullableCodec<T> Instance =
+        typeof(T) == typeof(Pid?) ? (NullableCodec<T>)(object)new NullableValueCodec<Pid>()
+        : typeof(T) == typeof(TimeSpan?) ? (NullableCodec<T>)(object)new NullableValueCodec<TimeSpan>()
+        : Instances.Of<NullableCodec<T>>(typeof(NullableValueCodec<>), [Nullable.GetUnderlyingType(typeof(T))!]);
 
     public abstract void Write(PayloadWriter writer, int field, T value);
 
