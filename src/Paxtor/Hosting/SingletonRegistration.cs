@@ -1,6 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Processes;
+using Paxtor.Trimming;
 
 namespace Paxtor.Hosting;
 
@@ -13,7 +15,9 @@ namespace Paxtor.Hosting;
 internal sealed record SingletonRegistration(
     string Cluster,
     LockKey Key,
-    Type Service,
+    [DynamicallyAccessedMembers(Instances.Constructors)]
+    [property: DynamicallyAccessedMembers(Instances.Constructors)]
+        Type Service,
     ClusterSingletonOptions Options,
     Schedule? Schedule = null
 )
