@@ -1,9 +1,8 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
-using System.Runtime.ExceptionServices;
 using System.Runtime.Loader;
 using Paxtor.Foundation.Wire;
 using Paxtor.Processes;
+using static Paxtor.Processes.ExceptionTypes;
 
 namespace Paxtor.Pool.Jobs;
 
@@ -125,11 +124,9 @@ internal static class ExceptionCodec
         {
             if (field == 1)
             {
-                if (Find(program, reader.Read<string>(), fault.Type) is not { } type)
+                if (Find(AssemblyOf(program, reader.Read<string>()), fault.Type) is not { } type)
                     return null;
-                made = (Exception)RuntimeHelpers.GetUninitializedObject(type);
-                if (fault.StackTrace is { } stack)
-                    ExceptionDispatchInfo.SetRemoteStackTrace(made, stack);
+                made = MakeBlank(type, fault.StackTrace);
             }
             else if (made is null)
             {
@@ -170,46 +167,16 @@ internal static class ExceptionCodec
         return fields is null ? null : made;
     }
 
-    // The name of the assembly is compared, and never loaded. So a member cannot choose what this program loads.
-    private static Type? Find(Assembly program, string assembly, string name)
-    {
-        // The runtime would build arrays and generic types from such names, without a limit.
-        if (name.AsSpan().ContainsAny("[]*&,"))
-            return null;
-        AssemblyLoadContext context = AssemblyLoadContext.GetLoadContext(program) ?? AssemblyLoadContext.Default;
-        Assembly? found = new[] { program, typeof(object).Assembly }
-            .Concat(context.Assemblies)
-            .Concat(AssemblyLoadContext.Default.Assemblies)
-            .FirstOrDefault(a => a.GetName().Name == assembly);
-        if (found is null && program.GetReferencedAssemblies().FirstOrDefault(r => r.Name == assembly) is { } reference)
-            found = context.LoadFromAssemblyName(reference);
-        return
-            found?.GetType(name) is { IsAbstract: false, IsGenericTypeDefinition: false } type
-            && type.IsAssignableTo(typeof(Exception))
-            ? type
-            : null;
-    }
-
-    // The fields that the type and its base classes add to those of Exception.
-    private static FieldInfo[] FieldsOf(Type type)
-    {
-        List<FieldInfo> fields = [];
-        for (Type at = type; at != typeof(Exception); at = at.BaseType!)
-            fields.AddRange(
-                at.GetFields(
-                        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly
-                    )
-                    .OrderBy(static f => f.Name, StringComparer.Ordinal)
-            );
-        return [.. fields];
-    }
+    // Only an assembly to which the program refers is loaded. So a member cannot choose what this program loads.
+    private static Assembly? AssemblyOf(Assembly program, string name) =>
+        FindLoaded(name, program)
+        ?? (
+            program.GetReferencedAssemblies().FirstOrDefault(r => r.Name == name) is { } reference
+                ? (AssemblyLoadContext.GetLoadContext(program) ?? AssemblyLoadContext.Default).LoadFromAssemblyName(
+                    reference
+                )
+                : null
+        );
 
     private static string ShapeOf(FieldInfo[] fields) => string.Join<FieldInfo>(';', fields);
-
-    // The property may be overridden, and add to the text.
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_message")]
-    private static extern ref string? MessageOf(Exception exception);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_innerException")]
-    private static extern ref Exception? InnerOf(Exception exception);
 }

@@ -264,17 +264,22 @@ internal sealed class NameService : IClusterNames
             StartNameReplyCodec.Write(writer, reply);
             address.Payload(writer.Written);
         }
-        catch (ProcessStartException e)
-        {
-            address.NotStarted(e.Message, e.Reason);
-        }
         catch (LimitReachedException e)
         {
             address.Limit(e.Message);
         }
         catch (PaxtorException e)
         {
-            address.Contract(e.Message);
+            if (e.InnerException is null)
+                address.NotStarted(e);
+            else
+                Runtime.Scheduler.Queue(new FailedStart(address, e));
         }
+    }
+
+    /// <summary>Sends an error off the loop, because serializing its cause runs code of the application.</summary>
+    private sealed class FailedStart(ReplyAddress address, PaxtorException error) : IThreadPoolWorkItem
+    {
+        public void Execute() => address.NotStarted(error);
     }
 }

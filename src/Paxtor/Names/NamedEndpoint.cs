@@ -223,21 +223,15 @@ internal sealed class NamedEndpoint(
         using UnsentCall? unsent = UnsentCall.Count(runtime.Budget, spec, MessageSize.Of(request));
         if (dead is null && names.SendQueues.IsBusy(spec))
         {
-            QueuedCallTurn turn = new(spec);
-            ValueTask come = turn.Begin(runtime.Sweeper, Left(begun), cancellationToken);
-            names.SendQueues.Add(spec, turn);
-            await come.ConfigureAwait(OwnContext.IsCurrent);
+            await WaitForTurnAsync(TRequest.Method, begun, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
             found = Last;
         }
 
         while (true)
         {
             ResolvedName resolved = found
-                ?? Resolve(
-                    await names
-                        .FindAsync(spec, dead?.Pid ?? default, unreachable, Left(begun), cancellationToken)
-                        .ConfigureAwait(OwnContext.IsCurrent)
-                );
+                ?? await FindAsync(TRequest.Method, dead, unreachable, Left(begun), cancellationToken)
+                    .ConfigureAwait(OwnContext.IsCurrent);
             found = null;
             await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
             // From here on, a mailbox or a connection counts it.
@@ -263,6 +257,11 @@ internal sealed class NamedEndpoint(
                 Forget(resolved);
                 throw;
             }
+            catch (TimeoutException)
+            {
+                // That one names only the time that was left.
+                throw CallErrors.NoReply(TRequest.Method, CallErrors.Whom(resolved.Pid, spec.Key), options.Timeout);
+            }
         }
     }
 
@@ -271,17 +270,20 @@ internal sealed class NamedEndpoint(
     /// <param name="request">Its arguments.</param>
     /// <param name="dead">The process that did not handle it.</param>
     /// <param name="unreachable">The exception, if that process cannot be reached.</param>
+    /// <param name="trace">The caller's trace, or null.</param>
     public async Task CallAgainAsync<TContract, TRequest, TResult>(
         PendingReply<TResult> call,
         TRequest request,
         ResolvedName dead,
-        NodeUnreachableException? unreachable
+        NodeUnreachableException? unreachable,
+        MessageTrace? trace
     )
         where TContract : class
         where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
     {
         CancellationToken cancellationToken = call.Cancellation;
         Forget(dead);
+        trace?.Resume();
         try
         {
             call.TrySetResult(
@@ -349,7 +351,7 @@ internal sealed class NamedEndpoint(
             ResolvedName resolved =
                 Last is { } last && !ReferenceEquals(last, dead)
                     ? last
-                    : await FindAsync(dead, unreachable, Left(begun), cancellationToken)
+                    : await FindAsync(TRequest.Method, dead, unreachable, Left(begun), cancellationToken)
                         .ConfigureAwait(OwnContext.IsCurrent);
             await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
             if (
@@ -398,6 +400,13 @@ internal sealed class NamedEndpoint(
         where TRequest : struct, IStreamRequest<TRequest, TContract, TItem>
     {
         long begun = runtime.Scheduler.Time.GetTimestamp();
+        using CancellationTokenSource? both =
+            cancellationToken.CanBeCanceled && ending.CanBeCanceled && ending != cancellationToken
+                ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ending)
+                : null;
+        CancellationToken either = both?.Token ?? (ending.CanBeCanceled ? ending : cancellationToken);
+        if (names.SendQueues.IsBusy(spec))
+            await WaitForTurnAsync(TRequest.Method, begun, either).ConfigureAwait(OwnContext.IsCurrent);
         ResolvedName? dead = null;
         NodeUnreachableException? unreachable = null;
         while (true)
@@ -405,12 +414,12 @@ internal sealed class NamedEndpoint(
             ResolvedName resolved =
                 DirectTarget is { } last && !ReferenceEquals(last, dead)
                     ? last
-                    : await FindAsync(dead, unreachable, Left(begun), cancellationToken)
+                    : await FindAsync(TRequest.Method, dead, unreachable, Left(begun), either)
                         .ConfigureAwait(OwnContext.IsCurrent);
             await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
             IAsyncEnumerator<TItem> items = resolved
-                .Endpoint.StreamAsync<TContract, TRequest, TItem>(request, cancellationToken)
-                .GetAsyncEnumerator(ending);
+                .Endpoint.StreamAsync<TContract, TRequest, TItem>(request, either)
+                .GetAsyncEnumerator(either);
             await using (items.ConfigureAwait(OwnContext.IsCurrent))
             {
                 bool any;
@@ -439,16 +448,53 @@ internal sealed class NamedEndpoint(
     }
 
     private async ValueTask<ResolvedName> FindAsync(
+        ContractMethod method,
         ResolvedName? dead,
         NodeUnreachableException? unreachable,
         TimeSpan timeout,
         CancellationToken cancellationToken
-    ) =>
-        Resolve(
-            await names
-                .FindAsync(spec, dead?.Pid ?? default, unreachable, timeout, cancellationToken)
-                .ConfigureAwait(OwnContext.IsCurrent)
-        );
+    )
+    {
+        try
+        {
+            return Resolve(
+                await names
+                    .FindAsync(spec, dead?.Pid ?? default, unreachable, timeout, cancellationToken)
+                    .ConfigureAwait(OwnContext.IsCurrent)
+            );
+        }
+        catch (ProcessNotFoundException e) when (options.Timeout > TimeSpan.Zero)
+        {
+            throw NotActivated(method, e);
+        }
+    }
+
+    /// <summary>Waits until the one-way messages that were sent before a call or stream are delivered.</summary>
+    private async ValueTask WaitForTurnAsync(ContractMethod method, long begun, CancellationToken cancellationToken)
+    {
+        QueuedCallTurn turn = new(spec);
+        ValueTask come = turn.Begin(runtime.Sweeper, Left(begun), cancellationToken);
+        names.SendQueues.Add(spec, turn);
+        try
+        {
+            await come.ConfigureAwait(OwnContext.IsCurrent);
+        }
+        catch (ProcessNotFoundException e)
+        {
+            throw NotActivated(method, e);
+        }
+    }
+
+    private ProcessNotFoundException NotActivated(ContractMethod method, ProcessNotFoundException error) =>
+        new($"{error.Message} {method} waits for an activation for up to {CallErrors.Limit(options.Timeout)}.");
+
+    /// <summary>Makes the endpoint of a process of this name.</summary>
+    public ProcessEndpoint EndpointOf(Pid pid, CallOptions with)
+    {
+        ProcessEndpoint endpoint = runtime.EndpointOf(pid, with);
+        (endpoint as RemoteEndpoint)?.Target.Spec = spec;
+        return endpoint;
+    }
 
     /// <summary>
     /// Returns the endpoint for a call that began before its process was found. Its time-out is what is left of the
@@ -457,7 +503,7 @@ internal sealed class NamedEndpoint(
     private ProcessEndpoint Bounded(ResolvedName resolved, long begun) =>
         options.Timeout < TimeSpan.Zero
             ? resolved.Endpoint
-            : runtime.EndpointOf(resolved.Pid, options with { Timeout = Left(begun) });
+            : EndpointOf(resolved.Pid, options with { Timeout = Left(begun) });
 
     /// <summary>
     /// Returns the time that is left for a call. At least 1 ms, so that a result that is known at once still arrives.
@@ -521,7 +567,7 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
     public ProcessCell? Cell => cell;
 
     /// <summary>The endpoint of the process. Made when it is first used: most first calls need another one.</summary>
-    public ProcessEndpoint Endpoint => endpoint ??= owner.Runtime.EndpointOf(pid, options);
+    public ProcessEndpoint Endpoint => endpoint ??= owner.EndpointOf(pid, options);
 
     /// <summary>The endpoint, if the process is on another node.</summary>
     public RemoteEndpoint? Remote => isRemote ? Endpoint as RemoteEndpoint : null;
@@ -543,7 +589,7 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
     public override void Take<TContract, TRequest, TResult>(
         LocalCall<TContract, TRequest, TResult> call,
         TRequest request
-    ) => _ = owner.CallAgainAsync<TContract, TRequest, TResult>(call, request, this, null);
+    ) => _ = owner.CallAgainAsync<TContract, TRequest, TResult>(call, request, this, null, call.Trace);
 }
 
 /// <summary>A one-way message that waits until the process of its name is found.</summary>
@@ -556,10 +602,11 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
     where TRequest : struct, ISendRequest<TRequest, TContract>
 {
     private readonly long begunAt = owner.Runtime.Scheduler.Time.GetTimestamp();
+    private readonly MessageTrace? trace = MessageTrace.Capture();
     private bool isAwaited;
     private bool hasFailed;
 
-    public override int Size => MessageSize.Of(request);
+    public override int Size => MessageTrace.SizeWith(MessageSize.Of(request), trace);
 
     /// <summary>Begins a send that the sender awaits. Completes when the message is sent.</summary>
     public ValueTask Begin(CancellationToken cancellationToken)
@@ -574,6 +621,7 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
         // It was cancelled meanwhile.
         if (isAwaited && !IsWaiting)
             return false;
+        trace?.Resume();
         try
         {
             await owner
@@ -619,6 +667,7 @@ internal sealed class ResendableCall<TContract, TRequest, TResult>(
     where TContract : class
     where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
 {
+    private readonly MessageTrace? trace = MessageTrace.Capture();
     private PendingReply<TResult>? call;
     private NodeUnreachableException? unreachable;
 
@@ -646,5 +695,5 @@ internal sealed class ResendableCall<TContract, TRequest, TResult>(
     }
 
     public void Execute() =>
-        _ = owner.CallAgainAsync<TContract, TRequest, TResult>(call!, request, resolved, unreachable);
+        _ = owner.CallAgainAsync<TContract, TRequest, TResult>(call!, request, resolved, unreachable, trace);
 }

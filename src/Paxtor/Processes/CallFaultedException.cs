@@ -4,12 +4,12 @@ namespace Paxtor;
 
 /// <summary>
 /// The handler of a call threw an exception. The caller gets this type on every node, so its code does not depend on
-/// where the process runs. If the process runs on the caller's node, <see cref="Exception.InnerException"/> is the
-/// exception itself.
+/// where the process runs. <see cref="Exception.InnerException"/> is the handler's exception. From another node it is a
+/// copy, or a <see cref="RemoteFaultException"/> if it cannot be restored here.
 /// </summary>
 /// <param name="fault">The exception that the handler threw.</param>
 /// <param name="pid">The process that was called.</param>
-/// <param name="inner">The exception itself, if it was thrown on this node.</param>
+/// <param name="inner">The exception itself, or null.</param>
 public sealed class CallFaultedException(FaultInfo fault, Pid pid, Exception? inner = null)
     : ProcessException($"The handler of the call threw {fault.Type}: {MessageLimits.Cut(fault.Message)}", inner)
 {
@@ -29,11 +29,10 @@ public sealed class CallFaultedException(FaultInfo fault, Pid pid, Exception? in
     public bool Is<TException>()
         where TException : Exception => Fault.Is<TException>();
 
-    /// <summary>Returns the whole error with the stack of the other node.</summary>
+    /// <summary>Returns the whole error, with the handler's exceptions and their stacks.</summary>
     public override string ToString() =>
-        InnerException is null
-            ? $"{base.ToString()}{Environment.NewLine}--- on {Pid} ---{Environment.NewLine}{Fault.StackTrace}"
-            : base.ToString();
+        $"{base.ToString()}{Environment.NewLine}--- on {Pid} ---"
+        + (InnerException is null ? $"{Environment.NewLine}{RemoteFaultException.Of(Fault.Fitted())}" : "");
 
     internal override PaxtorException Copy() => new CallFaultedException(Fault, Pid, InnerException);
 }

@@ -89,7 +89,7 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
         exception is CallFaultedException passed
             ? passed.Fault.Fitted()
             : new(
-                exception.GetType().FullName ?? exception.GetType().Name,
+                RemoteFaultException.TypeNameOf(exception),
                 Text(exception, static e => e.Message) ?? "",
                 Text(exception, static e => e.StackTrace),
                 exception.InnerException is { } inner && depth < MaxDepth ? Of(inner, depth + 1) : null
@@ -97,7 +97,7 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
 
     // Code of the application runs here. A message may be longer than a frame can hold, and a property may throw. The
     // exception must be reported anyway.
-    private static string? Text(Exception exception, Func<Exception, string?> read)
+    internal static string? Text(Exception exception, Func<Exception, string?> read)
     {
         try
         {

@@ -6,7 +6,7 @@ namespace Paxtor;
 /// </summary>
 /// <param name="message">Which process did not start, and why.</param>
 /// <param name="reason">The exit reason of the process.</param>
-/// <param name="inner">The exception itself, if it was thrown on this node.</param>
+/// <param name="inner">The exception that was thrown, as in <see cref="CallFaultedException"/>; or null.</param>
 public sealed class ProcessStartException(string message, ExitReason reason, Exception? inner = null)
     : ProcessException(message, inner)
 {

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Paxtor.Testing;
 using Paxtor.Tests.Processes;
@@ -45,6 +47,41 @@ public sealed class MailForwardingTests
 
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
         Assert.Equal(["first", .. Numbers(50)], board.Lines);
+    }
+
+    [Theory]
+    [InlineData(Host)]
+    [InlineData(Other)]
+    public void MessageThatMovesToAnotherNode_KeepsItsTrace(string from)
+    {
+        ConcurrentQueue<Activity> ended = [];
+        using ActivityListener listener = new()
+        {
+            ShouldListenTo = static source => source.Name == "Paxtor",
+            Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllData,
+            ActivityStopped = ended.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+        SimulatedCluster cluster = Start(1);
+        IPostbox postbox = PostboxOf(cluster[from]);
+        Pid first = default;
+        using Activity request = new Activity("request").AddBaggage("tenant", "ada");
+        Run(cluster, cluster[from], async () =>
+        {
+            first = await postbox.SignAsync("first");
+            await postbox.HoldAsync();
+            using (request.Start())
+                postbox.Note("traced");
+            await cluster[from].Delay(TimeSpan.FromSeconds(1));
+        });
+        End(cluster, "evacuate", first);
+
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
+        Activity span = Assert.Single(ended, a => a.TraceId == request.TraceId);
+        Assert.Equal(
+            ("postbox.Note", "ada", true),
+            (span.OperationName, span.GetBaggageItem("tenant"), span.HasRemoteParent)
+        );
     }
 
     /// <summary>The sender goes on while the process ends, so messages are on their way in every phase.</summary>

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Paxtor.Tests.Processes.Faults;
 
 namespace Paxtor.Tests.Node;
 
@@ -40,6 +41,23 @@ public sealed class ErrorCopyTests
                 PropertyInfo property in error.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
             )
                 Assert.Equal(property.GetValue(error), property.GetValue(copy));
+        }
+    }
+
+    [Fact]
+    public void Error_SentToAnotherNode_KeepsItsTypeAndContent()
+    {
+        foreach (PaxtorException error in All)
+        {
+            Exception sent = ExceptionChainTests.Sent(error);
+            Assert.Equal((error.GetType(), error.Message), (sent.GetType(), sent.Message));
+            foreach (
+                PropertyInfo property in error
+                    .GetType()
+                    .GetProperties()
+                    .Where(p => p.DeclaringType != typeof(Exception))
+            )
+                Assert.Equal(property.GetValue(error), property.GetValue(sent));
         }
     }
 

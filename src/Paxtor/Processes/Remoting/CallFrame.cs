@@ -36,6 +36,12 @@ internal readonly ref struct CallFrame
     /// <summary>The caller's trace. Empty when no listener records it.</summary>
     public ReadOnlySpan<byte> Trace { get; init; }
 
+    /// <summary>See <see cref="MessageTrace.WriteBaggage"/>.</summary>
+    public ReadOnlySpan<byte> Baggage { get; init; }
+
+    /// <summary>The name of a one-way method, in some messages; see <see cref="SentMethodNames"/>.</summary>
+    public string? MethodName { get; init; }
+
     /// <summary>The arguments.</summary>
     public ReadOnlySpan<byte> Payload { get; init; }
 
@@ -54,6 +60,10 @@ internal readonly ref struct CallFrame
         writer.Fixed64(5, Method);
         writer.UInt64(6, TimeoutOrCredit);
         writer.Bytes(7, Trace);
+        if (!Baggage.IsEmpty)
+            writer.Bytes(9, Baggage);
+        if (MethodName is { } method)
+            writer.String(10, method);
         return writer.BeginMessage(PayloadField);
     }
 
@@ -64,10 +74,12 @@ internal readonly ref struct CallFrame
         uint index = 0,
             version = 0;
         long number = 0;
-        string? name = null;
+        string? name = null,
+            methodName = null;
         ulong method = 0,
             timeout = 0;
         ReadOnlySpan<byte> trace = default,
+            baggage = default,
             payload = default;
         ProtoReader reader = new(message);
         while (reader.Next(out int field))
@@ -98,6 +110,12 @@ internal readonly ref struct CallFrame
                 case PayloadField:
                     payload = reader.Bytes();
                     break;
+                case 9:
+                    baggage = reader.Bytes();
+                    break;
+                case 10:
+                    methodName = reader.String();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -114,6 +132,8 @@ internal readonly ref struct CallFrame
             Method = method,
             TimeoutOrCredit = timeout,
             Trace = trace,
+            Baggage = baggage,
+            MethodName = methodName,
             Payload = payload,
         };
     }

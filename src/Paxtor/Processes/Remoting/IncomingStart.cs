@@ -39,7 +39,7 @@ internal sealed class IncomingStart(
         }
         catch (ProcessStartException e)
         {
-            address.NotStarted(e.Message, e.Reason);
+            address.NotStarted(e);
         }
         catch (OperationCanceledException)
         {
@@ -53,10 +53,12 @@ internal sealed class IncomingStart(
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            address.Contract(
-                e is ContractException
-                    ? e.Message
-                    : $"{className} cannot be started with these arguments: {e.Message}{(e is WireFormatException ? " Do both nodes have the same version of the class?" : "")}"
+            address.NotStarted(
+                e as ContractException
+                    ?? new ContractException(
+                        $"{className} cannot be started with these arguments: {e.Message}{(e is WireFormatException ? " Do both nodes have the same version of the class?" : "")}",
+                        e
+                    )
             );
         }
         finally

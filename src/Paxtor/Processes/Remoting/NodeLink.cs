@@ -250,6 +250,8 @@ internal sealed partial class NodeLink : LoopItem
     /// <summary>The requests of the other node that it can still cancel.</summary>
     public IncomingTable Incoming { get; } = new();
 
+    public SentMethodNames MethodNames { get; } = new();
+
     /// <summary>Whether something was sent or received since this was last set to false.</summary>
     public bool IsUsed { get; set; }
 

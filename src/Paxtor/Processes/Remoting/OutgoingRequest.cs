@@ -32,9 +32,6 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
     /// <summary>The process that exceptions name.</summary>
     protected abstract Pid Target { get; }
 
-    /// <summary>What was requested, for error messages.</summary>
-    protected abstract string What { get; }
-
     /// <summary>
     /// Takes a slot if the request has none, and the next version of that slot. Afterwards the request can be written.
     /// </summary>
@@ -124,7 +121,7 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
         if (reply.Status == ReplyStatus.Ok)
             OnOk(reply);
         else
-            TrySetException(ReplyErrors.Of(reply, Link, Target, What));
+            TrySetException(ErrorOf(reply));
     }
 
     public virtual void OnItem(in StreamFrame item)
@@ -145,18 +142,11 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
     /// </summary>
     protected virtual void OnAnswered() { }
 
+    /// <summary>Makes the exception for a reply with an error. On the loop.</summary>
+    protected abstract Exception ErrorOf(in ReplyFrame reply);
+
     /// <summary>Called when the request has succeeded. On the loop.</summary>
     protected abstract void OnOk(in ReplyFrame reply);
-
-    protected override Exception TimedOut()
-    {
-        TimeSpan waited = TimeSpan.FromSeconds(
-            (double)TimeoutStamps / remoting.Sweeper.Scheduler.Time.TimestampFrequency
-        );
-        return new TimeoutException(
-            $"{What} received no reply within {waited.TotalSeconds:0.###} s. The work may or may not have been done."
-        );
-    }
 
     protected override void OnAbandoned() => remoting.Loop.Post(new Abandoned(this));
 

@@ -30,8 +30,6 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
 
     protected override Pid Target => target.PidOrNode;
 
-    protected override string What => $"The call to {method} on {target}";
-
     /// <summary>Sends the call.</summary>
     public short Start<TRequest>(
         RemoteTarget to,
@@ -94,6 +92,10 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
         payloadLength = reply.Payload.Length;
         TryEnd(PendingReplyStatus.Answered);
     }
+
+    protected override Exception ErrorOf(in ReplyFrame reply) => ReplyErrors.Of(reply, Remoting, target, method);
+
+    protected override Exception TimedOut() => CallErrors.NoReply(method, target.Whom, target.Timeout);
 
     protected override T TakeResult()
     {

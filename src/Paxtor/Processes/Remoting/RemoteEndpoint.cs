@@ -5,6 +5,8 @@ namespace Paxtor.Processes;
 /// <summary>The endpoint of a process of another node.</summary>
 internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : ProcessEndpoint
 {
+    public RemoteTarget Target => target;
+
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken
@@ -154,8 +156,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
         writer.LimitBytes = target.Link.MaxFrameBytes;
         try
         {
-            CallFrame frame = new() { Number = target.Pid.Number, Method = message.Method.Id };
-            int mark = frame.Begin(writer, ProcessFrameKind.Send);
+            int mark = target.Begin(writer, ProcessFrameKind.Send, default, message.Method, 0, message.Trace, null);
             message.WriteArguments(writer, remoting.Serializer);
             writer.EndMessage(mark);
             writer.ThrowIfOverLimit();
@@ -268,7 +269,8 @@ internal sealed class BlockedSend(
 
     protected override Exception TimedOut() =>
         new TimeoutException(
-            $"{method} to {target} could not be sent within {target.Timeout.TotalSeconds:0.###} s: the connection or the mailbox was full."
+            $"{method} to {target.Whom} could not be sent within {CallErrors.Limit(target.Timeout)}: the connection "
+                + "or the mailbox was full."
         );
 
     private static InvalidOperationException NoMessage() =>

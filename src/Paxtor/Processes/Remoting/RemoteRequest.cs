@@ -25,7 +25,7 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
 {
     protected override Pid Target => target;
 
-    protected override string What => $"{what} on {target.Node}";
+    private string What => $"{what} on {target.Node}";
 
     /// <summary>The loop on which the reply is awaited. Null if it is awaited elsewhere.</summary>
     public EventLoop? Loop { get; init; }
@@ -69,6 +69,14 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
     }
 
     protected override void OnOk(in ReplyFrame reply) => TrySetResult(read(reply, Link));
+
+    protected override Exception ErrorOf(in ReplyFrame reply) =>
+        ReplyErrors.Of(reply, Remoting, Link, target, near: null);
+
+    protected override Exception TimedOut() =>
+        new TimeoutException(
+            $"{What} received no reply within {Timeout.TotalSeconds:0.###} s. The work may or may not have been done."
+        );
 
     protected override void Recycle() => ReleaseSlot();
 }

@@ -127,11 +127,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
     }
 
     public void OnReply(in ReplyFrame reply) =>
-        End(
-            reply.Status == ReplyStatus.Ok
-                ? null
-                : ReplyErrors.Of(reply, target.Link, target.PidOrNode, $"The stream {method} of {target}")
-        );
+        End(reply.Status == ReplyStatus.Ok ? null : ReplyErrors.Of(reply, remoting, target, method));
 
     public void OnItem(in StreamFrame item)
     {
@@ -205,20 +201,23 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
     {
         StreamItem item;
         int grant = 0;
+        bool hasItem;
         lock (gate)
         {
-            if (!items.TryDequeue(out item))
-            {
-                if (!ended)
-                    throw new InvalidOperationException("A stream was woken without an item.");
-                if (error is not null)
-                    System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(error);
-                return false;
-            }
-
+            hasItem = items.TryDequeue(out item);
+            if (!hasItem && !ended)
+                throw new InvalidOperationException("A stream was woken without an item.");
             taken += item.Credits;
             if (taken >= StreamWindow.Grant && !ended)
                 (grant, taken) = (taken, 0);
+        }
+
+        if (!hasItem)
+        {
+            // Like an iterator, a stream throws once and is complete afterwards.
+            if (Interlocked.Exchange(ref error, null) is { } failed)
+                System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(ExceptionChain.Open(failed));
+            return false;
         }
 
         if (grant > 0)
@@ -339,10 +338,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
         protected override void OnAbandoned() => reader.Leave();
 
         protected override Exception TimedOut() =>
-            new TimeoutException(
-                $"The next item of the stream {reader.method} of {reader.target} did not arrive within "
-                    + $"{reader.target.Timeout.TotalSeconds:0.###} s."
-            );
+            CallErrors.NoItem(reader.method, reader.target.Whom, reader.target.Timeout);
 
         private static InvalidOperationException NoMessage() =>
             new("The wait for an item of another node is in no mailbox of this one.");

@@ -27,6 +27,12 @@ internal sealed class RemoteTarget
 
     public string? Name { get; }
 
+    /// <summary>The name in the cluster by which the process was found, for error messages. Null for none.</summary>
+    public NamedProcessSpec? Spec { get; set; }
+
+    /// <summary>Names the process in error messages.</summary>
+    public string Whom => Name is null ? CallErrors.Whom(Pid, Spec?.Key) : ToString();
+
     public TimeSpan Timeout { get; }
 
     /// <summary>The value of <see cref="Timeout"/> in timestamps of the clock.</summary>
@@ -55,22 +61,11 @@ internal sealed class RemoteTarget
     )
         where TRequest : struct, IProcessRequest<TRequest>
     {
-        Span<byte> trace = stackalloc byte[TraceBytes.Length];
-        CallFrame frame = new()
-        {
-            Id = id,
-            Number = Pid.Number,
-            Name = Name,
-            Method = method.Id,
-            TimeoutOrCredit = timeoutOrCredit,
-            Trace = Activity.Current is { IdFormat: ActivityIdFormat.W3C } traced
-                ? TraceBytes.Write(traced.Context, trace)
-                : default,
-        };
+        MessageTrace? trace = MessageTrace.Capture();
         writer.LimitBytes = Link.MaxFrameBytes;
         try
         {
-            int mark = frame.Begin(writer, kind);
+            int mark = Begin(writer, kind, id, method, timeoutOrCredit, trace, trace is null ? Activity.Current : null);
             PayloadWriter payload = new(writer, remoting.Serializer);
             TRequest copy = request;
             copy.Write(ref payload);
@@ -81,6 +76,43 @@ internal sealed class RemoteTarget
         {
             throw MessageLimits.TooLarge($"The call to {method}", writer);
         }
+    }
+
+    /// <summary>Writes a frame up to its arguments.</summary>
+    /// <param name="writer">The writer.</param>
+    /// <param name="kind">The kind of the frame.</param>
+    /// <param name="id">The id of a call or stream.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="timeoutOrCredit">See <see cref="CallFrame.TimeoutOrCredit"/>.</param>
+    /// <param name="trace">The sender's trace, or null.</param>
+    /// <param name="activity">The sender's activity if nothing listens on this node. The other node may listen.</param>
+    /// <returns>The mark for <see cref="ProtoWriter.EndMessage"/>.</returns>
+    public int Begin(
+        ProtoWriter writer,
+        ProcessFrameKind kind,
+        RequestId id,
+        ContractMethod method,
+        ulong timeoutOrCredit,
+        MessageTrace? trace,
+        Activity? activity
+    )
+    {
+        Span<byte> context = stackalloc byte[TraceBytes.Length];
+        CallFrame frame = new()
+        {
+            Id = id,
+            Number = Pid.Number,
+            Name = Name,
+            Method = method.Id,
+            MethodName = kind == ProcessFrameKind.Send ? Link.MethodNames.NameIfNew(method, Link.Epoch) : null,
+            TimeoutOrCredit = timeoutOrCredit,
+            Trace =
+                trace is not null ? TraceBytes.Write(trace.Parent, context)
+                : activity is { IdFormat: ActivityIdFormat.W3C } ? TraceBytes.Write(activity.Context, context)
+                : default,
+            Baggage = trace is null ? default : trace.WriteBaggage(),
+        };
+        return frame.Begin(writer, kind);
     }
 
     public override string ToString() => Name is null ? Pid.ToString() : $"{Name} on {Link.Name}";

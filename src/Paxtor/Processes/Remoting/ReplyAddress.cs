@@ -76,6 +76,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
                     Id = Id,
                     Status = ReplyStatus.Faulted,
                     Fault = Remoting.Runtime.FaultOf(error),
+                    Thrown = Remoting.Runtime.Exceptions.Write(error),
                     Number = pid.Number,
                 }
         );
@@ -110,16 +111,23 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
             }
         );
 
-    public void NotStarted(string message, ExitReason reason) =>
+    /// <summary>Sends the error of a start with its cause. That runs code of the application, so not on the loop.</summary>
+    public void NotStarted(PaxtorException error)
+    {
+        ExitReason? reason = (error as ProcessStartException)?.Reason;
+        Exception? cause = error.InnerException;
         Send(
             new ReplyFrame
             {
                 Id = Id,
-                Status = ReplyStatus.NotStarted,
-                Message = message,
+                Status = reason is null ? ReplyStatus.Contract : ReplyStatus.NotStarted,
+                Message = error.Message,
                 Reason = reason,
+                Fault = cause is null || reason?.Fault is not null ? null : Remoting.Runtime.FaultOf(cause),
+                Thrown = Remoting.Runtime.Exceptions.Write(cause),
             }
         );
+    }
 
     public void Refused(PostResult result, string whom)
     {
@@ -150,6 +158,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
                 Id = Id,
                 Status = ReplyStatus.Faulted,
                 Fault = e.Fault,
+                Thrown = Remoting.Runtime.Exceptions.Write(e.InnerException),
                 Number = e.Pid.Number,
             },
             CallInterruptedException e => new ReplyFrame
@@ -185,6 +194,12 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
     {
         ProtoWriter writer = FrameWriter.Take();
         reply.Write(writer);
+        if (writer.Length > Link.MaxFrameBytes && !reply.Thrown.IsEmpty)
+        {
+            Send(reply with { Thrown = default });
+            return;
+        }
+
         if (writer.Length > Link.MaxFrameBytes)
         {
             // Only text can be so long: that of an exception or its stack.

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
@@ -17,8 +18,13 @@ internal readonly ref struct ReplyFrame
     /// <summary>The result in field 1. See <see cref="PayloadWriter"/>. Empty when there is none.</summary>
     public ReadOnlySpan<byte> Payload { get; init; }
 
-    /// <summary>The exception, for <see cref="ReplyStatus.Faulted"/>.</summary>
+    /// <summary>The exception of <see cref="ReplyStatus.Faulted"/>, or the cause of another error.</summary>
     public FaultInfo? Fault { get; init; }
+
+    /// <summary>
+    /// The exception of <see cref="Fault"/> or <see cref="Reason"/>, as <see cref="ExceptionChain"/> writes it.
+    /// </summary>
+    public ReadOnlySpan<byte> Thrown { get; init; }
 
     public string? Message { get; init; }
 
@@ -54,6 +60,7 @@ internal readonly ref struct ReplyFrame
         if (Reason is { } reason)
             ExitReasonCodec.Write(writer, 7, reason.Fitted());
         writer.Int64(8, Number);
+        writer.Bytes(9, Thrown);
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
@@ -63,7 +70,8 @@ internal readonly ref struct ReplyFrame
         uint index = 0,
             version = 0;
         ulong status = 0;
-        ReadOnlySpan<byte> payload = default;
+        ReadOnlySpan<byte> payload = default,
+            thrown = default;
         FaultInfo? fault = null;
         string? text = null;
         ExitReason? reason = null;
@@ -97,6 +105,9 @@ internal readonly ref struct ReplyFrame
                 case 8:
                     number = reader.Int64();
                     break;
+                case 9:
+                    thrown = reader.Bytes();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -114,6 +125,7 @@ internal readonly ref struct ReplyFrame
             Status = status <= (ulong)ReplyStatus.NotStarted ? (ReplyStatus)status : ReplyStatus.Interrupted,
             Payload = payload,
             Fault = fault,
+            Thrown = thrown,
             Message = text,
             Reason = reason,
             Number = number,
@@ -149,17 +161,27 @@ internal enum ReplyStatus
 /// <summary>Converts a reply with an error to the exception for the caller.</summary>
 internal static class ReplyErrors
 {
+    /// <summary>Makes the exception for a call or stream. Only the caller knows the name of an unknown method.</summary>
+    public static Exception Of(in ReplyFrame reply, Remoting remoting, RemoteTarget target, ContractMethod method) =>
+        reply.Status == ReplyStatus.Contract
+            ? CallErrors.Rejected(method, target.Whom, reply.Message ?? "")
+            : Of(reply, remoting, target.Link, target.PidOrNode, method.GetType().GenericTypeArguments[0].Assembly);
+
     /// <param name="reply">The reply.</param>
+    /// <param name="remoting">The node's remoting.</param>
     /// <param name="link">The link to the node that sent it.</param>
     /// <param name="target">The process as the caller knows it. Number 0 for the node.</param>
-    /// <param name="what">What was requested.</param>
-    public static Exception Of(in ReplyFrame reply, NodeLink link, Pid target, string what)
+    /// <param name="near">The assembly of the contract, or null.</param>
+    public static Exception Of(in ReplyFrame reply, Remoting remoting, NodeLink link, Pid target, Assembly? near)
     {
         Pid called = reply.Number != 0 ? new Pid(link.Name, link.Incarnation, reply.Number) : target;
         string? text = reply.Message is { Length: > 0 } message ? message : null;
+        Exception? inner = (reply.Fault ?? reply.Reason?.Fault) is { } cause
+            ? remoting.Runtime.Exceptions.Defer(cause, reply.Thrown, near)
+            : null;
         return reply.Status switch
         {
-            ReplyStatus.Faulted when reply.Fault is { } fault => new CallFaultedException(fault, called),
+            ReplyStatus.Faulted when reply.Fault is { } fault => new CallFaultedException(fault, called, inner),
             ReplyStatus.NotFound => new ProcessNotFoundException(
                 text ?? $"The actor {target} does not exist or has exited."
             ),
@@ -170,9 +192,10 @@ internal static class ReplyErrors
             ReplyStatus.Limit => new LimitReachedException(text ?? $"A limit of {link.Name} was reached."),
             ReplyStatus.NotStarted => new ProcessStartException(
                 text ?? "The actor did not start.",
-                reply.Reason ?? ExitReason.NoProcess
+                reply.Reason ?? ExitReason.NoProcess,
+                inner
             ),
-            ReplyStatus.Contract => new ContractException(text ?? $"{what} was rejected by {link.Name}."),
+            ReplyStatus.Contract => new ContractException(text ?? $"The request was rejected by {link.Name}.", inner),
             _ => throw new InvalidOperationException($"A reply that is {reply.Status} is no failure."),
         };
     }

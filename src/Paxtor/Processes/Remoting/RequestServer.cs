@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
@@ -11,6 +10,12 @@ internal sealed class RequestServer(
     MailboxFlowControl flowControl
 )
 {
+    private const string UnknownMethodRemedy =
+        "If it runs an older version, update it. Otherwise check that its actor class implements the contract, and that "
+        + "the method has the same name and kind (call, one-way or stream) on both nodes";
+
+    private readonly UnknownMethodNames unknown = new();
+
     /// <summary>Only methods of declared contracts, so other nodes cannot make it grow.</summary>
     private readonly Dictionary<ulong, ServedMethod> served = [];
 
@@ -69,15 +74,10 @@ internal sealed class RequestServer(
     {
         if (ServedOf(frame.Method) is not { } method || method.Kind != kind)
         {
-            string what = frame.Method.ToString("x16", CultureInfo.InvariantCulture);
             if (kind == ProcessFrameKind.Send)
-                Drop(null, frame, $"no declared contract of this node has the method {what}");
+                Drop(null, frame, $"this node does not know the method {unknown.Of(frame)}. {UnknownMethodRemedy}");
             else
-                AddressOf(link, frame.Id)
-                    .Contract(
-                        $"{runtime.Node} does not know the method that was called: no contract of its declared actor "
-                            + $"classes has it (number {what}). Is it running an older version?"
-                    );
+                AddressOf(link, frame.Id).Contract($"{runtime.Node} does not know the method. {UnknownMethodRemedy}.");
             return;
         }
 

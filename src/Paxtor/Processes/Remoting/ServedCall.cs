@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Diagnostics;
-using Paxtor.Foundation;
 
 namespace Paxtor.Processes;
 
@@ -28,7 +27,7 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
     public override IServedMessage Make(NodeLink link, in CallFrame frame)
     {
         IncomingCall<TContract, TRequest, TResult> call = Take();
-        call.Begin(new ReplyAddress(Remoting, link, link.Epoch, frame.Id), TraceOf(frame));
+        call.Begin(new ReplyAddress(Remoting, link, link.Epoch, frame.Id), MessageTrace.Of(frame));
         try
         {
             if (IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes)
@@ -93,8 +92,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     private TRequest request;
     private RequestBytes bytes;
     private bool isRead;
-    private ActivityContext trace;
-    private Activity? activity;
+    private MessageTrace? trace;
     private ValueTask<TResult> pending;
     private HandlerToken? handler;
     private long handlerUse;
@@ -102,9 +100,10 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
 
     public ProcessMessage Message => this;
 
-    public override int Size => MessageSize.OfReceived<TRequest>(isRead ? null : bytes.Capacity);
+    public override int Size =>
+        MessageTrace.SizeWith(MessageSize.OfReceived<TRequest>(isRead ? null : bytes.Capacity), trace);
 
-    public void Begin(in ReplyAddress to, ActivityContext parent)
+    public void Begin(in ReplyAddress to, MessageTrace? parent)
     {
         address = to;
         trace = parent;
@@ -130,28 +129,19 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
         {
             ReplyAddress to = address;
             End(cell);
-            to.Contract(DeliveryErrors.NoContract<TContract>(cell).Message);
+            to.Contract(CallErrors.NoContract<TContract>(cell));
             return true;
         }
 
         if (!isRead && !TryRead(cell))
             return true;
-        bool traced = trace != default;
-        Activity? outer = traced ? Activity.Current : null;
         try
         {
-            if (traced)
-                activity = PaxtorTelemetry.Activities.StartActivity(
-                    served.Method.ToString(),
-                    ActivityKind.Server,
-                    trace
-                );
+            trace?.Begin(served.Method, ActivityKind.Server);
             ValueTask<TResult> task = request.InvokeAsync(target, Token(cell));
             if (!task.IsCompleted)
             {
                 pending = task;
-                if (traced)
-                    Activity.Current = outer;
                 return cell.Park(this, task.GetAwaiter());
             }
 
@@ -167,8 +157,6 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
         }
 
         // Do not use a field after this point, because the object may already serve another call.
-        if (traced)
-            Activity.Current = outer;
         return true;
     }
 
@@ -254,7 +242,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     private void Answer(ProcessCell cell, TResult result)
     {
         ReplyAddress to = address;
-        activity?.Dispose();
+        trace?.End();
         End(cell);
         to.Ok(result, served.Method, cell.Pid);
     }
@@ -262,8 +250,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     private void Fault(ProcessCell cell, Exception error)
     {
         ReplyAddress to = address;
-        activity?.SetStatus(ActivityStatusCode.Error, error.Message);
-        activity?.Dispose();
+        trace?.End(error);
         End(cell);
         to.Faulted(error, cell.Pid);
         if (cell.Kind.ExitOnFault)
@@ -286,8 +273,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
         bytes.Clear();
         request = default;
         isRead = false;
-        trace = default;
-        activity = null;
+        trace = null;
         served.Return(this);
     }
 }

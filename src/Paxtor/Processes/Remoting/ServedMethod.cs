@@ -1,7 +1,4 @@
-using System.Diagnostics;
-using Paxtor.Foundation;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Processes;
 
@@ -30,14 +27,6 @@ internal abstract class ServedMethod(Remoting remoting, ContractMethod method)
         PayloadReader reader = new(bytes, remoting.Serializer);
         return TRequest.Read(ref reader);
     }
-
-    /// <summary>Reads the trace in a frame, if a listener records traces.</summary>
-    protected static ActivityContext TraceOf(in CallFrame frame) =>
-        !frame.Trace.IsEmpty
-        && PaxtorTelemetry.Activities.HasListeners()
-        && TraceBytes.TryRead(frame.Trace, out ActivityContext context)
-            ? context
-            : default;
 }
 
 /// <summary>A message that arrived from another node.</summary>

@@ -10,10 +10,15 @@ internal sealed class ServedSend<TContract, TRequest>(Remoting remoting, Contrac
 {
     public override ProcessFrameKind Kind => ProcessFrameKind.Send;
 
-    public override IServedMessage Make(NodeLink link, in CallFrame frame) =>
-        IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes
-            ? new IncomingSend<TContract, TRequest>(this, Read<TRequest>(frame.Payload), null, frame.TimeoutOrCredit)
-            : new IncomingSend<TContract, TRequest>(this, default, frame.Payload.ToArray(), frame.TimeoutOrCredit);
+    public override IServedMessage Make(NodeLink link, in CallFrame frame)
+    {
+        bool isRead = IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes;
+        TRequest request = isRead ? Read<TRequest>(frame.Payload) : default;
+        byte[]? bytes = isRead ? null : frame.Payload.ToArray();
+        return MessageTrace.Of(frame) is { } trace
+            ? new TracedIncomingSend<TContract, TRequest>(this, request, bytes, frame.TimeoutOrCredit, trace)
+            : new IncomingSend<TContract, TRequest>(this, request, bytes, frame.TimeoutOrCredit);
+    }
 
     /// <summary>Logs a message that the process did not get.</summary>
     public void Lost(string whom, string why) =>
@@ -21,7 +26,7 @@ internal sealed class ServedSend<TContract, TRequest>(Remoting remoting, Contrac
 }
 
 /// <summary>A one-way message from another node in a process's mailbox.</summary>
-internal sealed class IncomingSend<TContract, TRequest>(
+internal class IncomingSend<TContract, TRequest>(
     ServedSend<TContract, TRequest> served,
     TRequest request,
     byte[]? bytes,
@@ -66,7 +71,10 @@ internal sealed class IncomingSend<TContract, TRequest>(
     {
         if (cell.Target is not TContract target)
         {
-            served.Lost(cell.Pid.ToString(), $"its class, {cell.Kind.Name}, does not implement {typeof(TContract)}");
+            served.Lost(
+                cell.Pid.ToString(),
+                $"its class, {cell.Kind.Name}, does not implement {typeof(TContract)}, the contract of {Method}"
+            );
             return ValueTask.CompletedTask;
         }
 
@@ -88,4 +96,22 @@ internal sealed class IncomingSend<TContract, TRequest>(
 
         return arguments.InvokeAsync(target, served.Method.TakesToken ? cell.Stopping : default);
     }
+}
+
+/// <summary>An <see cref="IncomingSend{TContract, TRequest}"/> whose sender is in a trace.</summary>
+internal sealed class TracedIncomingSend<TContract, TRequest>(
+    ServedSend<TContract, TRequest> served,
+    TRequest request,
+    byte[]? bytes,
+    ulong pinned,
+    MessageTrace trace
+) : IncomingSend<TContract, TRequest>(served, request, bytes, pinned)
+    where TContract : class
+    where TRequest : struct, ISendRequest<TRequest, TContract>
+{
+    public override MessageTrace Trace => trace;
+
+    public override int Size => MessageTrace.SizeWith(base.Size, trace);
+
+    protected override ValueTask Handle(ProcessCell cell) => trace.HandleAsync(Method, base.Handle, cell);
 }

@@ -13,10 +13,16 @@ internal sealed class ServedStream<TContract, TRequest, TItem>(Remoting remoting
     public override IServedMessage Make(NodeLink link, in CallFrame frame)
     {
         ReplyAddress address = new(Remoting, link, link.Epoch, frame.Id);
-        IncomingStream<TContract, TRequest, TItem> stream =
-            IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes
-                ? new IncomingStream<TContract, TRequest, TItem>(this, address, Read<TRequest>(frame.Payload), null)
-                : new IncomingStream<TContract, TRequest, TItem>(this, address, default, frame.Payload.ToArray());
+        bool isRead = IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes;
+        IncomingStream<TContract, TRequest, TItem> stream = new(
+            this,
+            address,
+            isRead ? Read<TRequest>(frame.Payload) : default,
+            isRead ? null : frame.Payload.ToArray()
+        )
+        {
+            Trace = MessageTrace.Of(frame),
+        };
         if (!link.Incoming.TryAdd(frame.Id, stream))
             throw new WireFormatException("a request reuses the number of a pending request");
         return stream;
@@ -37,7 +43,7 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
 
     public ProcessMessage Message => this;
 
-    public override int Size => MessageSize.OfReceived<TRequest>(bytes?.Length);
+    public override int Size => MessageTrace.SizeWith(MessageSize.OfReceived<TRequest>(bytes?.Length), Trace);
 
     public void Refuse(PostResult result, string whom)
     {
@@ -49,6 +55,9 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
 
     /// <summary>A correct reader never allows more items at once than the window.</summary>
     public void OnCredit(uint count) => Grant((int)Math.Min(count, Window));
+
+    // The consumer's node adds the method and the process.
+    protected override ContractException NoContract(ProcessCell cell) => new(CallErrors.NoContract<TContract>(cell));
 
     protected override TRequest TakeRequest()
     {

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -19,6 +21,9 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
 
     /// <summary>Redirects the call if the process has ended. Null when nothing does.</summary>
     private CallRedirect? redirect;
+
+    /// <summary>The caller's trace. Null for none.</summary>
+    public MessageTrace? Trace { get; private set; }
 
     /// <summary>Makes a call.</summary>
     /// <param name="runtime">The node's runtime.</param>
@@ -45,6 +50,8 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         call.request = request;
         call.cell = cell;
         call.redirect = redirect;
+        if (MessageTrace.Capture() is { } trace)
+            call.Trace = trace;
         call.Begin(runtime.Sweeper, timeoutStamps, cancellationToken);
         token = call.Token;
         PostResult posted = cell.Post(call);
@@ -55,7 +62,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         return call;
     }
 
-    public override int Size => MessageSize.Of(request);
+    public override int Size => MessageTrace.SizeWith(MessageSize.Of(request), Trace);
 
     public override bool Run(ProcessCell cell)
     {
@@ -64,7 +71,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             return true;
         if (cell.Target is not TContract target)
         {
-            TrySetException(DeliveryErrors.NoContract<TContract>(cell));
+            TrySetException(DeliveryErrors.NoContract<TContract>(TRequest.Method, cell));
             return true;
         }
 
@@ -82,6 +89,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
                     own.Cancel(handlerUse);
             }
 
+            Trace?.Begin(TRequest.Method, ActivityKind.Server);
             ValueTask<TResult> task = request.InvokeAsync(target, cancellationToken);
             if (!task.IsCompleted)
             {
@@ -91,6 +99,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
 
             TResult result = task.GetAwaiter().GetResult();
             EndToken(cell);
+            Trace?.End();
             TrySetResult(result, cell);
         }
 #pragma warning disable CA1031 // The caller gets it.
@@ -111,6 +120,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         {
             TResult result = task.GetAwaiter().GetResult();
             EndToken(cell);
+            Trace?.End();
             TrySetResult(result, cell);
         }
 #pragma warning disable CA1031 // The caller gets it.
@@ -137,11 +147,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         return true;
     }
 
-    protected override Exception TimedOut() =>
-        new TimeoutException(
-            $"{TRequest.Method} received no reply from {cell!.Pid} within {Timeout}. The work may have been done, "
-                + "or may be done later."
-        );
+    protected override Exception TimedOut() => CallErrors.NoReply(TRequest.Method, CallErrors.Whom(cell!), Timeout);
 
     protected override void OnAbandoned()
     {
@@ -156,6 +162,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             request = default;
             cell = null;
             redirect = null;
+            Trace = null;
             CallPool<LocalCall<TContract, TRequest, TResult>>.Return(this);
         }
     }
@@ -171,6 +178,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
     private void Fault(ProcessCell cell, Exception error)
     {
         EndToken(cell);
+        Trace?.End(error);
         bool exits = cell.Kind.ExitOnFault;
         // A process that loses its name while it saves its state cannot say whether the state is saved.
         TrySetException(
@@ -242,6 +250,6 @@ internal static class DeliveryErrors
     public static ProcessNotFoundException NoName(string name, string node) =>
         new($"No actor is registered as '{name}' on {node}.");
 
-    public static ContractException NoContract<TContract>(ProcessCell cell) =>
-        new($"{cell.Pid} has the class {cell.Kind.Name}, which does not implement the contract {typeof(TContract)}.");
+    public static ContractException NoContract<TContract>(ContractMethod method, ProcessCell cell) =>
+        CallErrors.Rejected(method, CallErrors.Whom(cell), CallErrors.NoContract<TContract>(cell));
 }

@@ -77,6 +77,18 @@ internal static class LocalCalls
         );
     }
 
+    /// <summary>Fails a call to a missing process. A cancelled token comes first, as for a remote call.</summary>
+    public static ValueTask<TResult> FailAsync<TResult>(Exception error, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested
+            ? ValueTask.FromCanceled<TResult>(cancellationToken)
+            : ValueTask.FromException<TResult>(error);
+
+    /// <inheritdoc cref="FailAsync{TResult}"/>
+    public static ValueTask FailAsync(Exception error, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested
+            ? ValueTask.FromCanceled(cancellationToken)
+            : ValueTask.FromException(error);
+
     /// <param name="runtime">The node's runtime.</param>
     /// <param name="cell">The process. Null when there is none. Then nothing happens.</param>
     /// <param name="request">The arguments.</param>
@@ -101,7 +113,9 @@ internal static class LocalCalls
         if (cell is null)
             return false;
         PostResult posted = cell.Post(
-            byName ? new NamedSend<TContract, TRequest>(sent) : new LocalSend<TContract, TRequest>(sent),
+            MessageTrace.Capture() is { } trace ? new TracedSend<TContract, TRequest>(sent, byName, trace)
+                : byName ? new NamedSend<TContract, TRequest>(sent)
+                : new LocalSend<TContract, TRequest>(sent),
             isSent
         );
         if (posted is PostResult.Full or PostResult.Unsupported)
@@ -181,4 +195,19 @@ internal sealed class NamedSend<TContract, TRequest>(in TRequest request) : Loca
     where TRequest : struct, ISendRequest<TRequest, TContract>
 {
     public override bool FollowsName => true;
+}
+
+/// <summary>A <see cref="LocalSend{TContract, TRequest}"/> whose sender is in a trace.</summary>
+internal sealed class TracedSend<TContract, TRequest>(in TRequest request, bool byName, MessageTrace trace)
+    : LocalSend<TContract, TRequest>(request)
+    where TContract : class
+    where TRequest : struct, ISendRequest<TRequest, TContract>
+{
+    public override bool FollowsName => byName;
+
+    public override MessageTrace Trace => trace;
+
+    public override int Size => MessageTrace.SizeWith(base.Size, trace);
+
+    protected override ValueTask Handle(ProcessCell cell) => trace.HandleAsync(Method, base.Handle, cell);
 }

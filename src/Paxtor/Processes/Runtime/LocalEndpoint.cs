@@ -14,7 +14,7 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, CallOptions
         CancellationToken cancellationToken
     ) =>
         cell is null
-            ? ValueTask.FromException<TResult>(DeliveryErrors.NotFound(pid))
+            ? LocalCalls.FailAsync<TResult>(DeliveryErrors.NotFound(pid), cancellationToken)
             : LocalCalls.CallAsync<TContract, TRequest, TResult>(
                 runtime,
                 cell,
@@ -28,7 +28,7 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, CallOptions
         CancellationToken cancellationToken
     ) =>
         cell is null
-            ? ValueTask.FromException(DeliveryErrors.NotFound(pid))
+            ? LocalCalls.FailAsync(DeliveryErrors.NotFound(pid), cancellationToken)
             : LocalCalls.CallAsync<TContract, TRequest>(runtime, cell, request, timeoutStamps, cancellationToken);
 
     public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
@@ -77,7 +77,7 @@ internal sealed class LocalNameEndpoint(ProcessRuntime runtime, string name, Cal
                 timeoutStamps,
                 cancellationToken
             )
-            : ValueTask.FromException<TResult>(DeliveryErrors.NoName(name, runtime.Node));
+            : LocalCalls.FailAsync<TResult>(DeliveryErrors.NoName(name, runtime.Node), cancellationToken);
 
     public override ValueTask CallAsync<TContract, TRequest>(
         in TRequest request,
@@ -85,7 +85,7 @@ internal sealed class LocalNameEndpoint(ProcessRuntime runtime, string name, Cal
     ) =>
         runtime.Find(name) is { } cell
             ? LocalCalls.CallAsync<TContract, TRequest>(runtime, cell, request, timeoutStamps, cancellationToken)
-            : ValueTask.FromException(DeliveryErrors.NoName(name, runtime.Node));
+            : LocalCalls.FailAsync(DeliveryErrors.NoName(name, runtime.Node), cancellationToken);
 
     public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
     {

@@ -34,14 +34,16 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
     ) : StreamConsumer<TItem>(stream.Runtime, stream.TimeoutStamps, token), IAsyncEnumerator<TItem>
     {
         private Producer? producer;
-
-        protected override string Subject => $"{TRequest.Method} of {stream.Process}";
+        private ProcessCell? cell;
 
         async ValueTask IAsyncDisposable.DisposeAsync()
         {
             linked?.Dispose();
             await DisposeAsync().ConfigureAwait(OwnContext.IsCurrent);
         }
+
+        protected override Exception NoItem(TimeSpan timeout) =>
+            CallErrors.NoItem(TRequest.Method, cell is null ? $"{stream.Process}" : CallErrors.Whom(cell), timeout);
 
         protected override void Open()
         {
@@ -50,7 +52,10 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
                 producer = new Producer(
                     this,
                     Runtime.CopiesMessages ? LocalCopies.Copy(Runtime, stream.Request) : stream.Request
-                );
+                )
+                {
+                    Trace = MessageTrace.Capture(),
+                };
             }
             catch (PaxtorException e)
             {
@@ -58,7 +63,8 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
                 return;
             }
 
-            if (Runtime.FindLocal(stream.Process) is not { } cell)
+            cell = Runtime.FindLocal(stream.Process);
+            if (cell is null)
                 OnEnd(
                     stream.Process.Pid is { } pid
                         ? DeliveryErrors.NotFound(pid)

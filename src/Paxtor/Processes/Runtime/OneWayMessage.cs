@@ -13,6 +13,9 @@ internal abstract class OneWayMessage : HandlerMessage
     /// </summary>
     public abstract bool FollowsName { get; }
 
+    /// <summary>The sender's trace. Null for none. A field would enlarge all messages.</summary>
+    public virtual MessageTrace? Trace => null;
+
     /// <summary>Writes the arguments, for another node.</summary>
     public abstract void WriteArguments(ProtoWriter writer, IPayloadSerializer serializer);
 

@@ -246,7 +246,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
                 error = new OperationCanceledException(Cancellation);
                 return false;
             default:
-                error = Error;
+                error = Error is { } failed && AwaiterLoop is null ? ExceptionChain.Open(failed) : Error;
                 Volatile.Write(ref word, (seen & ~StatusMask) | (long)PendingReplyStatus.Free);
                 if (Unregister())
                     return true;

@@ -189,9 +189,11 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         // Read this before the turn. Afterwards the process may already be in its next turn.
         byte depth = inlineDepth;
         inlineDepth = 0;
+        AmbientState ambient = new();
         try
         {
-            continuation = RunTurn();
+            continuation = RunTurn(ambient);
+            ambient.Restore();
         }
 #pragma warning disable CA1031 // Not the application's, which were caught before: the node reports it and ends.
         catch (Exception e)
@@ -208,7 +210,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     private void QueueTurn() => runtime.Scheduler.Queue(this);
 
     /// <returns>The reply whose continuation must run inline after the turn. Null for none.</returns>
-    private PendingReply? RunTurn()
+    private PendingReply? RunTurn(in AmbientState ambient)
     {
         ProcessMessage? message = current;
         if (message is not null)
@@ -216,11 +218,12 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             current = null;
             if (!message.Resume(this))
                 return null;
+            ambient.Restore();
         }
 
         ProcessMetrics metrics = runtime.Metrics;
         int handled = 0;
-        bool goesOn = RunMessages(ref handled, out PendingReply? continuation);
+        bool goesOn = RunMessages(ambient, ref handled, out PendingReply? continuation);
         if (handled > 0)
             metrics.Turn(handled);
         if (goesOn)
@@ -228,12 +231,13 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         return continuation;
     }
 
+    /// <param name="ambient">What each message starts with.</param>
     /// <param name="handled">The number of messages that were handled.</param>
     /// <param name="continuation">The reply whose continuation must run inline after the turn. Null for none.</param>
     /// <returns>
     /// True when the turn only ended because it was too long. Otherwise the process may already be in another turn.
     /// </returns>
-    private bool RunMessages(ref int handled, out PendingReply? continuation)
+    private bool RunMessages(in AmbientState ambient, ref int handled, out PendingReply? continuation)
     {
         continuation = null;
         while (handled < MessagesPerTurn)
@@ -271,6 +275,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             handled++;
             if (!message.Run(this))
                 return false;
+            ambient.Restore();
         }
 
         continuation = inlineReply;

@@ -49,6 +49,13 @@ internal static partial class ProcessLogMessages
     public static partial void NotDelivered(ILogger log, long count, string whom, string reason);
 
     [LoggerMessage(
+        EventId = 309,
+        Level = LogLevel.Debug,
+        Message = "{Part} was left out of a {Type} that passed between nodes."
+    )]
+    public static partial void LeftOutOfException(ILogger log, Exception error, string part, Type type);
+
+    [LoggerMessage(
         EventId = 333,
         EventName = "LogMessageLost",
         Level = LogLevel.Warning,

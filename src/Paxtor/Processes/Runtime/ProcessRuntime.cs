@@ -60,6 +60,7 @@ internal sealed partial class ProcessRuntime
         Signals = new RemoteSignals(this);
         Budget = new MailboxBudget(this, declarations.MaxWaitingBytes ?? MailboxBudget.DefaultLimit);
         Lost = new LostMessages(this);
+        Exceptions = new ExceptionChain(Serializer, Log, hasStacks: !scheduler.IsDeterministic);
     }
 
     public string Node { get; }
@@ -89,6 +90,8 @@ internal sealed partial class ProcessRuntime
     public MailboxBudget Budget { get; }
 
     public LostMessages Lost { get; }
+
+    public ExceptionChain Exceptions { get; }
 
     public ILogger Log { get; }
 

@@ -29,9 +29,6 @@ internal abstract class StreamConsumer<TItem>(
 
     protected ProcessRuntime Runtime => runtime;
 
-    /// <summary>The name of the stream, for the error message of a time-out.</summary>
-    protected abstract string Subject { get; }
-
     public ValueTask<bool> MoveNextAsync()
     {
         if (cancellationToken.IsCancellationRequested)
@@ -137,6 +134,9 @@ internal abstract class StreamConsumer<TItem>(
         }
     }
 
+    /// <summary>Makes the exception for an item that has not arrived in time.</summary>
+    protected abstract Exception NoItem(TimeSpan timeout);
+
     /// <summary>Requests the stream. Called once.</summary>
     protected abstract void Open();
 
@@ -170,8 +170,7 @@ internal abstract class StreamConsumer<TItem>(
             return new ValueTask<bool>(this, Token);
         }
 
-        protected override Exception TimedOut() =>
-            new TimeoutException($"{stream.Subject} produced no item within {Timeout}, so the stream was closed.");
+        protected override Exception TimedOut() => stream.NoItem(Timeout);
 
         protected override void OnAbandoned() => stream.Close();
     }

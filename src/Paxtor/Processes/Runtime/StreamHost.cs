@@ -64,6 +64,7 @@ internal sealed class StreamHost(ProcessCell cell)
     {
         public void Execute()
         {
+            AmbientState ambient = new();
             while (true)
             {
                 ContinuationMessage? message;
@@ -77,6 +78,7 @@ internal sealed class StreamHost(ProcessCell cell)
                 }
 
                 message.Run(cell);
+                ambient.Restore();
             }
         }
     }

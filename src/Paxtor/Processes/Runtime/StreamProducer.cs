@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
@@ -17,6 +18,9 @@ internal abstract class StreamProducer : ProcessMessage
     private int credits = Window;
     private volatile bool cancelled;
     private bool waitsForCredit;
+
+    /// <summary>The consumer's trace. Null for none.</summary>
+    public MessageTrace? Trace { get; init; }
 
     protected TwoStepCancellation? Source { get; set; }
 
@@ -117,7 +121,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     private bool ended;
     private Exception? error;
 
-    public override int Size => MessageSize.Of(request);
+    public override int Size => MessageTrace.SizeWith(MessageSize.Of(request), Trace);
 
     public sealed override bool Run(ProcessCell cell)
     {
@@ -125,7 +129,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
             return true;
         if (cell.Target is not TContract target)
         {
-            OnEnd(DeliveryErrors.NoContract<TContract>(cell));
+            OnEnd(NoContract(cell));
             return true;
         }
 
@@ -166,6 +170,10 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     /// <summary>Returns the arguments. Those of another node are read only now, in the turn.</summary>
     protected virtual TRequest TakeRequest() => request;
 
+    /// <summary>Makes the error of a process whose class lacks the contract.</summary>
+    protected virtual ContractException NoContract(ProcessCell cell) =>
+        DeliveryErrors.NoContract<TContract>(TRequest.Method, cell);
+
     /// <summary>Sends an item. In the turn.</summary>
     protected abstract void OnItem(TItem item);
 
@@ -177,6 +185,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     {
         if (isMoving || isDisposing || ended)
             return;
+        Trace?.Enter();
         try
         {
             while (true)
@@ -220,6 +229,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     {
         try
         {
+            Trace?.Begin(TRequest.Method, ActivityKind.Server);
             items = TakeRequest().Invoke(target, Source!.Token).GetAsyncEnumerator(Source.Token);
         }
 #pragma warning disable CA1031 // The consumer gets it.
@@ -261,6 +271,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     {
         error = cause;
         isDisposing = true;
+        Trace?.Enter();
         try
         {
             if (items is not null)
@@ -305,6 +316,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     {
         ended = true;
         ProcessCell cell = Cell!;
+        Trace?.End(IsCancelled ? null : error);
         if (cell.ExitReason is { } reason)
             OnEnd(new CallInterruptedException(cell.Pid, reason));
         else

@@ -55,7 +55,7 @@ public sealed class RemoteCallTests
             Assert.Equal(("now", pid), (error.Fault.Message, error.Pid));
             Assert.Contains(nameof(Probe), error.Fault.StackTrace, StringComparison.Ordinal);
             Assert.Contains(nameof(Probe), error.ToString(), StringComparison.Ordinal);
-            Assert.Null(error.InnerException);
+            Assert.IsType<KeyNotFoundException>(error.InnerException);
         }
 
         Assert.Equal(1, await probe.AddAsync(1));

@@ -1,0 +1,217 @@
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Wire;
+
+namespace Paxtor.Processes;
+
+/// <summary>
+/// Carries an exception with its inner exceptions to another node. A value that cannot be sent is left out, and an
+/// exception that cannot be restored becomes a <see cref="RemoteFaultException"/>. Nothing here throws. Code of the
+/// application runs here, so not on the loop.
+/// </summary>
+/// <param name="serializer">Writes and reads the values of fields.</param>
+/// <param name="log">Gets what is left out.</param>
+/// <param name="hasStacks">False in the simulator; see <see cref="FaultInfo.WithoutStack"/>.</param>
+internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log, bool hasStacks)
+{
+    /// <summary>The size of a chain, beyond which it is neither sent nor read.</summary>
+    public const int MaxBytes = 1 << 20;
+
+    /// <summary>The most fields of an exception, and the most entries of its data.</summary>
+    public const int MaxValues = 100;
+
+    /// <summary>The size from which no more values and inner exceptions are added.</summary>
+    private const int EnoughBytes = 256 * 1024;
+
+    /// <summary>Returns the bytes of an exception. Empty if there is none, or it cannot be sent.</summary>
+    public byte[] Write(Exception? exception)
+    {
+        if (exception is null)
+            return [];
+        ProtoWriter writer = new() { LimitBytes = MaxBytes };
+        bool isWritten = Try(exception.GetType(), "exception", () =>
+        {
+            Describe(exception, 0, new Spent()).Write(writer);
+            writer.ThrowIfOverLimit();
+        });
+        return isWritten ? writer.Written.ToArray() : [];
+    }
+
+    /// <summary>Restores an exception. Returns null if the bytes are malformed.</summary>
+    /// <param name="bytes">The result of <see cref="Write"/>.</param>
+    /// <param name="near">The assembly of the contract, or null.</param>
+    public Exception? Read(byte[] bytes, Assembly? near)
+    {
+        Exception? made = null;
+        Try(typeof(Exception), "exception", () => made = Restore(SentException.Read(bytes), near));
+        return made;
+    }
+
+    /// <summary>Returns the inner exception for an error reply, until <see cref="Open"/>. Also on the loop.</summary>
+    /// <param name="fault">The exception without its values.</param>
+    /// <param name="bytes">The result of <see cref="Write"/>. Older nodes send none.</param>
+    /// <param name="near">The assembly of the contract, or null.</param>
+    public RemoteFaultException Defer(FaultInfo fault, ReadOnlySpan<byte> bytes, Assembly? near)
+    {
+        RemoteFaultException standIn = RemoteFaultException.Of(fault);
+        if (bytes.Length is > 0 and <= MaxBytes)
+        {
+            byte[] copy = bytes.ToArray();
+            standIn.Restore = () => Read(copy, near);
+        }
+
+        return standIn;
+    }
+
+    /// <summary>Restores the inner exception of an error reply, on the thread of the caller that gets it.</summary>
+    public static Exception Open(Exception error)
+    {
+        if (error.InnerException is RemoteFaultException { Restore: { } restore } && restore() is { } original)
+            ExceptionTypes.InnerOf(error) = original;
+        return error;
+    }
+
+    private SentException Describe(Exception exception, int depth, Spent spent)
+    {
+        Type type = exception.GetType();
+        bool isStandIn = exception is RemoteFaultException;
+        string message = FaultInfo.Text(exception, static e => e.Message) ?? "";
+        string? own = MessageLimits.Cut(ExceptionTypes.MessageOf(exception));
+        SentException sent = new()
+        {
+            Assembly = isStandIn ? "" : type.Assembly.GetName().Name ?? "",
+            Type = RemoteFaultException.TypeNameOf(exception),
+            Message = message,
+            OwnMessage = own == message ? null : own ?? "",
+            Stack = hasStacks ? FaultInfo.Text(exception, static e => e.StackTrace) : null,
+            HResult = exception.HResult,
+            Source = hasStacks ? FaultInfo.Text(exception, static e => e.Source) : null,
+            HelpLink = FaultInfo.Text(exception, static e => e.HelpLink),
+        };
+        spent.Count++;
+        spent.Bytes += new[] { sent.Type, message, sent.OwnMessage, sent.Stack }.Sum(MessageLimits.BytesOf);
+        foreach (FieldInfo field in isStandIn ? [] : FieldsOf(type))
+            Add(sent.Fields, NameOf(field), field.FieldType, field.GetValue(exception));
+        Try(type, nameof(exception.Data), () =>
+        {
+            foreach (DictionaryEntry entry in exception.Data)
+            {
+                if (entry.Key is string { Length: <= 1024 } key)
+                    Add(sent.Data, key, typeof(object), entry.Value);
+            }
+        });
+        IEnumerable<Exception> inners = (exception as AggregateException)?.InnerExceptions
+            ?? (IEnumerable<Exception>)(exception.InnerException is { } one ? [one] : []);
+        foreach (Exception inner in inners)
+        {
+            if (depth == SentException.MaxDepth || spent.Count == SentException.MaxCount || spent.Bytes > EnoughBytes)
+                break;
+            sent.Inner.Add(Describe(inner, depth + 1, spent));
+        }
+
+        return sent;
+
+        void Add(List<ExceptionValue> values, string name, Type declared, object? value)
+        {
+            if (values.Count < MaxValues && spent.Bytes <= EnoughBytes)
+                Try(type, name, () =>
+                {
+                    values.Add(ExceptionValue.Of(name, declared, value, serializer));
+                    spent.Bytes += name.Length + values[^1].Type.Length + values[^1].Payload.Length;
+                });
+        }
+    }
+
+    private Exception Restore(SentException sent, Assembly? near)
+    {
+        Exception[] inner = [.. sent.Inner.Select(e => Restore(e, near))];
+        Exception? made = null;
+        Try(typeof(Exception), sent.Type, () => made = Make(sent, inner, near));
+        made ??= new RemoteFaultException(
+            sent.Type,
+            sent.Message,
+            sent.Stack,
+            inner.Length > 1 ? new AggregateException(inner) : inner.FirstOrDefault()
+        );
+        made.HResult = sent.HResult;
+        Type type = made.GetType();
+        Try(type, nameof(made.Source), () => (made.Source, made.HelpLink) = (sent.Source, sent.HelpLink));
+        foreach (ExceptionValue entry in sent.Data)
+            Try(type, entry.Name, () => made.Data[entry.Name] = entry.As(typeof(object), serializer));
+        return made;
+    }
+
+    private Exception? Make(SentException sent, Exception[] inner, Assembly? near)
+    {
+        Type? type = ExceptionTypes.Find(ExceptionTypes.FindLoaded(sent.Assembly, near), sent.Type);
+        if (type is null || type == typeof(RemoteFaultException))
+            return null;
+        Exception made = ExceptionTypes.MakeBlank(type, sent.Stack);
+        ExceptionTypes.MessageOf(made) = sent.OwnMessage is "" ? null : sent.OwnMessage ?? sent.Message;
+        ExceptionTypes.InnerOf(made) = inner.FirstOrDefault();
+        if (made is AggregateException aggregate)
+            ExceptionTypes.InnersOf(aggregate) = inner;
+        // Native AOT hides most fields from reflection.
+        bool isWhole = RuntimeFeature.IsDynamicCodeSupported;
+        foreach (FieldInfo field in FieldsOf(type))
+        {
+            string name = NameOf(field);
+            isWhole &=
+                sent.Fields.Find(value => value.Name == name) is { } found
+                && Try(type, name, () => field.SetValue(made, found.As(field.FieldType, serializer)));
+        }
+
+        return isWhole || IsUsable(made, sent) ? made : null;
+    }
+
+    /// <summary>Whether an exception with unset fields still says what the original said. May throw instead.</summary>
+    private static bool IsUsable(Exception made, SentException sent)
+    {
+        // Paxtor itself reads their properties.
+        if (made is ProcessException)
+            return false;
+        if (made is not AggregateException && MessageLimits.Cut(made.Message) != sent.Message)
+        {
+            // What the property appends may have come from such a field.
+            ExceptionTypes.MessageOf(made) = sent.Message;
+            if (made.Message != sent.Message)
+                return false;
+        }
+
+        return made.ToString() is not null;
+    }
+
+    // Inner exceptions are sent as such, and a token has no meaning on another node.
+    private static IEnumerable<FieldInfo> FieldsOf(Type type) =>
+        ExceptionTypes
+            .FieldsOf(type)
+            .Where(static f =>
+                f.DeclaringType != typeof(AggregateException) && f.FieldType != typeof(CancellationToken)
+            );
+
+    private static string NameOf(FieldInfo field) => $"{field.DeclaringType!.Name}.{field.Name}";
+
+    private bool Try(Type type, string part, Action code)
+    {
+        try
+        {
+            code();
+            return true;
+        }
+#pragma warning disable CA1031 // The caller must get the rest of the exception.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            ProcessLogMessages.LeftOutOfException(log, e, part, type);
+            return false;
+        }
+    }
+
+    private sealed class Spent
+    {
+        public int Count;
+        public long Bytes;
+    }
+}

@@ -1,0 +1,93 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Reflection.Metadata;
+using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
+using System.Runtime.Loader;
+
+namespace Paxtor.Processes;
+
+/// <summary>
+/// Finds the exception type that another node names, and makes and fills an instance without running a constructor.
+/// </summary>
+internal static class ExceptionTypes
+{
+    private const string MayBeTrimmed = "Callers cope with types and fields that are missing.";
+
+    /// <summary>Finds a loaded assembly. The name is only compared, so a peer cannot choose what is loaded.</summary>
+    /// <param name="name">The simple name of the assembly.</param>
+    /// <param name="near">An assembly whose load context is searched first, or null.</param>
+    public static Assembly? FindLoaded(string name, Assembly? near)
+    {
+        string prefix = name + ",";
+        AssemblyLoadContext? context = near is null ? null : AssemblyLoadContext.GetLoadContext(near);
+        return (context?.Assemblies ?? [])
+            .Concat(AssemblyLoadContext.Default.Assemblies)
+            .FirstOrDefault(a => a.FullName?.StartsWith(prefix, StringComparison.Ordinal) == true);
+    }
+
+    /// <summary>Returns null unless the assembly defines an exception of that name that can have instances.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = MayBeTrimmed)]
+    public static Type? Find(Assembly? assembly, string name) =>
+        // The runtime would build arrays and generic types from such names, without a limit.
+        assembly is not null
+        && name.Length > 0
+        && !name.AsSpan().ContainsAny("[]*&,\\")
+        && Defines(assembly, name)
+        && assembly.GetType(name) is { IsAbstract: false, IsGenericTypeDefinition: false } type
+        && type.IsAssignableTo(typeof(Exception))
+            ? type
+            : null;
+
+    /// <summary>Makes an exception whose fields are all unset.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = MayBeTrimmed)]
+    public static Exception MakeBlank(Type type, string? stack)
+    {
+        Exception made = (Exception)RuntimeHelpers.GetUninitializedObject(type);
+        return stack is null ? made : ExceptionDispatchInfo.SetRemoteStackTrace(made, stack);
+    }
+
+    /// <summary>Returns the fields that a type and its base classes add to those of <see cref="Exception"/>.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = MayBeTrimmed)]
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = MayBeTrimmed)]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, typeof(ArgumentException))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, typeof(ArgumentOutOfRangeException))]
+    public static FieldInfo[] FieldsOf(Type type)
+    {
+        List<FieldInfo> fields = [];
+        for (Type at = type; at != typeof(Exception); at = at.BaseType!)
+            fields.AddRange(
+                at.GetFields(
+                        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly
+                    )
+                    .OrderBy(static f => f.Name, StringComparer.Ordinal)
+            );
+        return [.. fields];
+    }
+
+    /// <summary>The text that the constructor got. The property may be overridden, and add to it.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_message")]
+    public static extern ref string? MessageOf(Exception exception);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_innerException")]
+    public static extern ref Exception? InnerOf(Exception exception);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_innerExceptions")]
+    public static extern ref Exception[] InnersOf(AggregateException exception);
+
+    // Assembly.GetType follows type forwarders and loads their targets. Through netstandard, that is most of .NET.
+    private static unsafe bool Defines(Assembly assembly, string name)
+    {
+        if (!RuntimeFeature.IsDynamicCodeSupported || !assembly.TryGetRawMetadata(out byte* blob, out int length))
+            return true;
+        string outer = name.Split('+', 2)[0];
+        int dot = outer.LastIndexOf('.');
+        (string space, string plain) = (outer[..Math.Max(0, dot)], outer[(dot + 1)..]);
+        MetadataReader metadata = new(blob, length);
+        return metadata
+            .TypeDefinitions.Select(metadata.GetTypeDefinition)
+            .Any(t =>
+                metadata.StringComparer.Equals(t.Name, plain) && metadata.StringComparer.Equals(t.Namespace, space)
+            );
+    }
+}

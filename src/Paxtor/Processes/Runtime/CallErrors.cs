@@ -1,0 +1,38 @@
+using System.Globalization;
+
+namespace Paxtor.Processes;
+
+/// <summary>The errors of calls and streams whose text must not depend on where the process runs.</summary>
+internal static class CallErrors
+{
+    /// <summary>Names a process, with its key if it is a virtual actor.</summary>
+    public static string Whom(Pid pid, LockKey? key) => key is null ? pid.ToString() : $"the actor {key} at {pid}";
+
+    public static string Whom(ProcessCell cell) => Whom(cell.Pid, cell.ClusterName?.Key);
+
+    /// <summary>Names a time-out and the option that sets it.</summary>
+    public static string Limit(TimeSpan timeout) =>
+        string.Create(CultureInfo.InvariantCulture, $"{timeout.TotalSeconds:0.###} s (CallOptions.Timeout)");
+
+    public static TimeoutException NoReply(ContractMethod method, string whom, TimeSpan timeout) =>
+        new(
+            $"The call to {method} on {whom} received no reply within {Limit(timeout)}. The work may have been done, "
+                + "or may be done later. Raise the timeout if the method is slow; otherwise look for an earlier "
+                + "message that blocks the actor, or a cycle of calls."
+        );
+
+    public static TimeoutException NoItem(ContractMethod method, string whom, TimeSpan timeout) =>
+        new(
+            $"The stream {method} of {whom} produced no item within {Limit(timeout)}, so it was closed. Raise the "
+                + "timeout if items are further apart."
+        );
+
+    /// <summary>The caller and the process disagree about a method, and no handler has run.</summary>
+    public static ContractException Rejected(ContractMethod method, string whom, string reason) =>
+        new($"The call to {method} on {whom} was rejected. {reason}");
+
+    /// <summary>The reason for <see cref="Rejected"/> if the class lacks the contract.</summary>
+    public static string NoContract<TContract>(ProcessCell cell) =>
+        $"Its class, {cell.Kind.Name}, does not implement the contract {typeof(TContract)}. Use a contract of that "
+        + "class, or call another actor.";
+}

@@ -1,0 +1,188 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using Paxtor.Foundation;
+using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
+
+namespace Paxtor.Processes;
+
+/// <summary>
+/// The trace context and baggage of a message's sender, and the span of its handler. It exists only if a listener has
+/// subscribed to Paxtor's source, and the sender is in a trace.
+/// </summary>
+internal sealed class MessageTrace
+{
+    // The least that W3C Baggage and Trace Context require to be propagated.
+    private const int MaxItems = 64;
+    private const int MaxChars = 8192;
+    private const int MaxStateChars = 512;
+
+    /// <summary>More than the largest baggage that a node writes.</summary>
+    private const int MaxBytes = 32 * 1024;
+
+    private static readonly AsyncLocal<MessageTrace?> Resumed = new();
+
+    private readonly ActivityContext parent;
+    private List<KeyValuePair<string, string?>>? baggage;
+    private string? state;
+    private int chars;
+    private Activity? span;
+
+    private MessageTrace(ActivityContext parent) => this.parent = parent;
+
+    public ActivityContext Parent => parent;
+
+    /// <summary>Adds the estimated memory of a trace to that of its message, in bytes.</summary>
+    public static int SizeWith(int size, MessageTrace? trace) =>
+        trace?.baggage is { } items
+            ? (int)Math.Min(int.MaxValue, size + (2L * trace.chars) + (64 * items.Count))
+            : size;
+
+    /// <summary>Returns the trace of the calling code, or null.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static MessageTrace? Capture() => PaxtorTelemetry.Activities.HasListeners() ? OfCaller() : null;
+
+    /// <summary>
+    /// Makes the calling async method send in the trace of a message that it delivers late. The sender's activity may
+    /// have stopped by then, and a stopped one cannot be made current.
+    /// </summary>
+    public void Resume() => Resumed.Value = this;
+
+    /// <summary>Reads the trace in a frame. A malformed trace is no reason to refuse the message.</summary>
+    public static MessageTrace? Of(in CallFrame frame) =>
+        !frame.Trace.IsEmpty
+        && PaxtorTelemetry.Activities.HasListeners()
+        && TraceBytes.TryRead(frame.Trace, out ActivityContext context)
+            ? Read(context, frame.Baggage)
+            : null;
+
+    /// <summary>Returns the trace state and the baggage for a frame: 1 state, then 2 key and 3 value in turn.</summary>
+    public ReadOnlySpan<byte> WriteBaggage()
+    {
+        if (state is null && baggage is null)
+            return default;
+        ProtoWriter writer = new(128);
+        writer.String(1, state ?? "");
+        foreach ((string key, string? value) in baggage ?? [])
+        {
+            writer.StringAlways(2, key);
+            if (value is not null)
+                writer.StringAlways(3, value);
+        }
+
+        return writer.Written;
+    }
+
+    /// <summary>Starts the handler's span, and makes it current. In the turn.</summary>
+    public void Begin(ContractMethod method, ActivityKind kind)
+    {
+        string name = method.ToString();
+        ActivityContext context = new(parent.TraceId, parent.SpanId, parent.TraceFlags, state, parent.IsRemote);
+        // If no listener wants the span, logs and further calls still need the trace and its sampling decision.
+        span = PaxtorTelemetry.Activities.CreateActivity(name, kind, context)
+            ?? new Activity(name) { TraceStateString = state }.SetParentId(
+                parent.TraceId,
+                parent.SpanId,
+                parent.TraceFlags
+            );
+        // An activity lists the newest item first.
+        for (int i = (baggage?.Count ?? 0) - 1; i >= 0; i--)
+            span.AddBaggage(baggage![i].Key, baggage[i].Value);
+        span.Start();
+    }
+
+    /// <summary>Makes the span current again, in a later message of its stream.</summary>
+    public void Enter() => Activity.Current = span;
+
+    /// <summary>Ends the span, if it has begun and not ended. In the turn.</summary>
+    public void End(Exception? error = null)
+    {
+        if (span is not { } ending)
+            return;
+        span = null;
+        if (error is not null)
+            ending.SetStatus(ActivityStatusCode.Error, FaultInfo.Text(error, static e => e.Message));
+        ending.Dispose();
+    }
+
+    /// <summary>Runs the handler of a one-way message in its span.</summary>
+    public async ValueTask HandleAsync(ContractMethod method, Func<ProcessCell, ValueTask> handle, ProcessCell cell)
+    {
+        Begin(method, ActivityKind.Consumer);
+        try
+        {
+            await handle(cell).ConfigureAwait(OwnContext.IsCurrent);
+        }
+        catch (Exception e)
+        {
+            End(e);
+            throw;
+        }
+
+        End();
+    }
+
+    private static MessageTrace? OfCaller()
+    {
+        if (Resumed.Value is { } resumed)
+            return resumed;
+        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C } current)
+            return null;
+        MessageTrace trace = new(current.Context);
+        trace.SetState(current.TraceStateString);
+        foreach ((string key, string? value) in current.Baggage)
+            trace.Add(key, value);
+        return trace;
+    }
+
+    private static MessageTrace Read(ActivityContext context, ReadOnlySpan<byte> bytes)
+    {
+        MessageTrace trace = new(context);
+        try
+        {
+            string? key = null;
+            ProtoReader reader = new(bytes.Length > MaxBytes ? default : bytes);
+            while (reader.Next(out int field))
+            {
+                switch (field)
+                {
+                    case 1:
+                        trace.SetState(reader.String());
+                        break;
+                    case 2:
+                        trace.Add(key, null);
+                        key = reader.String();
+                        break;
+                    case 3:
+                        trace.Add(key, reader.String());
+                        key = null;
+                        break;
+                    default:
+                        reader.Skip();
+                        break;
+                }
+            }
+
+            trace.Add(key, null);
+            return trace;
+        }
+        catch (WireFormatException)
+        {
+            return new MessageTrace(context);
+        }
+    }
+
+    private void SetState(string? text) => state = text is { Length: > 0 and <= MaxStateChars } ? text : null;
+
+    /// <summary>Adds an item, unless it is beyond the limits or hidden by a newer one with its key.</summary>
+    private void Add(string? key, string? value)
+    {
+        if (key is null || baggage?.Count == MaxItems || (long)chars + key.Length + (value?.Length ?? 0) > MaxChars)
+            return;
+        baggage ??= [];
+        if (baggage.Exists(item => item.Key == key))
+            return;
+        baggage.Add(new(key, value));
+        chars += key.Length + (value?.Length ?? 0);
+    }
+}
