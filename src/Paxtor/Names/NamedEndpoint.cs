@@ -218,7 +218,7 @@ internal sealed class NamedEndpoint(
         where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
     {
         if (begun == 0)
-            begun = runtime.Scheduler.Time.GetTimestamp();
+            begun = runtime.Scheduler.CallTime.GetTimestamp();
         ResolvedName? found = null;
         using UnsentCall? unsent = UnsentCall.Count(runtime.Budget, spec, MessageSize.Of(request));
         if (dead is null && names.SendQueues.IsBusy(spec))
@@ -377,7 +377,7 @@ internal sealed class NamedEndpoint(
                 Forget(resolved);
                 // A process that exits after each message ends again and again while it works off earlier ones.
                 if (dead is not null)
-                    begun = runtime.Scheduler.Time.GetTimestamp();
+                    begun = runtime.Scheduler.CallTime.GetTimestamp();
             }
             catch (NodeUnreachableException e)
             {
@@ -399,7 +399,7 @@ internal sealed class NamedEndpoint(
         where TContract : class
         where TRequest : struct, IStreamRequest<TRequest, TContract, TItem>
     {
-        long begun = runtime.Scheduler.Time.GetTimestamp();
+        long begun = runtime.Scheduler.CallTime.GetTimestamp();
         using CancellationTokenSource? both =
             cancellationToken.CanBeCanceled && ending.CanBeCanceled && ending != cancellationToken
                 ? CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ending)
@@ -512,7 +512,7 @@ internal sealed class NamedEndpoint(
     {
         if (options.Timeout < TimeSpan.Zero)
             return options.Timeout;
-        TimeSpan left = options.Timeout - runtime.Scheduler.Time.GetElapsedTime(begun);
+        TimeSpan left = options.Timeout - runtime.Scheduler.CallTime.GetElapsedTime(begun);
         return left > TimeSpan.FromMilliseconds(1) ? left : TimeSpan.FromMilliseconds(1);
     }
 
@@ -601,7 +601,7 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
     where TContract : class
     where TRequest : struct, ISendRequest<TRequest, TContract>
 {
-    private readonly long begunAt = owner.Runtime.Scheduler.Time.GetTimestamp();
+    private readonly long begunAt = owner.Runtime.Scheduler.CallTime.GetTimestamp();
     private readonly MessageTrace? trace = MessageTrace.Capture();
     private bool isAwaited;
     private bool hasFailed;

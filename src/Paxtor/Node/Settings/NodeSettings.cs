@@ -62,6 +62,8 @@ internal sealed class NodeSettings
 
     public required TimeSpan SessionCrashDelay { get; init; }
 
+    public PauseSetting Pauses { get; init; } = PauseSetting.Off;
+
     public required TimeSpan Heartbeat { get; init; }
 
     public required TimeSpan ElectionTimeout { get; init; }
@@ -81,6 +83,9 @@ internal sealed class NodeSettings
 
     public required Action<Exception>? OnFatal { get; init; }
 
+    /// <summary>Whether the program has given the node no logger.</summary>
+    public bool HasNoLog { get; set; }
+
     /// <summary>Warnings for the log about settings that are allowed but are probably mistakes.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
 
@@ -91,7 +96,7 @@ internal sealed class NodeSettings
     public static NodeSettings Read(PaxtorOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        List<string> warnings = [];
+        List<string> warnings = options.Read.Warning is { } ignored ? [ignored] : [];
         TimingSetting.Check(options, warnings);
         string cluster = SettingText.Clean(options.Cluster) ?? "";
         if (!NodeName.IsValidCluster(cluster))
@@ -143,6 +148,15 @@ internal sealed class NodeSettings
             );
         CheckDirectory(options, votes, directory, warnings);
         string? listens = listen ?? (self is not null && named is not null ? DefaultListen(self) : null);
+        if (
+            listens is null
+            && advertise is null
+            && options.Read.Connection is not null
+            && options.Processes.Classes.Count > 1
+        )
+            listens = options.FreePort ??= FreePort.Towards(
+                HostsOf(named is null ? [] : voters, options.Engine, origin)
+            );
         if (advertise is not null && listens is null)
             throw new PaxtorConfigurationException(
                 "Paxtor:Advertise is set, but this node does not listen: set Paxtor:Listen."
@@ -178,6 +192,7 @@ internal sealed class NodeSettings
             SessionMargin = options.SessionMargin,
             SessionWitness = options.SessionWitness,
             SessionCrashDelay = options.SessionCrashDelay,
+            Pauses = PauseSetting.Read(options, isSingle: named is null, credentials.Now.Access.Role),
             Heartbeat = options.Heartbeat,
             ElectionTimeout = options.ElectionTimeout,
             SnapshotEntries = options.SnapshotEntries,
@@ -202,6 +217,17 @@ internal sealed class NodeSettings
             throw new PaxtorConfigurationException(e.Message + source, e);
         }
     }
+
+    private static IEnumerable<string> HostsOf(
+        IReadOnlyList<VoterAddress> voters,
+        StoreEngine? engine,
+        SettingOrigin origin
+    ) =>
+        engine is null
+            ? voters.Select(static v => v.Endpoint[..v.Endpoint.LastIndexOf(':')].Trim('[', ']'))
+            : SettingText
+                .Split(origin.Entries)
+                .Select(static url => Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) ? uri.IdnHost : url);
 
     /// <summary>Returns the end of an error about the voters, which says where they were set.</summary>
     private static string SourceOf(SettingOrigin origin) =>
@@ -250,7 +276,10 @@ internal sealed class NodeSettings
         }
         catch (ArgumentException e)
         {
-            throw new PaxtorConfigurationException($"Paxtor:Locks: {e.Message}", e);
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Locks: {e.Message}{TimingSetting.UnitHint(locks.SlowWait)}",
+                e
+            );
         }
     }
 
@@ -289,6 +318,11 @@ internal sealed class NodeSettings
             CheckEndpoint(security, "Paxtor:Advertise", advertise);
             foreach (VoterAddress voter in voters)
                 CheckEndpoint(security, "Paxtor:Quorum", voter.Endpoint);
+            CheckEndpoint(
+                security,
+                "The node listens for calls of its actors",
+                listen is null ? options.FreePort : null
+            );
             return credentials;
         }
         catch (PaxtorConfigurationException)
