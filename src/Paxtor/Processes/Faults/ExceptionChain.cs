@@ -153,8 +153,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
         ExceptionTypes.InnerOf(made) = inner.FirstOrDefault();
         if (made is AggregateException aggregate)
             ExceptionTypes.InnersOf(aggregate) = inner;
-        // Native AOT hides most fields from reflection.
-        bool isWhole = RuntimeFeature.IsDynamicCodeSupported;
+        bool isWhole = true;
         foreach (FieldInfo field in FieldsOf(type))
         {
             string name = NameOf(field);
@@ -163,24 +162,25 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
                 && Try(type, name, () => field.SetValue(made, found.As(field.FieldType, serializer)));
         }
 
-        return isWhole || IsUsable(made, sent) ? made : null;
+        // Paxtor itself reads the properties of its own. An override that throws would break every log of the error.
+        return
+            (isWhole || made is not ProcessException) && HasMessage(made, sent, isWhole) && made.ToString() is not null
+            ? made
+            : null;
     }
 
-    /// <summary>Whether an exception with unset fields still says what the original said. May throw instead.</summary>
-    private static bool IsUsable(Exception made, SentException sent)
+    /// <summary>Whether the message is that of the original, although it may be made from fields that are unset.</summary>
+    private static bool HasMessage(Exception made, SentException sent, bool isWhole)
     {
-        // Paxtor itself reads their properties.
-        if (made is ProcessException)
-            return false;
-        if (made is not AggregateException && MessageLimits.Cut(made.Message) != sent.Message)
-        {
-            // What the property appends may have come from such a field.
-            ExceptionTypes.MessageOf(made) = sent.Message;
-            if (made.Message != sent.Message)
-                return false;
-        }
-
-        return made.ToString() is not null;
+        if (made is AggregateException || MessageLimits.Cut(made.Message) == sent.Message)
+            return true;
+        ref string? own = ref ExceptionTypes.MessageOf(made);
+        (string? before, own) = (own, sent.Message);
+        if (made.Message == sent.Message)
+            return true;
+        own = before;
+        // Then only the culture differs. Native AOT may hide further fields.
+        return isWhole && RuntimeFeature.IsDynamicCodeSupported;
     }
 
     // Inner exceptions are sent as such, and a token has no meaning on another node.

@@ -52,6 +52,9 @@ internal static class ExceptionTypes
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = MayBeTrimmed)]
     [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, typeof(ArgumentException))]
     [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, typeof(ArgumentOutOfRangeException))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, typeof(CallFaultedException))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, typeof(CallInterruptedException))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.NonPublicFields, typeof(ProcessStartException))]
     public static FieldInfo[] FieldsOf(Type type)
     {
         List<FieldInfo> fields = [];
@@ -78,7 +81,7 @@ internal static class ExceptionTypes
     // Assembly.GetType follows type forwarders and loads their targets. Through netstandard, that is most of .NET.
     private static unsafe bool Defines(Assembly assembly, string name)
     {
-        if (!RuntimeFeature.IsDynamicCodeSupported || !assembly.TryGetRawMetadata(out byte* blob, out int length))
+        if (!assembly.TryGetRawMetadata(out byte* blob, out int length))
             return true;
         string outer = name.Split('+', 2)[0];
         int dot = outer.LastIndexOf('.');

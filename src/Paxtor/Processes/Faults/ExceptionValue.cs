@@ -1,6 +1,4 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
@@ -32,6 +30,9 @@ internal sealed record ExceptionValue(string Name, string Type, byte[] Payload)
         Entry<DateTime>(),
         Entry<DateTimeOffset>(),
         Entry<TimeSpan>(),
+        Entry<Pid>(),
+        Entry<FaultInfo>(),
+        Entry<ExitReason>(),
     ]);
 
     /// <summary>Serializes a value. Throws if it cannot be sent.</summary>
@@ -101,13 +102,10 @@ internal sealed record ExceptionValue(string Name, string Type, byte[] Payload)
         return new(name, type, payload);
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "A value that fails is left out.")]
     private static ArgumentCodec CodecOf(Type type, IPayloadSerializer serializer)
     {
         if (Simple.TryGetValue(type.ToString(), out ArgumentCodec? simple))
             return simple;
-        if (!RuntimeFeature.IsDynamicCodeSupported)
-            throw Unsupported(type);
         if (!PayloadTypes.IsNative(type))
             serializer.Check(type);
         return ArgumentCodec.For(type);
