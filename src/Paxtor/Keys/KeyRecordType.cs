@@ -1,12 +1,16 @@
 using System.Collections.Concurrent;
 using System.Numerics;
 using System.Reflection;
+using Paxtor.Trimming;
 
 namespace Paxtor;
 
 /// <summary>Writes values of a type with <see cref="PaxtorKeyAttribute"/>.</summary>
 internal sealed class KeyRecordType
 {
+    /// <summary>Why reflection on such a type is safe in a trimmed program.</summary>
+    public const string IsKept = "The source generator keeps the members of types with [PaxtorKey].";
+
     /// <summary>
     /// The instances by type; null for a type without the attribute. Never enumerated, so its order does not matter.
     /// </summary>
@@ -22,21 +26,32 @@ internal sealed class KeyRecordType
             throw new ArgumentException($"The name in [PaxtorKey] on {type} is empty.");
         this.name = name;
         isEnum = type.IsEnum;
+        // Without some of its properties, it would be another key than on other nodes.
+        if (!isEnum && !KeptTypes.Has(type))
+            throw new ArgumentException(
+                $"The type {type} with [PaxtorKey(\"{name}\")] may have lost properties by trimming. Make it public or "
+                    + "internal, in a C# project that references the package Paxtor."
+            );
         properties = isEnum ? [] : PropertiesOf(type);
         if (
             !isEnum
             && properties.Length == 0
-            && type.GetFields(BindingFlags.NonPublic | BindingFlags.Instance).Length > 0
+            && KeptTypes.Members(type).GetFields(BindingFlags.NonPublic | BindingFlags.Instance).Length > 0
         )
             throw new ArgumentException(
                 $"The type {type} with [PaxtorKey(\"{name}\")] has no public property, so all its values would be the "
                     + "same key. Make the distinguishing properties public (in F#, the record itself)."
             );
-        if (!isEnum && type.GetFields(BindingFlags.Public | BindingFlags.Instance) is [var field, ..])
+        if (
+            !isEnum && KeptTypes.Members(type).GetFields(BindingFlags.Public | BindingFlags.Instance) is [var field, ..]
+        )
             throw new ArgumentException(
                 $"The type {type} with [PaxtorKey(\"{name}\")] has the public field {field.Name}, which is not part of the key. Two values that differ only in it would be the same key. Make it a property."
             );
     }
+
+    /// <summary>The properties, in the order of the key's parts.</summary>
+    public IReadOnlyList<PropertyInfo> Properties => properties;
 
     public static KeyRecordType? Find(Type type) =>
         Known.GetOrAdd(type, static t =>
@@ -75,7 +90,7 @@ internal sealed class KeyRecordType
 
     /// <summary>
     /// Returns the properties in the order of declaration. Metadata has that order, but reflection does not promise it.
-    /// So they are sorted by metadata token.
+    /// So they are sorted by metadata token. Native AOT has no tokens, and keeps the order.
     /// </summary>
     private static PropertyInfo[] PropertiesOf(Type type)
     {
@@ -86,13 +101,15 @@ internal sealed class KeyRecordType
         foreach (Type t in line)
         {
             found.AddRange(
-                t.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+                KeptTypes
+                    .Members(t)
+                    .GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
                     .Where(static p =>
                         p.GetMethod is { IsPublic: true } get
                         && p.GetIndexParameters().Length == 0
                         && get.GetBaseDefinition() == get
                     )
-                    .OrderBy(static p => p.MetadataToken)
+                    .OrderBy(static p => p.HasMetadataToken() ? p.MetadataToken : 0)
             );
         }
 

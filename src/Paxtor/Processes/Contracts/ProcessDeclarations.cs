@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
 using Paxtor.State;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -32,7 +34,7 @@ internal sealed class ProcessDeclarations
         MaxWaitingBytes = options.MaxWaitingBytes;
         (plainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
         Serializer = new DeclaringSerializer(plainSerializer, verifies, this);
-        List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Key, c.Value))];
+        List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Value.Type, c.Value.Names))];
         byType = declared.ToFrozenDictionary(static d => d.Type);
         byName = DuplicateNames.Refuse(
             declared,
@@ -112,7 +114,7 @@ internal sealed class ProcessDeclarations
 
     private (string Class, NameOptions Names) ReadByContract(Type contract)
     {
-        string name = WireTypeNames.Of(ContractInfo.Of(contract).Contract);
+        string name = WireTypeNames.Of(ContractCatalog.Get(contract).Contract);
         if (clients.TryGetValue(contract, out string? called))
             return (called, Find(called)?.Names ?? NameOptions.Default);
         ProcessDeclaration[] found = [.. All.Where(d => d.Contracts.Any(c => c.Contract == contract))];
@@ -162,17 +164,18 @@ internal sealed class ProcessDeclarations
             && first == name
         )
             return ProcessSpec.Of(declaration.Type, declaration.Info.ReadArguments(own));
+        if (!arguments.IsEmpty && declaration.Unsendable is { } reason)
+            throw new ContractException($"{reason} Without that, the argument can only be passed as the actor's key.");
         return ProcessSpec.Of(
             declaration.Type,
             declaration.Info.ReadArguments(new PayloadReader(arguments, Serializer))
         );
     }
 
-    private ProcessDeclaration Declare(Type type, NameOptions names)
+    private ProcessDeclaration Declare([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, NameOptions names)
     {
         ProcessClassInfo info = ProcessClassInfo.Of(type);
-        foreach (StartParameter parameter in info.StartParameters)
-            PayloadCheck.Run(Serializer, parameter.Type, () => $"{type.Name} start argument '{parameter.Info.Name}'");
+        string? unsendable = CheckStartParameters(info);
         ContractDefinition[] contracts = [.. ContractCatalog.ContractsOf(type).Select(CheckContract)];
         if (contracts.Length > 0 && typeof(IProcessBody).IsAssignableFrom(type))
             throw new ContractException(
@@ -180,7 +183,29 @@ internal sealed class ProcessDeclarations
                     + $"{WireTypeNames.Of(contracts[0].Contract)}. Remove one of the two interfaces."
             );
         CheckState(info);
-        return new ProcessDeclaration(info, contracts, names with { });
+        return new ProcessDeclaration(info, contracts, names with { }) { Unsendable = unsendable };
+    }
+
+    /// <summary>Refuses what can be neither serialized nor read from a key.</summary>
+    /// <returns>See <see cref="ProcessDeclaration.Unsendable"/>.</returns>
+    private string? CheckStartParameters(ProcessClassInfo info)
+    {
+        string? unsendable = null;
+        foreach (StartParameter parameter in info.StartParameters)
+        {
+            try
+            {
+                PayloadCheck.Run(Serializer, parameter.Type, () =>
+                    $"{info.Type.Name} start argument '{parameter.Info.Name}'"
+                );
+            }
+            catch (ContractException e) when (KeyDecoder.IsKeyType(parameter.Type))
+            {
+                unsendable ??= e.Message;
+            }
+        }
+
+        return unsendable;
     }
 
     private void CheckState(ProcessClassInfo info)
@@ -227,7 +252,11 @@ internal sealed record ProcessDeclaration(
     NameOptions Names
 )
 {
+    [DynamicallyAccessedMembers(KeptTypes.Actor)]
     public Type Type => Info.Type;
+
+    /// <summary>Why a start argument cannot be serialized, so that it must come from the key. Null if all can.</summary>
+    public string? Unsendable { get; init; }
 
     /// <summary>The name of the class between nodes.</summary>
     public string Name => Info.Name;
@@ -294,6 +323,8 @@ internal static class PayloadCheck
 
     private static string Find(Type contract, ContractMethod method, Type type)
     {
+        if (!ProgramCode.IsUntrimmed)
+            return $"{contract.Name}.{method.Name}";
         ContractMethodInfo info = ContractInfo.Of(contract).Methods.First(m => m.Name == method.Name);
         string name = $"{contract.Name}.{info.Info.Name}";
         return info.Sent.FirstOrDefault(p => p.ParameterType == type) is { } parameter
