@@ -40,6 +40,13 @@ public sealed class TrimmingGenerator : IIncrementalGenerator
                     Read(c.SemanticModel, types => types.AddUse(c.SemanticModel.GetSymbolInfo(c.Node, token).Symbol))
             )
             .Collect();
+        Join(
+            context.SyntaxProvider.CreateSyntaxProvider(
+                static (node, _) => node is ClassDeclarationSyntax { BaseList: not null },
+                static (c, token) =>
+                    Read(c.SemanticModel, types => types.AddException(c.SemanticModel.GetDeclaredSymbol(c.Node, token)))
+            )
+        );
         Include(KnownTypes.ContractAttribute, static (types, s) => types.AddContract((INamedTypeSymbol)s));
         Include(KnownTypes.StartArgumentAttribute, static (types, s) =>
             types.AddArgument((s as IParameterSymbol)?.Type)
@@ -57,16 +64,16 @@ public sealed class TrimmingGenerator : IIncrementalGenerator
         });
 
         void Include(string attribute, Action<TypeRoots, ISymbol> add) =>
-            all = all.Combine(
-                    context
-                        .SyntaxProvider.ForAttributeWithMetadataName(
-                            attribute,
-                            static (_, _) => true,
-                            (c, _) => Read(c.SemanticModel, types => add(types, c.TargetSymbol))
-                        )
-                        .Collect()
+            Join(
+                context.SyntaxProvider.ForAttributeWithMetadataName(
+                    attribute,
+                    static (_, _) => true,
+                    (c, _) => Read(c.SemanticModel, types => add(types, c.TargetSymbol))
                 )
-                .Select(static (both, _) => both.Left.AddRange(both.Right));
+            );
+
+        void Join(IncrementalValuesProvider<EquatableArray<string>> more) =>
+            all = all.Combine(more.Collect()).Select(static (both, _) => both.Left.AddRange(both.Right));
     }
 
     private static EquatableArray<string> Read(SemanticModel model, Action<TypeRoots> add)

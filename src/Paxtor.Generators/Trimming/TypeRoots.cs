@@ -81,6 +81,24 @@ internal sealed class TypeRoots(Compilation compilation)
             Lines.Add($"AddArgument<{name}>();");
     }
 
+    /// <summary>Keeps the fields of an exception, and the type itself in a program that only catches it.</summary>
+    public void AddException(ISymbol? symbol)
+    {
+        const string Analysis = "global::System.Diagnostics.CodeAnalysis";
+        const string Members = Analysis + ".DynamicallyAccessedMemberTypes";
+        if (
+            symbol is INamedTypeSymbol type
+            && PayloadRules
+                .WithBases(type)
+                .Any(static t => t is { Name: "Exception", ContainingNamespace.Name: "System" })
+            && parts.NameOf(type) is { } name
+        )
+            Lines.Add(
+                $"[{Analysis}.DynamicDependency({Members}.PublicFields | {Members}.NonPublicFields | "
+                    + $"{Members}.PublicConstructors, typeof({name}))]"
+            );
+    }
+
     public void AddContext(INamedTypeSymbol? context)
     {
         if (
