@@ -3,47 +3,72 @@ using System.Net.Http.Json;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Paxtor;
+using Paxtor.Testing;
 
 namespace App._1.Tests;
 
-/// <summary>Each test runs the application as a cluster of one node, which keeps its data in memory.</summary>
+/// <summary>Each test runs two instances of the application in an in-memory cluster, without ports or files.</summary>
 public sealed class AppTests : IAsyncDisposable
 {
-    private readonly WebApplicationFactory<Program> app = new WebApplicationFactory<Program>().WithWebHostBuilder(
-        static web => web.UseSetting("Paxtor:Quorum", "single").UseSetting("Paxtor:Durability", "Memory")
-    );
+    private readonly TestCluster cluster = new();
+    private readonly WebApplicationFactory<Program> web1;
+    private readonly WebApplicationFactory<Program> web2;
+
+    public AppTests()
+    {
+        web1 = Instance("web1");
+        web2 = Instance("web2");
+    }
 
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
-    public ValueTask DisposeAsync() => app.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await web1.DisposeAsync();
+        await web2.DisposeAsync();
+        await cluster.DisposeAsync();
+    }
 
     [Fact]
     public async Task EachCustomer_HasOneCart()
     {
-        INames names = app.Services.GetRequiredService<INames>();
-        await names.Get<ICart>("ada").AddAsync("apple", 2);
-        await names.Get<ICart>("ada").AddAsync("apple", 1);
-        Assert.Equal(3, (await names.Get<ICart>("ada").ViewAsync()).Items["apple"]);
-        Assert.Empty((await names.Get<ICart>("bob").ViewAsync()).Items);
+        await CartOf("ada", web1).AddAsync("apple", 2);
+        await CartOf("ada", web2).AddAsync("apple", 1);
+        Assert.Equal(3, (await CartOf("ada", web1).ViewAsync()).Items["apple"]);
+        Assert.Empty((await CartOf("bob", web1).ViewAsync()).Items);
     }
 
     [Fact]
-    public async Task ACart_IsReachedOverHttp()
+    public async Task ACart_SurvivesTheLossOfItsNode()
     {
-        using HttpClient client = app.CreateClient();
-        using HttpResponseMessage added = await client.PostAsync("/carts/ada/apple", null, Cancelled);
-        CartView? cart = await added.Content.ReadFromJsonAsync<CartView>(Cancelled);
+        // An instance starts when it is first used, so the cart can only be on web1.
+        using HttpClient client1 = web1.CreateClient();
+        using HttpResponseMessage added = await client1.PostAsync("/carts/ada/apple", null, Cancelled);
+        added.EnsureSuccessStatusCode();
+
+        cluster.Kill("web1");
+
+        using HttpClient client2 = web2.CreateClient();
+        CartView? cart = await client2.GetFromJsonAsync<CartView>("/carts/ada", Cancelled);
         Assert.Equal(1, cart!.Items["apple"]);
     }
 
     [Fact]
-    public async Task WhileAnotherWritesTheReport_TheAnswerIsConflict()
+    public async Task WhileAnotherInstanceWritesTheReport_TheAnswerIsConflict()
     {
-        using HttpClient client = app.CreateClient();
-        await using LockHandle held = await app
+        await using LockHandle held = await web1
             .Services.GetRequiredService<ILocks>()
             .AcquireAsync("report", cancellationToken: Cancelled);
+        using HttpClient client = web2.CreateClient();
         using HttpResponseMessage response = await client.PostAsync("/report", null, Cancelled);
         Assert.Equal(HttpStatusCode.Conflict, response.StatusCode);
     }
+
+    private static ICart CartOf(string customer, WebApplicationFactory<Program> instance) =>
+        instance.Services.GetRequiredService<INames>().Get<ICart>(customer);
+
+    private WebApplicationFactory<Program> Instance(string name) =>
+        new WebApplicationFactory<Program>().WithWebHostBuilder(web =>
+            web.ConfigureServices(services => services.AddTestCluster(cluster, name))
+        );
 }
