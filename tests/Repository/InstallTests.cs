@@ -44,6 +44,7 @@ public sealed class InstallTests(PackedPackages packages)
             """
         );
         string output = await packages.RunAsync("shop", "dotnet", "run");
+        User.SeesNoWarning(output);
         Assert.Contains("Only this program owns \"nightly-report\"", output, StringComparison.Ordinal);
         // The copy for linux-x64 is compiled ahead of time.
         Assert.Equal(
@@ -122,10 +123,19 @@ public sealed class InstallTests(PackedPackages packages)
             StringComparison.Ordinal
         );
 
-    private void Write(string file, string text)
-    {
-        string path = Path.Combine(packages.Folder, file);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, text);
-    }
+    [Fact]
+    public void Packing_WarnsOfNothing() => User.SeesNoWarning(packages.Output);
+
+    /// <summary>This project refers to Paxtor only through other projects, and does not list the generator.</summary>
+    [Fact]
+    public void AProjectReference_BringsTheGenerator() =>
+        Assert.NotNull(typeof(IGreeter).Assembly.GetType("Paxtor.Generated.Repository_IGreeter"));
+
+    private void Write(string file, string text) => User.Write(Path.Combine(packages.Folder, file), text);
+}
+
+[Paxtor.ProcessContract]
+public interface IGreeter
+{
+    ValueTask GreetAsync();
 }

@@ -33,7 +33,7 @@ public sealed partial class LayeringTests
         ["Paxtor.AspNetCore"] = ["Paxtor"],
         ["Paxtor.Testing"] = ["Paxtor"],
         ["Paxtor.Worker"] = [],
-        ["Paxtor.Pool"] = ["Paxtor", "Paxtor.Generators", "Paxtor.Worker"],
+        ["Paxtor.Pool"] = ["Paxtor", "Paxtor.Worker"],
         ["Paxtor.Cli"] = ["Paxtor", "Paxtor.AspNetCore", "Paxtor.Etcd", "Paxtor.Pool"],
     };
 

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Repository;
 
 /// <summary>
@@ -17,22 +15,14 @@ public sealed class PackedPackages : IAsyncLifetime, ICollectionFixture<PackedPa
     /// <summary>The version of the packages, which no other run has.</summary>
     public string Version { get; } = $"0.0.0-test.{Environment.ProcessId}";
 
+    /// <summary>What packing wrote.</summary>
+    public string Output { get; private set; } = "";
+
     public async ValueTask InitializeAsync()
     {
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        string built = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
-            ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget/packages");
-        await File.WriteAllTextAsync(
-            Path.Combine(Folder, "nuget.config"),
-            $"""
-            <configuration>
-              <config><add key="globalPackagesFolder" value="installed" /></config>
-              <fallbackPackageFolders><clear /><add key="build" value="{built}" /></fallbackPackageFolders>
-              <packageSources><add key="folder" value="packages" /></packageSources>
-            </configuration>
-            """
-        );
-        await RunAsync(
+        User.AddFeed(Folder, "packages");
+        Output = await RunAsync(
             Tree.Root,
             "dotnet",
             "pack",
@@ -42,8 +32,7 @@ public sealed class PackedPackages : IAsyncLifetime, ICollectionFixture<PackedPa
             configuration,
             "-o",
             Path.Combine(Folder, "packages"),
-            "-p:MinVerSkip=false",
-            $"-p:MinVerVersionOverride={Version}"
+            $"-p:Version={Version}"
         );
     }
 
@@ -55,28 +44,6 @@ public sealed class PackedPackages : IAsyncLifetime, ICollectionFixture<PackedPa
 
     /// <summary>Runs a program, which must succeed, in the folder or in one below it.</summary>
     /// <returns>What it wrote.</returns>
-    public async Task<string> RunAsync(string directory, string program, params string[] arguments)
-    {
-        ProcessStartInfo start = new(program, arguments)
-        {
-            WorkingDirectory = Path.Combine(Folder, directory),
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.Environment.Remove("NUGET_PACKAGES");
-        // A build node that stays would keep the output open.
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        start.Environment["DOTNET_NOLOGO"] = "1";
-        using Process process = Process.Start(start)!;
-        process.StandardInput.Close();
-        Task<string> errors = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        string output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.True(
-            process.ExitCode == 0,
-            $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{output}{await errors}"
-        );
-        return output;
-    }
+    public Task<string> RunAsync(string directory, string program, params string[] arguments) =>
+        User.RunAsync(Path.Combine(Folder, directory), program, arguments);
 }

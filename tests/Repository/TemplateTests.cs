@@ -49,14 +49,17 @@ public sealed partial class TemplateTests(PackedPackages packages)
         string folder = Path.Combine(packages.Folder, name);
         string hive = Path.Combine(packages.Folder, "hive-" + name);
         string package = $"packages/Paxtor.Templates.{packages.Version}.nupkg";
-        await packages.RunAsync(".", "dotnet", "new", "install", package, "--debug:custom-hive", hive);
-        await packages.RunAsync(".", "dotnet", "new", template, "--debug:custom-hive", hive, "-o", name);
-        await packages.RunAsync(name, "dotnet", "test");
+        User.SeesNoWarning(
+            await packages.RunAsync(".", "dotnet", "new", "install", package, "--debug:custom-hive", hive)
+                + await packages.RunAsync(".", "dotnet", "new", template, "--debug:custom-hive", hive, "-o", name)
+                + await packages.RunAsync(name, "dotnet", "build")
+        );
+        await packages.RunAsync(name, "dotnet", "test", "--no-build");
         string script = Path.Combine(folder, "cluster.cs");
         string text = await File.ReadAllTextAsync(script);
         await File.WriteAllTextAsync(script, FirstPort().Replace(text, static _ => ThreePorts()));
         // Ctrl+C would also reach a compiler's server that starts with the cluster. So all is compiled before.
-        await packages.RunAsync(name, "dotnet", "build", "cluster.cs");
+        User.SeesNoWarning(await packages.RunAsync(name, "dotnet", "build", "cluster.cs"));
         return folder;
     }
 
