@@ -32,7 +32,7 @@ internal static partial class User
         File.WriteAllText(path, text);
     }
 
-    /// <summary>The precompiler reports a missing reference without the word "warning".</summary>
+    /// <summary>The precompiler and NuGet also complain without the word "warning".</summary>
     public static void SeesNoWarning(string output) => Assert.False(Warning().IsMatch(output), output);
 
     /// <summary>Runs a script, in which git ignores the settings of this machine. Each command must succeed.</summary>
@@ -78,6 +78,6 @@ internal static partial class User
         return output;
     }
 
-    [GeneratedRegex(@"\bwarn(ing)?\b(?!\(s\))|No files matching", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\bwarn(ing)?\b(?!\(s\))|No files matching|missing a readme", RegexOptions.IgnoreCase)]
     private static partial Regex Warning();
 }
