@@ -18,9 +18,9 @@ internal sealed partial class ConnectionString : ConfigurationProvider, IConfigu
         "'Quorum=n1@a:4700,n2@b:4700,n3@c:4700;SecretFile=/run/secret' or 'Etcd:Endpoints=https://a:2379'";
     private const int MaxLength = 16 * 1024;
 
-    private readonly string key;
+    private readonly string origin;
 
-    private ConnectionString(string key) => this.key = key;
+    private ConnectionString(string key) => origin = key;
 
     /// <summary>Returns the key in the configuration, for the name of the node's options.</summary>
     public static string KeyOf(string name) => $"ConnectionStrings:{(name.Length > 0 ? name : "paxtor")}";
@@ -62,7 +62,7 @@ internal sealed partial class ConnectionString : ConfigurationProvider, IConfigu
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
-    public override string ToString() => key;
+    public override string ToString() => origin;
 
     /// <summary>Also true for a misspelt key, which must be an error rather than be ignored.</summary>
     private static bool SelectsEngine(string key) => SettingNames.Distance(key, Quorum) <= 2 || IsOfEtcd(key);
@@ -91,7 +91,7 @@ internal sealed partial class ConnectionString : ConfigurationProvider, IConfigu
         {
             // Its message has the position, and not the text with its secret.
             throw new PaxtorConfigurationException(
-                $"{key} is malformed. {e.Message} Write it like {Example}, and quote a value that contains ';'.",
+                $"{origin} is malformed. {e.Message} Write it like {Example}, and quote a value that contains ';'.",
                 e
             );
         }
@@ -99,10 +99,10 @@ internal sealed partial class ConnectionString : ConfigurationProvider, IConfigu
         string[] names = [.. settings.Keys.Cast<string>()];
         bool isEtcd = Array.Exists(names, IsOfEtcd);
         if (isEtcd && settings.ContainsKey(Quorum))
-            throw new PaxtorConfigurationException($"{key} sets both Quorum and etcd. Remove one of them.");
+            throw new PaxtorConfigurationException($"{origin} sets both Quorum and etcd. Remove one of them.");
         // Only the connection string says where the cluster is. A node must not fall back on another one.
         if (!isEtcd && !names.Any(SelectsEngine))
-            throw new PaxtorConfigurationException($"{key} has no voters. Write it like {Example}.");
+            throw new PaxtorConfigurationException($"{origin} has no voters. Write it like {Example}.");
         Set(ConfigurationPath.Combine(section, Quorum), "");
         foreach (string name in names)
             Set(

@@ -218,9 +218,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(options);
-        NodeSettings settings = NodeSettings.Read(options);
-        settings.HasNoLog = loggerFactory is null;
-        PaxtorNode node = new(settings, loggerFactory ?? NullLoggerFactory.Instance);
+        NodeSettings read = NodeSettings.Read(options);
+        read.HasNoLog = loggerFactory is null;
+        PaxtorNode node = new(read, loggerFactory ?? NullLoggerFactory.Instance);
         await node.StartAsync(cancellationToken).ConfigureAwait(false);
         return node;
     }

@@ -74,11 +74,11 @@ internal static class ProcessMark
                 const string Id = "/etc/machine-id";
                 facts += ProcessStat.IsOfThisNamespace
                     ? $" {new FileInfo("/proc/self/ns/pid").LinkTarget} {(File.Exists(Id) ? File.ReadAllText(Id) : "")}"
-                    : $" {Guid.NewGuid()}";
+                    : $" {RandomNumberGenerator.GetHexString(32)}";
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                facts += $" {Guid.NewGuid()}"; // no other process may take this one for its neighbour
+                facts += $" {RandomNumberGenerator.GetHexString(32)}"; // no other process may take this one for its neighbour
             }
         }
 

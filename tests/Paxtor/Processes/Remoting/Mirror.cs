@@ -143,7 +143,9 @@ public sealed class Mirror : IMirror, IProcessStart, IProcessStop
     public void Hold(string gate, bool exits)
     {
         board.Write("held");
+#pragma warning disable PAX020 // Only a method that is not async can leave ambient state behind.
         board.Pass(gate).Wait(Wait.Limit);
+#pragma warning restore PAX020
         if (exits)
             context.Exit();
         else
