@@ -92,8 +92,11 @@ internal static class CSharpExamples
         block.Code.StartsWith("// ", StringComparison.Ordinal)
         && block.Code.Split('\n')[0].EndsWith(".cs", StringComparison.Ordinal);
 
+    /// <summary>The directives of a file-based app are for the SDK.</summary>
     private static CompilationUnitSyntax Parse(CodeBlock block) =>
-        SyntaxFactory.ParseCompilationUnit($"#line {block.Line} \"{block.Path}\"\n{block.Code}");
+        SyntaxFactory.ParseCompilationUnit(
+            $"#line {block.Line} \"{block.Path}\"\n{block.Code}".Replace("\n#:", "\n//", StringComparison.Ordinal)
+        );
 
     private static CompilationUnitSyntax Surroundings(CompilationUnitSyntax block, CompilationUnitSyntax[] page)
     {

@@ -93,6 +93,7 @@ public sealed class ExampleTests
         CodeBlock block = Assert.Single(Page.Read(path).Blocks, b => b.Code.Contains(word, StringComparison.Ordinal));
         Assert.Contains(Unindented(block.Code), Unindented(Tree.Read(file)), StringComparison.Ordinal);
 
-        static string Unindented(string code) => string.Join('\n', code.Split('\n').Select(static l => l.TrimStart()));
+        static string Unindented(string code) =>
+            string.Join('\n', code.Split('\n').Where(static l => l is not ['#', ':', ..]).Select(static l => l.TrimStart()));
     }
 }

@@ -81,10 +81,13 @@ public sealed class SourceInstallTests(SourceInstallTests.Submodule repository)
     }
 
     [Fact]
-    public async Task AFileBasedApp_GetsTheGenerator()
+    public async Task TheFirstProgram_RunsAsOneFile_AndGetsTheGenerator()
     {
-        User.Write(repository["app.cs"], "#:project paxtor/src/Paxtor\n#:property ArtifactsPath=out\n" + Program);
-        Assert.Equal(Generated, (await repository.TypeAsync($"dotnet run {Quickly} app.cs")).Trim());
+        string first = Page.Read("README.md").Blocks.First(static b => b.Language == "csharp").Code;
+        User.Write(repository["app.cs"], $"#:property ArtifactsPath=out\n{first}\n{Program}");
+        string output = await repository.TypeAsync($"dotnet run {Quickly} app.cs");
+        Assert.StartsWith("Only this program owns \"nightly-report\"", output, StringComparison.Ordinal);
+        Assert.EndsWith(Generated, output.Trim(), StringComparison.Ordinal);
     }
 
     private static string Reference(string project) => $"""<ProjectReference Include="{project}" />""";

@@ -45,7 +45,7 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
     [Fact]
     public async Task TheFirstProgram_RunsAsOneFile()
     {
-        Write("one/app.cs", $"#:package Paxtor@{packages.Version}\n{Tree.Read("samples/QuickStart/Program.cs")}");
+        Write("one/app.cs", $"#:package Paxtor@*-*\n{Tree.Read("samples/QuickStart/Program.cs")}");
         string output = await packages.RunAsync(
             "one",
             "dotnet",
