@@ -38,6 +38,12 @@ internal static class CSharpExamples
         Tree.Read("tests/Docs/Context/Context.cs")
     );
     private static readonly Assembly Generators = Assembly.Load("Paxtor.Generators");
+    private static readonly Assembly JsonGenerator = Assembly.LoadFrom(
+        typeof(CSharpExamples)
+            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(static a => a.Key == "JsonGenerator")
+            .Value!
+    );
 
     /// <summary>What this program references, except itself and the compiler.</summary>
     public static string[] Assemblies { get; } =
@@ -48,7 +54,7 @@ internal static class CSharpExamples
             .Where(static f => !f.Contains("Microsoft.CodeAnalysis", StringComparison.Ordinal)),
     ];
 
-    public static ImmutableArray<DiagnosticAnalyzer> Analyzers { get; } = [.. Create<DiagnosticAnalyzer>()];
+    public static ImmutableArray<DiagnosticAnalyzer> Analyzers { get; } = [.. Create<DiagnosticAnalyzer>(Generators)];
 
     private static CSharpCompilation Empty { get; } =
         CSharpCompilation.Create(
@@ -123,7 +129,7 @@ internal static class CSharpExamples
                 )
             );
         CSharpGeneratorDriver
-            .Create([.. Create<IIncrementalGenerator>()])
+            .Create([.. Create<IIncrementalGenerator>(Generators), .. Create<IIncrementalGenerator>(JsonGenerator)])
             .RunGeneratorsAndUpdateCompilation(source, out Compilation generated, out var found);
         return found
             .Concat(await generated.WithAnalyzers(Analyzers).GetAllDiagnosticsAsync())
@@ -132,8 +138,8 @@ internal static class CSharpExamples
             .Select(static d => d.ToString());
     }
 
-    private static IEnumerable<T> Create<T>() =>
-        from type in Generators.GetTypes()
+    private static IEnumerable<T> Create<T>(Assembly assembly) =>
+        from type in assembly.GetTypes()
         where !type.IsAbstract && type.IsAssignableTo(typeof(T))
         select (T)Activator.CreateInstance(type)!;
 }

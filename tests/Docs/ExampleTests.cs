@@ -94,6 +94,9 @@ public sealed class ExampleTests
         Assert.Contains(Unindented(block.Code), Unindented(Tree.Read(file)), StringComparison.Ordinal);
 
         static string Unindented(string code) =>
-            string.Join('\n', code.Split('\n').Where(static l => l is not ['#', ':', ..]).Select(static l => l.TrimStart()));
+            string.Join(
+                '\n',
+                code.Split('\n').Where(static l => l is not ['#', ':', ..]).Select(static l => l.TrimStart())
+            );
     }
 }

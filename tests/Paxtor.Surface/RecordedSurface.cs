@@ -21,7 +21,7 @@ internal sealed class RecordedSurface(string folder)
     {
         string[] recorded = [.. Released, .. File.ReadAllLines(Added)];
         return Section(
-                recorded.Except(items),
+                recorded.Except(items).Where(item => !HasFieldsNow(item, items)),
                 "Scripts and operators rely on these items, which the code no longer has. Restore them, if need be as "
                     + "a hidden alias or a second field. Only an item of added.txt is unreleased, and may be deleted."
             )
@@ -31,6 +31,11 @@ internal sealed class RecordedSurface(string folder)
                     + $"commit the list: {AcceptVariable}=1 ./test.sh Surface"
             );
     }
+
+    /// <summary>A JSON value of unknown shape is still there if its fields are listed.</summary>
+    private static bool HasFieldsNow(string item, IEnumerable<string> items) =>
+        item.Split(' ') is ["json", .., "any"]
+        && items.Any(other => other.StartsWith($"{item[..^" any".Length]}.", StringComparison.Ordinal));
 
     private static string Section(IEnumerable<string> items, string advice) =>
         items.Any() ? $"{advice}\n{string.Concat(Sorted(items).Select(l => $"  {l}\n"))}" : "";

@@ -47,7 +47,7 @@ internal sealed class JsonShape(JsonSerializerOptions original) : JsonConverterF
 
     public IEnumerable<string> Fields(string path, Type declared, object? value)
     {
-        Type type = value?.GetType() ?? Nullable.GetUnderlyingType(declared) ?? declared;
+        Type type = (declared == typeof(object) ? value?.GetType() : Nullable.GetUnderlyingType(declared)) ?? declared;
         JsonTypeInfo info = original.GetTypeInfo(type);
         return info.Kind switch
         {

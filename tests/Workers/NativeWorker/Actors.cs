@@ -131,7 +131,7 @@ public sealed class Starts(DurableState<ImmutableList<Size>> state) : Background
     {
         await state.SaveAsync((state.Value ?? []).Add(Size.Large));
         Count.SetResult(state.Value!.Count);
-        await Task.Delay(Timeout.Infinite, stoppingToken);
+        await new TaskCompletionSource().Task.WaitAsync(stoppingToken);
     }
 }
 

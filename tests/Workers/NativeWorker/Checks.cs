@@ -84,7 +84,7 @@ internal static class Checks
         long next = isFirst ? 1 : 2;
         Console.WriteLine($"cell {await cell.SwapAsync(next)}");
         while (await cell.GetAsync() != next)
-            await Task.Delay(20);
+            await Task.Yield();
         Console.WriteLine($"profile {await node.Names.Get<IProfile>("ada").TouchAsync()}");
 
         string host = (await node.Names.LookupAsync<IShop>(key))!.Value.Node;

@@ -43,7 +43,7 @@ try
 {
     await app.StartAsync();
 }
-catch (ContractException e) when (role == "unlisted")
+catch (Microsoft.Extensions.Options.OptionsValidationException e) when (role == "unlisted")
 {
     Console.WriteLine(e.Message);
     return;
