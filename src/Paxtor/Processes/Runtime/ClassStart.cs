@@ -113,7 +113,9 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
     /// <summary>Called when the process has ended before it had started.</summary>
     public void Fail(ExitReason reason, Exception? error)
     {
-        string why = error is null ? $"{reason}" : $"{error.GetType().FullName}: {MessageLimits.Cut(error.Message)}";
+        string why = error is null
+            ? $"{reason}"
+            : $"{error.GetType().FullName}: {FaultInfo.Text(error, static e => e.Message)}";
         TrySetException(new ProcessStartException($"The actor {cell.Kind.Name} did not start: {why}", reason, error));
     }
 

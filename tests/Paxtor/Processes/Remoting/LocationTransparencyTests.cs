@@ -75,6 +75,20 @@ public sealed class LocationTransparencyTests(LocationTransparencyTests.Cluster 
 
     [Theory]
     [MemberData(nameof(Ways))]
+    public async Task Exception_WhoseGettersThrow_FailsOnlyItsCallOrStart(string from, bool byKey)
+    {
+        board.Break("mute", 1);
+        ProcessStartException start = await Assert.ThrowsAsync<ProcessStartException>(async () =>
+            await (await GetAsync(from, byKey)).EchoAsync("")
+        );
+        Assert.True(start.Reason.Fault!.Is<Mute>());
+        IMirror mirror = await GetAsync(from, byKey);
+        Assert.True((await Assert.ThrowsAsync<CallFaultedException>(() => mirror.ThrowAsync("mute"))).Is<Mute>());
+        Assert.Equal("", await mirror.EchoAsync(""));
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
     public async Task Cancellation_ThrowsWithTheCallersToken(string from, bool byKey)
     {
         IMirror mirror = await GetAsync(from, byKey);
@@ -194,7 +208,7 @@ public sealed class LocationTransparencyTests(LocationTransparencyTests.Cluster 
         );
     }
 
-    /// <summary>The sender's activity stops before its messages are delivered, and no listener wants the spans.</summary>
+    /// <summary>The sender's activity stops before its messages arrive, and no listener wants the spans.</summary>
     [Theory]
     [InlineData("a")]
     [InlineData("b")]

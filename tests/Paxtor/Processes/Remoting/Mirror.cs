@@ -56,6 +56,16 @@ public sealed class OutOfStock(string item, int left, Exception? inner = null)
     public IReadOnlyList<string> Shops { get; init; } = [];
 }
 
+/// <summary>An exception whose getters throw.</summary>
+public sealed class Mute : Exception
+{
+    public override string Message => throw new NotSupportedException();
+
+    public override string StackTrace => throw new NotSupportedException();
+
+    public override System.Collections.IDictionary Data => throw new NotSupportedException();
+}
+
 /// <summary>See <see cref="IMirror"/>.</summary>
 [Process("mirror")]
 public sealed class Mirror : IMirror, IProcessStart, IProcessStop
@@ -73,6 +83,8 @@ public sealed class Mirror : IMirror, IProcessStart, IProcessStop
         this.board = Board.Of(board);
         if (this.board.IsBroken("mirror"))
             throw Make("own");
+        if (this.board.IsBroken("mute"))
+            throw Make("mute");
         Look();
     }
 
@@ -180,6 +192,7 @@ public sealed class Mirror : IMirror, IProcessStart, IProcessStop
                 Data = { ["order"] = 7 },
             },
             "many" => new AggregateException(Make("own"), new TimeoutException("late")),
+            "mute" => new Mute(),
             "oce" => new OperationCanceledException(new CancellationToken(true)),
             "timeout" => new TimeoutException("of the handler"),
             _ => new ProcessNotFoundException("of the handler"),
