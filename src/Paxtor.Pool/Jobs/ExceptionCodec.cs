@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.Loader;
 using Paxtor.Foundation.Wire;
 using Paxtor.Processes;
 using static Paxtor.Processes.ExceptionTypes;
@@ -124,7 +123,7 @@ internal static class ExceptionCodec
         {
             if (field == 1)
             {
-                if (Find(AssemblyOf(program, reader.Read<string>()), fault.Type) is not { } type)
+                if (Find(FindAssembly(reader.Read<string>(), program), fault.Type) is not { } type)
                     return null;
                 made = MakeBlank(type, fault.StackTrace);
             }
@@ -166,17 +165,6 @@ internal static class ExceptionCodec
 
         return fields is null ? null : made;
     }
-
-    // Only an assembly to which the program refers is loaded. So a member cannot choose what this program loads.
-    private static Assembly? AssemblyOf(Assembly program, string name) =>
-        FindLoaded(name, program)
-        ?? (
-            program.GetReferencedAssemblies().FirstOrDefault(r => r.Name == name) is { } reference
-                ? (AssemblyLoadContext.GetLoadContext(program) ?? AssemblyLoadContext.Default).LoadFromAssemblyName(
-                    reference
-                )
-                : null
-        );
 
     private static string ShapeOf(FieldInfo[] fields) => string.Join<FieldInfo>(';', fields);
 }

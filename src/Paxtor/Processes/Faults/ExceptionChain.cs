@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
@@ -21,6 +22,9 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
 
     /// <summary>The most fields of an exception, and the most entries of its data.</summary>
     public const int MaxValues = 100;
+
+    /// <summary>Entries of the data with a longer key are left out.</summary>
+    private const int MaxKeyChars = 1024;
 
     /// <summary>The size from which no more values and inner exceptions are added.</summary>
     private const int EnoughBytes = 256 * 1024;
@@ -96,10 +100,11 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
             Add(sent.Fields, NameOf(field), field.FieldType, field.GetValue(exception));
         Try(type, nameof(exception.Data), () =>
         {
-            foreach (DictionaryEntry entry in exception.Data)
+            IDictionaryEnumerator entries = exception.Data.GetEnumerator();
+            for (int tried = 0; tried < MaxValues && entries.MoveNext(); tried++)
             {
-                if (entry.Key is string { Length: <= 1024 } key)
-                    Add(sent.Data, key, typeof(object), entry.Value);
+                if (entries.Key is string { Length: <= MaxKeyChars } key)
+                    Add(sent.Data, key, typeof(object), entries.Value);
             }
         });
         IEnumerable<Exception> inners = (exception as AggregateException)?.InnerExceptions
@@ -145,7 +150,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
 
     private Exception? Make(SentException sent, Exception[] inner, Assembly? near)
     {
-        Type? type = ExceptionTypes.Find(ExceptionTypes.FindLoaded(sent.Assembly, near), sent.Type);
+        Type? type = ExceptionTypes.Find(ExceptionTypes.FindAssembly(sent.Assembly, near), sent.Type);
         if (type is null || type == typeof(RemoteFaultException))
             return null;
         Exception made = ExceptionTypes.MakeBlank(type, sent.Stack);
@@ -169,7 +174,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
             : null;
     }
 
-    /// <summary>Whether the message is that of the original, although it may be made from fields that are unset.</summary>
+    /// <summary>Whether the message is that of the original, although it may use fields that are unset.</summary>
     private static bool HasMessage(Exception made, SentException sent, bool isWhole)
     {
         if (made is AggregateException || MessageLimits.Cut(made.Message) == sent.Message)
@@ -204,7 +209,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            ProcessLogMessages.LeftOutOfException(log, e, part, type);
+            ProcessLogMessages.LeftOutOfException(log, e, VisibleText.Line(MessageLimits.Cut(part)), type);
             return false;
         }
     }

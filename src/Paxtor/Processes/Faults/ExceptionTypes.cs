@@ -4,6 +4,7 @@ using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Runtime.Loader;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
@@ -14,16 +15,20 @@ internal static class ExceptionTypes
 {
     private const string MayBeTrimmed = "Callers cope with types and fields that are missing.";
 
-    /// <summary>Finds a loaded assembly. The name is only compared, so a peer cannot choose what is loaded.</summary>
+    /// <summary>
+    /// Finds an assembly that is loaded, or to which the program refers. The name is only compared, so a peer cannot
+    /// choose what else is loaded.
+    /// </summary>
     /// <param name="name">The simple name of the assembly.</param>
-    /// <param name="near">An assembly whose load context is searched first, or null.</param>
-    public static Assembly? FindLoaded(string name, Assembly? near)
+    /// <param name="near">The assembly of the contract or job, or null. It comes before the entry assembly.</param>
+    public static Assembly? FindAssembly(string name, Assembly? near)
     {
         string prefix = name + ",";
-        AssemblyLoadContext? context = near is null ? null : AssemblyLoadContext.GetLoadContext(near);
-        return (context?.Assemblies ?? [])
+        return (near is null ? [] : ContextOf(near).Assemblies)
             .Concat(AssemblyLoadContext.Default.Assemblies)
-            .FirstOrDefault(a => a.FullName?.StartsWith(prefix, StringComparison.Ordinal) == true);
+            .FirstOrDefault(a => a.FullName?.StartsWith(prefix, StringComparison.Ordinal) == true)
+            ?? LoadReference(near, name)
+            ?? LoadReference(Assembly.GetEntryAssembly(), name);
     }
 
     /// <summary>Returns null unless the assembly defines an exception of that name that can have instances.</summary>
@@ -44,6 +49,10 @@ internal static class ExceptionTypes
     public static Exception MakeBlank(Type type, string? stack)
     {
         Exception made = (Exception)RuntimeHelpers.GetUninitializedObject(type);
+        // A finalizer that throws on an unset field would end the program.
+#pragma warning disable CA1816 // It is not disposed.
+        GC.SuppressFinalize(made);
+#pragma warning restore CA1816
         return stack is null ? made : ExceptionDispatchInfo.SetRemoteStackTrace(made, stack);
     }
 
@@ -77,6 +86,15 @@ internal static class ExceptionTypes
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_innerExceptions")]
     public static extern ref Exception[] InnersOf(AggregateException exception);
+
+    // Otherwise the type of a copy would depend on whether the code that catches it has run before.
+    private static Assembly? LoadReference(Assembly? from, string name) =>
+        ProgramCode.IsUntrimmed && from?.GetReferencedAssemblies().FirstOrDefault(r => r.Name == name) is { } reference
+            ? ContextOf(from).LoadFromAssemblyName(reference)
+            : null;
+
+    private static AssemblyLoadContext ContextOf(Assembly assembly) =>
+        AssemblyLoadContext.GetLoadContext(assembly) ?? AssemblyLoadContext.Default;
 
     // Assembly.GetType follows type forwarders and loads their targets. Through netstandard, that is most of .NET.
     private static unsafe bool Defines(Assembly assembly, string name)

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using System.Text.Json;
 using Google.Protobuf;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Processes;
 using Wired = Paxtor.Processes.V1;
@@ -64,6 +66,53 @@ public sealed class ExceptionChainTests
         Assert.Equal(("kept", null), (sent.Text, sent.Stream));
         Assert.Equal((1, 7), (sent.Data.Count, sent.Data["n"]));
         Assert.Null(Assert.IsType<Holder>(Sent(new Holder(new string('x', ExceptionValue.MaxBytes), null))).Text);
+    }
+
+    [Fact]
+    public void Data_KeepsNumbersAndTimes_AlsoTheirDefaults()
+    {
+        object[] values = [0, "", false, 0m, (sbyte)-1, (ushort)1, Guid.Empty, DateOnly.MaxValue, TimeOnly.MinValue];
+        IOException error = new();
+        for (int i = 0; i < values.Length; i++)
+            error.Data[$"{i}"] = values[i];
+        Assert.Equal(values, Sent(error).Data.Values.Cast<object>());
+    }
+
+    [Fact]
+    public void Data_IsTriedOnlyUpToTheLimit_AndItsKeysAreEscapedInTheLog()
+    {
+        TestLog log = new(LogLevel.Debug);
+        IOException error = new();
+        for (int i = 0; i < 2 * ExceptionChain.MaxValues; i++)
+            error.Data[$"\u001b{i}"] = Stream.Null;
+        new ExceptionChain(new JsonPayloadSerializer(), log, true).Write(error);
+        Assert.Equal(ExceptionChain.MaxValues, log.Entries.Count);
+        Assert.False(log.Has("\u001b"));
+    }
+
+    [Fact]
+    public void Type_OfAnAssemblyThatTheProgramHasNotUsedYet_IsRestored()
+    {
+        const string Name = "System.Net.NetworkInformation.PingException";
+        byte[] bytes = new Wired.Thrown { Type = Name, Assembly = "System.Net.Ping" }.ToByteArray();
+        Assert.Equal(Name, Chain.Read(bytes, null)!.GetType().FullName);
+    }
+
+    /// <summary>Never called, so the assembly is referenced but not loaded.</summary>
+    internal static bool IsOfPing(Exception error) => error is System.Net.NetworkInformation.PingException;
+
+    [Fact]
+    public void Copy_IsNotFinalized()
+    {
+        Finalizable original = new();
+        Send();
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+        Assert.False(Finalizable.HasMetUnsetField);
+        GC.KeepAlive(original);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        void Send() => Assert.IsType<Finalizable>(Sent(original));
     }
 
     [Fact]
@@ -156,6 +205,15 @@ public sealed class ExceptionChainTests
         public string Text { get; } = text;
 
         public Stream? Stream { get; } = stream;
+    }
+
+    private sealed class Finalizable : Exception
+    {
+        private readonly Stream stream = Stream.Null;
+
+        ~Finalizable() => HasMetUnsetField |= stream is null;
+
+        public static bool HasMetUnsetField { get; private set; }
     }
 
     private sealed class Generic<T>(Exception inner) : Exception("a", inner);
