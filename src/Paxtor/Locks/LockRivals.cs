@@ -32,8 +32,9 @@ internal readonly record struct LockRivals(KeyValue Blocker, OperationResult[] R
     public string Describe(LockAcquisition refused, LockCall? call)
     {
         ReadOnlySpan<LockKey> keys = refused.Keys;
-        int index = keys.Length == 1 ? 0 : keys.IndexOf(LockQueueKeys.LockOf(Blocker.Key)!.Value);
+        KeyValue blocker = Blocker;
         int each = Reads.Length / keys.Length;
+        int index = keys.Length == 1 ? 0 : Array.FindIndex(Reads, r => r.Items.Contains(blocker)) / each;
         OperationResult[] reads = Reads[(index * each)..((index + 1) * each)];
         List<KeyValue> holders = [];
         LockQueueScan scan = new();
@@ -54,8 +55,7 @@ internal readonly record struct LockRivals(KeyValue Blocker, OperationResult[] R
         string subject = keys.Length == 1 ? "It" : $"The lock {VisibleText.Line(keys[index].ToString())}";
         string text = $"{subject} is held by {Name(refused, holders)}.";
         long others = reads.Sum(static r => r.Count) - holders.Count - (refused.IsWaiting ? 1 : 0);
-        long blockedAt = Blocker.CreateRevision;
-        if (!holders.Exists(h => h.CreateRevision == blockedAt))
+        if (!holders.Exists(h => h.CreateRevision == blocker.CreateRevision))
         {
             text += $" The request was queued behind {Name(refused, Blocker, holds: false)}, which is waiting.";
             others--;

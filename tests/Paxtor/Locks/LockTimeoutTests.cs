@@ -1,3 +1,6 @@
+using Paxtor.Coordination;
+using Paxtor.Foundation.Wire;
+using Paxtor.Locks;
 using Paxtor.Tests.Fakes;
 
 namespace Paxtor.Tests.Locks;
@@ -89,6 +92,17 @@ public class LockTimeoutTests
             world.Until(() => upgrade.IsCompleted);
             return Assert.IsType<TimeoutException>(upgrade.Exception?.InnerException).Message;
         }
+    }
+
+    [Fact]
+    public void Of_several_locks_it_names_the_held_one_even_if_its_entry_has_a_foreign_key()
+    {
+        LockQueueRecord record = new(new Pid("other", 1, 1), AskedAtMs: 1);
+        StoreKey foreign = LockQueueKeys.QueueOf("k").Start.Append("foreign");
+        world.Data.Commit(Transaction.Of(Operation.Put(foreign, record.Encode(new ProtoWriter()))));
+        Asked asked = world.B.AskAll(["a", "k", "z"], Briefly);
+        world.Done(asked);
+        Assert.Contains($"The lock \"k\" is held by {record.Pid}", asked.Error!.Message, StringComparison.Ordinal);
     }
 
     private Asked Queue(FakeNode node, LockMode mode)
