@@ -7,8 +7,8 @@ using System.Text.Json.Serialization;
 namespace Paxtor;
 
 /// <summary>
-/// Creates values of a type with <see cref="PaxtorKeyAttribute"/> from their keys: through the constructor that takes
-/// the most properties, and the setters of the others. Properties with neither are computed.
+/// Creates values of a type with <see cref="PaxtorKeyAttribute"/> from their keys: through the constructor that best
+/// fits the properties, and the setters of the others. Properties with neither are computed.
 /// </summary>
 internal sealed class KeyRecordReader
 {
@@ -31,7 +31,9 @@ internal sealed class KeyRecordReader
             )
             .Select(c => (Constructor: c, Bound: Bind(c)))
             .Where(static c => c.Bound is not null)
-            .OrderByDescending(static c => c.Bound!.Count(static i => i >= 0))
+            .OrderByDescending(c => c.Bound!.Count(i => i >= 0 && IsSetOnlyByConstructor(properties[i])))
+            .ThenByDescending(c => IsBoundByName(c.Constructor, c.Bound!))
+            .ThenByDescending(static c => c.Bound!.Count(static i => i >= 0))
             .ThenByDescending(static c => c.Constructor.IsPublic)
             .FirstOrDefault();
         passed = bound ?? [];
@@ -121,6 +123,11 @@ internal sealed class KeyRecordReader
         return bound;
     }
 
+    /// <summary>Whether a constructor takes properties, and none of them is a guess by its type.</summary>
+    private bool IsBoundByName(ConstructorInfo candidate, int[] bound) =>
+        bound.Any(static i => i >= 0)
+        && candidate.GetParameters().Zip(bound).All(p => p.Second < 0 || IsNamedAlike(p.First, properties[p.Second]));
+
     private int Find(ParameterInfo parameter, Func<int, bool> matches) =>
         Enumerable
             .Range(0, properties.Count)
@@ -128,6 +135,9 @@ internal sealed class KeyRecordReader
                 i => matches(i) && parameter.ParameterType.IsAssignableFrom(properties[i].PropertyType),
                 -1
             );
+
+    private static bool IsSetOnlyByConstructor(PropertyInfo property) =>
+        !property.CanWrite && property.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);
 
     private static bool IsNamedAlike(ParameterInfo parameter, PropertyInfo property) =>
         string.Equals(parameter.Name, property.Name, StringComparison.OrdinalIgnoreCase);

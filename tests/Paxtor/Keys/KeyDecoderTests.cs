@@ -134,6 +134,14 @@ public sealed class KeyDecoderTests
     }
 
     [Fact]
+    public void OfSeveralConstructors_TheOneThatStoresTheValueIsUsed()
+    {
+        Day day = new(new DateOnly(2026, 12, 31));
+        Assert.Equal(day, LockKey.From(day).As<Day>());
+        Assert.Equal(7, LockKey.From(new Room("a", 7)).As<Room>().Number);
+    }
+
+    [Fact]
     public void KeyThatDoesNotFit_SaysWhichPartAndWhy()
     {
         Refused<int>("\"7\"", "The key \"7\" is not of type Int32: it is a string.");
@@ -282,6 +290,30 @@ public sealed class KeyDecoderTests
         public required Pair<int?, Color?> Part { get; init; }
 
         public string Upper => Name.ToUpperInvariant();
+    }
+
+    [PaxtorKey("day")]
+    private sealed record Day(DateOnly Date)
+    {
+        public Day(int y, int m, int d)
+            : this(new DateOnly(y, m, d)) { }
+
+        public int DayOfMonth => Date.Day;
+
+        public int Month => Date.Month;
+
+        public int Year => Date.Year;
+    }
+
+    [PaxtorKey("room")]
+    private sealed class Room(string house, int n)
+    {
+        public Room(string house)
+            : this(house, 1) { }
+
+        public string House { get; } = house;
+
+        public int Number { get; } = n;
     }
 
     [PaxtorKey("sku")]
