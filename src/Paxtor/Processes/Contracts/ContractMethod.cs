@@ -6,6 +6,9 @@ namespace Paxtor.Processes;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ContractMethod
 {
+    /// <summary>Kept, because spans and some one-way messages carry it.</summary>
+    private string? text;
+
     private protected ContractMethod(string contract, string name, MethodKind kind, bool takesToken)
     {
         Contract = contract;
@@ -39,7 +42,7 @@ public abstract class ContractMethod
     internal abstract ServedMethod Serve(Remoting remoting);
 
     /// <summary>Returns <c>contract.name</c>.</summary>
-    public override string ToString() => $"{Contract}.{Name}";
+    public override string ToString() => text ??= $"{Contract}.{Name}";
 }
 
 /// <summary>

@@ -189,11 +189,9 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         // Read this before the turn. Afterwards the process may already be in its next turn.
         byte depth = inlineDepth;
         inlineDepth = 0;
-        AmbientState ambient = new();
         try
         {
-            continuation = RunTurn(ambient);
-            ambient.Restore();
+            continuation = RunTurn();
         }
 #pragma warning disable CA1031 // Not the application's, which were caught before: the node reports it and ends.
         catch (Exception e)
@@ -210,15 +208,17 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     private void QueueTurn() => runtime.Scheduler.Queue(this);
 
     /// <returns>The reply whose continuation must run inline after the turn. Null for none.</returns>
-    private PendingReply? RunTurn(in AmbientState ambient)
+    private PendingReply? RunTurn()
     {
+        AmbientState ambient = new();
         ProcessMessage? message = current;
         if (message is not null)
         {
             current = null;
-            if (!message.Resume(this))
-                return null;
+            bool isDone = message.Resume(this);
             ambient.Restore();
+            if (!isDone)
+                return null;
         }
 
         ProcessMetrics metrics = runtime.Metrics;
@@ -273,9 +273,10 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             if (message.CountedBytes != 0)
                 runtime.Budget.Remove(this, message);
             handled++;
-            if (!message.Run(this))
-                return false;
+            bool isDone = message.Run(this);
             ambient.Restore();
+            if (!isDone)
+                return false;
         }
 
         continuation = inlineReply;
