@@ -56,7 +56,8 @@ internal sealed class IncomingStart(
             address.NotStarted(
                 e as ContractException
                     ?? new ContractException(
-                        $"{className} cannot be started with these arguments: {e.Message}{(e is WireFormatException ? " Do both nodes have the same version of the class?" : "")}",
+                        $"{className} cannot be started with these arguments: {e.Message}"
+                            + (e is WireFormatException ? " Do both nodes have the same version of the class?" : ""),
                         e
                     )
             );

@@ -111,7 +111,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
             }
         );
 
-    /// <summary>Sends the error of a start with its cause. That runs code of the application, so not on the loop.</summary>
+    /// <summary>Sends the error of a start with its cause. Runs code of the application, so not on the loop.</summary>
     public void NotStarted(PaxtorException error)
     {
         ExitReason? reason = (error as ProcessStartException)?.Reason;

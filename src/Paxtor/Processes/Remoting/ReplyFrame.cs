@@ -161,7 +161,7 @@ internal enum ReplyStatus
 /// <summary>Converts a reply with an error to the exception for the caller.</summary>
 internal static class ReplyErrors
 {
-    /// <summary>Makes the exception for a call or stream. Only the caller knows the name of an unknown method.</summary>
+    /// <summary>Makes the exception for a call or stream. Only the caller can name an unknown method.</summary>
     public static Exception Of(in ReplyFrame reply, Remoting remoting, RemoteTarget target, ContractMethod method) =>
         reply.Status == ReplyStatus.Contract
             ? CallErrors.Rejected(method, target.Whom, reply.Message ?? "")

@@ -11,8 +11,8 @@ internal sealed class RequestServer(
 )
 {
     private const string UnknownMethodRemedy =
-        "If it runs an older version, update it. Otherwise check that its actor class implements the contract, and that "
-        + "the method has the same name and kind (call, one-way or stream) on both nodes";
+        "If it runs an older version, update it. Otherwise check that its actor class implements the contract, and "
+        + "that the method has the same name and kind (call, one-way or stream) on both nodes";
 
     private readonly UnknownMethodNames unknown = new();
 

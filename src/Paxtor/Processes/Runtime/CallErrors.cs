@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Processes;
 
@@ -6,7 +7,8 @@ namespace Paxtor.Processes;
 internal static class CallErrors
 {
     /// <summary>Names a process, with its key if it is a virtual actor.</summary>
-    public static string Whom(Pid pid, LockKey? key) => key is null ? pid.ToString() : $"the actor {key} at {pid}";
+    public static string Whom(Pid pid, LockKey? key) =>
+        key is null ? pid.ToString() : VisibleText.Line($"the actor {key} at {pid}");
 
     public static string Whom(ProcessCell cell) => Whom(cell.Pid, cell.ClusterName?.Key);
 
