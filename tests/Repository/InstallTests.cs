@@ -123,6 +123,23 @@ public sealed class InstallTests(PackedPackages packages)
             StringComparison.Ordinal
         );
 
+    /// <summary>Packing the command asks each library what to publish, before or after that library is packed.</summary>
+    [Fact]
+    public async Task Packing_GivesThePrecompilerAllReferences_AlsoAfterTheCommand()
+    {
+        string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+        string references = await packages.RunAsync(
+            Tree.Root,
+            "dotnet",
+            "msbuild",
+            "src/Paxtor.Transport",
+            "-t:GetCopyToPublishDirectoryItems;PrecompileLibrary",
+            $"-p:Configuration={configuration};_IsPacking=true;Version={packages.Version}",
+            "-getItem:PrecompileReference"
+        );
+        Assert.Contains("/Paxtor.Foundation.dll", references, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Packing_WarnsOfNothing() => User.SeesNoWarning(packages.Output);
 
