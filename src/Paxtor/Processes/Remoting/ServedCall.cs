@@ -137,7 +137,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
             return true;
         try
         {
-            trace?.Begin(served.Method, ActivityKind.Server);
+            trace?.Begin(served.Method, ActivityKind.Server, cell);
             ValueTask<TResult> task = request.InvokeAsync(target, Token(cell));
             if (!task.IsCompleted)
             {

@@ -89,7 +89,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
                     own.Cancel(handlerUse);
             }
 
-            Trace?.Begin(TRequest.Method, ActivityKind.Server);
+            Trace?.Begin(TRequest.Method, ActivityKind.Server, cell);
             ValueTask<TResult> task = request.InvokeAsync(target, cancellationToken);
             if (!task.IsCompleted)
             {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using Paxtor.Foundation;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
@@ -27,6 +28,7 @@ internal sealed class MessageTrace
     private string? state;
     private int chars;
     private Activity? span;
+    private ILogger? log;
 
     private MessageTrace(ActivityContext parent) => this.parent = parent;
 
@@ -74,8 +76,9 @@ internal sealed class MessageTrace
     }
 
     /// <summary>Starts the handler's span, and makes it current. In the turn.</summary>
-    public void Begin(ContractMethod method, ActivityKind kind)
+    public void Begin(ContractMethod method, ActivityKind kind, ProcessCell cell)
     {
+        log = cell.Runtime.Log;
         string name = method.ToString();
         ActivityContext context = new(parent.TraceId, parent.SpanId, parent.TraceFlags, state, parent.IsRemote);
         // If no listener wants the span, logs and further calls still need the trace and its sampling decision.
@@ -102,13 +105,22 @@ internal sealed class MessageTrace
         span = null;
         if (error is not null)
             ending.SetStatus(ActivityStatusCode.Error, FaultInfo.Text(error, static e => e.Message));
-        ending.Dispose();
+        try
+        {
+            ending.Dispose();
+        }
+#pragma warning disable CA1031 // The application's listeners run here, after the handler, whose outcome must stand.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            ProcessLogMessages.ListenerFailed(log!, e, ending.OperationName);
+        }
     }
 
     /// <summary>Runs the handler of a one-way message in its span.</summary>
     public async ValueTask HandleAsync(ContractMethod method, Func<ProcessCell, ValueTask> handle, ProcessCell cell)
     {
-        Begin(method, ActivityKind.Consumer);
+        Begin(method, ActivityKind.Consumer, cell);
         try
         {
             await handle(cell).ConfigureAwait(OwnContext.IsCurrent);

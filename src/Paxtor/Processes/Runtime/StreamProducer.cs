@@ -229,7 +229,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     {
         try
         {
-            Trace?.Begin(TRequest.Method, ActivityKind.Server);
+            Trace?.Begin(TRequest.Method, ActivityKind.Server, Cell!);
             items = TakeRequest().Invoke(target, Source!.Token).GetAsyncEnumerator(Source.Token);
         }
 #pragma warning disable CA1031 // The consumer gets it.

@@ -249,6 +249,25 @@ public sealed class LocationTransparencyTests(LocationTransparencyTests.Cluster 
         Assert.Equal((64, false), (seen.Count(static c => c == '['), seen.Contains("large")));
     }
 
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task AListenerThatThrows_ChangesNoOutcome(string from, bool byKey)
+    {
+        IMirror mirror = await GetAsync(from, byKey);
+        await mirror.EchoAsync("");
+        using ActivityListener listener = Listen(ActivitySamplingResult.AllData, []);
+        listener.ActivityStopped = static span =>
+        {
+            if (span.OperationName.Contains("Async", StringComparison.Ordinal))
+                throw new InvalidOperationException("of the listener");
+        };
+        using Activity request = Request(out _);
+        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(() => mirror.ThrowAsync("own"));
+        Assert.Equal(Own, Describe(error.InnerException));
+        Assert.Equal("a", await mirror.EchoAsync("a"));
+        Assert.Equal(40, await mirror.SeeManyAsync().CountAsync());
+    }
+
     [Fact]
     public async Task CallInATrace_WithoutAListener_AllocatesNothing()
     {
