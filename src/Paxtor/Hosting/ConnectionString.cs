@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using Paxtor.Node;
@@ -7,9 +6,13 @@ namespace Paxtor.Hosting;
 
 /// <summary>
 /// A node's connection string, as the last layer of its configuration section: <c>Quorum=…;Secret=…</c>, or
-/// <c>Etcd:Endpoints=…</c>. It selects the engine.
+/// <c>Etcd:Endpoints=…</c>. It selects the engine. No message shows a part of it that may be a secret.
 /// </summary>
-internal sealed partial class ConnectionString : ConfigurationProvider, IConfigurationSource
+/// <remarks>
+/// The syntax is that of ADO.NET. Its parser drops empty values, though an empty etcd prefix differs from none, and
+/// takes a secret without a key for a part of the next key, which an error would then show.
+/// </remarks>
+internal sealed partial class ConnectionString : ConfigurationProvider
 {
     public const string Etcd = "Etcd";
 
@@ -30,44 +33,52 @@ internal sealed partial class ConnectionString : ConfigurationProvider, IConfigu
     public static IConfiguration Apply(string name, IConfiguration configuration, PaxtorOptions options)
     {
         string key = KeyOf(name);
-        if (
-            configuration is not IConfigurationSection section
-            || ConfigurationLayer.RootOf(section) is not { } root
-            || SettingText.Clean(root[key]) is not { } text
-        )
+        if (configuration is not IConfigurationSection section || ConfigurationLayer.RootOf(section) is not { } root)
             return configuration;
+        string text = SettingText.Clean(root[key]) ?? "";
         if (text.Length > MaxLength)
             throw new PaxtorConfigurationException($"{key} has {text.Length} characters; the limit is {MaxLength}.");
-        if (Voters().IsMatch(text))
-            text = $"{Quorum}={text}";
         // The application may have a database with the name of its cluster.
-        if (!Keys().Matches(text).Any(static m => SelectsEngine(m.Groups["key"].Value)))
+        if (!Voters().IsMatch(text) && !Keys().Matches(text).Any(static m => SelectsEngine(m.Groups["key"].Value)))
         {
-            if (name.Length == 0)
+            if (name.Length == 0 && (text.Length > 0 || root.GetSection(key).GetChildren().Any()))
                 options.Read.Warning = $"Paxtor ignores {key}, which sets no engine. It would look like {Example}.";
             return configuration;
         }
 
         ConnectionString layer = new(key);
-        bool isEtcd = layer.Parse(text, section.Path);
-        IConfigurationSection merged = new ConfigurationBuilder()
-            .AddConfiguration(root)
-            .Add(layer)
-            .Build()
-            .GetSection(section.Path);
+        bool isEtcd = layer.Fill(layer.Parse(text), section);
+        IConfigurationSection merged = new ConfigurationRoot([new Earlier(root), layer]).GetSection(section.Path);
         options.Read.Connection = key;
         options.Engine = isEtcd ? CreateEtcd(key, merged.GetSection(Etcd)) : null;
         return merged;
     }
 
-    public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
+    /// <summary>
+    /// Undoes <c>Quorum.Add(GetConnectionString("paxtor"))</c>, which programs had to write for earlier versions.
+    /// </summary>
+    public static void DropRepeatedVoters(PaxtorOptions options)
+    {
+        if (
+            options is { Read.Connection: not null, QuorumOrigin: { } read }
+            && SettingText.Split(options.Quorum).SequenceEqual(SettingText.Split([.. read.Entries, .. read.Entries]))
+        )
+            read.Fill(options.Quorum);
+    }
 
     public override string ToString() => key;
 
     /// <summary>Also true for a misspelt key, which must be an error rather than be ignored.</summary>
-    private static bool SelectsEngine(string key) => SettingNames.Distance(key, Quorum) <= 2 || IsOfEtcd(key);
+    private static bool SelectsEngine(string key) =>
+        Array.Exists(key.Split([":", "__"], StringSplitOptions.None), static part => IsQuorum(part) || IsOfEtcd(part));
+
+    private static bool IsQuorum(string key) => SettingNames.Distance(key.Split(':')[0], Quorum) <= 2;
 
     private static bool IsOfEtcd(string key) => key.StartsWith(Etcd, StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsSecret(string key) =>
+        key.Equals(nameof(PaxtorOptions.Secret), StringComparison.OrdinalIgnoreCase)
+        || key.Equals($"{Etcd}:Password", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The engine's package depends on this one. The trimmer keeps a type that a literal names.</summary>
     private static StoreEngine CreateEtcd(string key, IConfigurationSection section) =>
@@ -79,41 +90,78 @@ internal sealed partial class ConnectionString : ConfigurationProvider, IConfigu
             $"{key} selects etcd, but the application lacks that engine. Add the package Paxtor.Etcd."
         );
 
-    /// <summary>Reads the settings, and returns whether they select etcd.</summary>
-    private bool Parse(string text, string section)
+    /// <summary>Returns the settings. Of two with the same name, the later one counts.</summary>
+    private Dictionary<string, string> Parse(string text)
     {
-        DbConnectionStringBuilder settings = [];
-        try
+        Dictionary<string, string> settings = new(StringComparer.OrdinalIgnoreCase);
+        string added = Voters().IsMatch(text) ? $"{Quorum}=" : "";
+        text = added + text;
+        for (int at = 0; at < text.Length; )
         {
-            settings.ConnectionString = text;
-        }
-        catch (ArgumentException e)
-        {
-            // Its message has the position, and not the text with its secret.
-            throw new PaxtorConfigurationException(
-                $"{key} is malformed. {e.Message} Write it like {Example}, and quote a value that contains ';'.",
-                e
-            );
+            if (Setting().Match(text, at) is not { Success: true } setting)
+                throw new PaxtorConfigurationException(
+                    $"{key} is malformed at character {at - added.Length + 1}. Write it like {Example}, and quote a "
+                        + "value that contains ';'."
+                );
+            at += setting.Length;
+            if (!setting.Groups["key"].Success)
+                continue;
+            string name = setting.Groups["key"].Value.TrimEnd().Replace("__", ":", StringComparison.Ordinal);
+            string value = setting.Groups["value"].Value.TrimEnd();
+            if (value is [('"' or '\'') and var quote, .. var quoted, _])
+                value = quoted.Replace($"{quote}{quote}", $"{quote}", StringComparison.Ordinal);
+            // The error for such a value would show it, with the secret that follows.
+            else if (!IsSecret(name) && FurtherSetting().IsMatch(value))
+                throw new PaxtorConfigurationException(
+                    $"The value of {name} in {key} contains another setting. Separate settings with ';', or quote the "
+                        + "value."
+                );
+            settings[name] = value;
         }
 
-        string[] names = [.. settings.Keys.Cast<string>()];
-        bool isEtcd = Array.Exists(names, IsOfEtcd);
-        if (isEtcd && settings.ContainsKey(Quorum))
+        return settings;
+    }
+
+    /// <summary>Takes over the settings, and returns whether they select etcd.</summary>
+    private bool Fill(Dictionary<string, string> settings, IConfigurationSection section)
+    {
+        bool isEtcd = settings.Keys.Any(IsOfEtcd);
+        bool hasVoters = settings.Any(static s => IsQuorum(s.Key) && SettingText.Split([s.Value]).Length > 0);
+        if (isEtcd && hasVoters)
             throw new PaxtorConfigurationException($"{key} sets both Quorum and etcd. Remove one of them.");
         // Only the connection string says where the cluster is. A node must not fall back on another one.
-        if (!isEtcd && !names.Any(SelectsEngine))
+        if (!isEtcd && !hasVoters)
             throw new PaxtorConfigurationException($"{key} has no voters. Write it like {Example}.");
-        Set(ConfigurationPath.Combine(section, Quorum), "");
-        foreach (string name in names)
-            Set(
-                ConfigurationPath.Combine(section, name.Replace("__", ":", StringComparison.Ordinal)),
-                (string)settings[name]
-            );
+        // Aspire turns it on for every project, which could otherwise not turn it off.
+        if (SettingText.Clean(section[nameof(PaxtorOptions.SurvivePauses)]) is not null)
+            settings.Remove(nameof(PaxtorOptions.SurvivePauses));
+        Set(ConfigurationPath.Combine(section.Path, Quorum), "");
+        foreach ((string name, string value) in settings)
+            Set(ConfigurationPath.Combine(section.Path, name), value);
         return isEtcd;
     }
 
-    [GeneratedRegex(@"(^|;)\s*(?<key>[\w:.]{1,64})\s*=", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    /// <summary>The next setting with its semicolon, or a semicolon alone.</summary>
+    [GeneratedRegex(
+        """
+            \G (?>\s*)
+            (
+                (?<key>[\w:. -]{1,64}) (?>\s*) = (?>\s*)
+                (?<value> "([^"]|"")*" | '([^']|'')*' | (?!["'])(?>[^;]*) ) (?>\s*)
+            )?
+            (;|\z)
+            """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
+    private static partial Regex Setting();
+
+    /// <summary>The keys, also after a wrong separator.</summary>
+    [GeneratedRegex(@"(^|[\s;,&])(?<key>[\w:.]{1,64})(?>\s*)=", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Keys();
+
+    [GeneratedRegex(@"[\s,&][\w:]{1,64}(?>\s*)=", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex FurtherSetting();
 
     /// <summary>The voters without the key <c>Quorum</c>, at the start.</summary>
     [GeneratedRegex(
@@ -122,4 +170,12 @@ internal sealed partial class ConnectionString : ConfigurationProvider, IConfigu
         Timeout.Infinite
     )]
     private static partial Regex Voters();
+
+    /// <summary>The layers below the connection string. The base class takes an empty value for none.</summary>
+    private sealed class Earlier(IConfigurationRoot root)
+        : ChainedConfigurationProvider(new ChainedConfigurationSource { Configuration = root }),
+            IConfigurationProvider
+    {
+        bool IConfigurationProvider.TryGet(string key, out string? value) => (value = root[key]) is not null;
+    }
 }

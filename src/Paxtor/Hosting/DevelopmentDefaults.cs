@@ -17,6 +17,7 @@ internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environ
     {
         if (!string.Equals(optionsName, name, StringComparison.Ordinal))
             return;
+        ConnectionString.DropRepeatedVoters(options);
         options.IsDevelopment = environment?.IsDevelopment();
         if (environment?.IsDevelopment() != true)
             return;

@@ -27,13 +27,15 @@ internal sealed class PaxtorOptionsValidator(
         SettingsRead read = options.Read;
         // The connection string may select another engine than the one for which the application has settings.
         string? engine = read.Connection is null ? options.Engine?.Setting : $"{section}:{ConnectionString.Etcd}";
+        string hint =
+            read.Connection is not null && options.Engine is { } used
+                ? $" The settings of {used.Name} are in {used.Setting}."
+                : "";
         List<string> problems =
         [
             .. read
                 .Unknown.Where(key => !sections.Append(engine).Any(other => IsWithin(other, key.Path)))
-                .Select(static key =>
-                    SettingNames.Unknown(key, SettingNames.Node, key.Value is null ? EngineHint : "")
-                ),
+                .Select(key => SettingNames.Unknown(key, SettingNames.Node, key.Value is null ? EngineHint : hint)),
             .. read.Problems,
             .. FindByteOrderMarks(),
         ];

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Paxtor.Etcd.Tests.Servers;
+using Paxtor.Hosting;
 
 namespace Paxtor.Etcd.Tests.Hosting;
 
@@ -38,6 +39,20 @@ public sealed class ConfigurationTests(OneMember etcd)
         if (alsoInCode)
             builder.UsePaxtorEtcd();
         await HoldsAsync(builder, static s => s.GetRequiredService<ILocks>());
+    }
+
+    /// <summary>With the default prefix instead, the node would share no locks with the others.</summary>
+    [Theory]
+    [InlineData("", "")]
+    [InlineData(";Etcd:Prefix=", "other/")]
+    public void ConnectionString_KeepsAnEmptyPrefix(string inString, string inSection)
+    {
+        HostApplicationBuilder builder = Builder(
+            ("ConnectionStrings:paxtor", $"Etcd:Endpoints={Nobody}{inString}"),
+            ("Paxtor:Etcd:Prefix", inSection)
+        );
+        IConfiguration merged = ConnectionString.Apply("", builder.Configuration.GetSection("Paxtor"), new());
+        Assert.Equal("", EtcdBinding.Read(merged.GetSection("Etcd")).Prefix);
     }
 
     [Fact]

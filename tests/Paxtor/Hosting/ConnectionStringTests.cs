@@ -16,6 +16,7 @@ public sealed class ConnectionStringTests
     [InlineData($" quorum = {Voters} ; CLUSTER='shop'; Locks__SlowWait=5s;\r")]
     [InlineData($"\"Cluster=shop;Locks:SlowWait=5s;Quorum={Voters}\"")]
     [InlineData($"{Voters};Cluster=shop;Locks:SlowWait=5s")]
+    [InlineData($"Cluster=first;;\nQuorum=\"{Voters}\" ;\nLocks:SlowWait=5s;Cluster=shop")]
     public void Settings_OverrideTheSection_AndKeepItsOthers(string text)
     {
         NodeSettings settings = Read(
@@ -35,6 +36,15 @@ public sealed class ConnectionStringTests
     [Theory]
     [InlineData($"Quroum={Voters}", "Did you mean 'Quorum'?")]
     [InlineData("Quorum=;Secret=hunter2", "has no voters")]
+    [InlineData("Quorum='';Secret=hunter2", "has no voters")]
+    [InlineData("Quorum=,,;Secret=hunter2", "has no voters")]
+    [InlineData($"Paxtor__Quorum={Voters}", "has no voters")]
+    [InlineData($"Secret=hunter2,Quorum={Voters}", "has no voters")]
+    [InlineData($"Quorum={Voters},Secret=hunter2", "Separate settings with ';'")]
+    [InlineData($"Quorum={Voters}\nSecret=hunter2", "Separate settings with ';'")]
+    [InlineData($"Cluster=shop Quorum={Voters}", "Separate settings with ';'")]
+    [InlineData($"Quorum={Voters};hunter2;Cluster=shop", "is malformed")]
+    [InlineData($"Quorum={Voters};Found=", "true or false")]
     [InlineData($"Quorum={Voters};Secrte=hunter2", "Did you mean 'Secret'?")]
     [InlineData($"Quorum={Voters};hunter2", "is malformed")]
     [InlineData($"Quorum={Voters};Secret='hunter2", "is malformed")]
@@ -57,6 +67,28 @@ public sealed class ConnectionStringTests
     {
         NodeSettings settings = Read((Key, text));
         Assert.Contains("ignores ConnectionStrings:paxtor", Assert.Single(settings.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'a;''b'", "a;'b")]
+    [InlineData("\"a;\"\"b'\"", "a;\"b'")]
+    [InlineData("'a, b=c'", "a, b=c")]
+    [InlineData(" =a=b ", "=a=b")]
+    public void Value_IsQuotedAsInAdoNet(string written, string value) =>
+        Assert.Equal(value, Read((Key, $"Zone={written};Quorum={Voters}")).Zone);
+
+    [Fact]
+    public void SurvivePauses_OfTheSection_Wins() =>
+        Assert.Equal(
+            PauseSetting.Off,
+            Read((Key, $"Quorum={Voters};SurvivePauses=true"), ("Paxtor:SurvivePauses", "false")).Pauses
+        );
+
+    [Fact]
+    public void ProgramThatAddsTheVotersItself_KeepsWorking()
+    {
+        using IHost host = TestHost.Builder((Key, Voters)).AddPaxtor(static o => o.Quorum.Add(Voters)).Build();
+        Assert.Equal([Voters], host.Services.GetRequiredService<IOptions<PaxtorOptions>>().Value.Quorum);
     }
 
     [Fact]
