@@ -99,6 +99,14 @@ internal sealed class SettingBinder
         {
             property.SetValue(options, null);
         }
+        else if (type == typeof(bool))
+        {
+            // As in .NET's binder. With the default instead, Found=${UNSET} would let a voter found a second cluster.
+            if (setting.Value is null)
+                property.SetValue(options, false);
+            else
+                Problems.Add($"{setting.Path} is empty: expected {Describe(type)}.");
+        }
     }
 
     private static object? Parse(string text, Type type) =>

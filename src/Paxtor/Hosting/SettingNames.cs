@@ -69,6 +69,8 @@ internal static class SettingNames
             .. SettingBinder.NamesOf<ProcessOptions>().Select(static n => $"{nameof(PaxtorOptions.Processes)}:{n}"),
         ];
         string last = name.Split('.', '_')[^1];
+        if (last.StartsWith(nameof(ConnectionString), StringComparison.OrdinalIgnoreCase))
+            return ConnectionString.KeyOf("");
         return Array.Find(paths, p => p.Split(':')[^1].Equals(last, StringComparison.OrdinalIgnoreCase)) is { } path
             ? $"{PaxtorOptions.SectionName}:{path}"
             : null;

@@ -23,19 +23,20 @@ internal static partial class DurationText
     }
 
     private static double Unit(string unit) =>
-        unit switch
+        unit.ToUpperInvariant() switch
         {
-            ['d', ..] => TimeSpan.MillisecondsPerDay,
-            ['h', ..] => TimeSpan.MillisecondsPerHour,
-            ['s' or 'S', ..] => TimeSpan.MillisecondsPerSecond,
-            "m" or ['m', 'i', 'n', ..] => TimeSpan.MillisecondsPerMinute,
+            ['D', ..] => TimeSpan.MillisecondsPerDay,
+            ['H', ..] => TimeSpan.MillisecondsPerHour,
+            ['S', ..] => TimeSpan.MillisecondsPerSecond,
+            "M" or ['M', 'I', 'N', ..] => TimeSpan.MillisecondsPerMinute,
             _ => 1,
         };
 
     // A capital M is left out, since it often means months.
     [GeneratedRegex(
-        @"^((?<count>[0-9]+(\.[0-9]+)?) ?(?<unit>ms|milliseconds?|S|s(ec(ond)?s?)?|m(in(ute)?s?)?|h(ours?)?|d(ays?)?) ?)+$",
-        RegexOptions.ExplicitCapture,
+        @"^((?<count>[0-9]+(\.[0-9]+)?)\s?"
+            + @"(?<unit>ms|milliseconds?|s(ec(ond)?s?)?|min(ute)?s?|(?-i:m)|h((ou)?rs?)?|d(ays?)?)\s?)+$",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
         Timeout.Infinite
     )]
     private static partial Regex Pattern();

@@ -19,10 +19,16 @@ public sealed class SettingErrorTests
     [InlineData("1m30s", 90)]
     [InlineData("1.5min", 90)]
     [InlineData("1h", 3600)]
+    [InlineData("1 Hr", 3600)]
+    [InlineData("2\u00A0Minutes", 120)]
+    [InlineData("30000MS", 30)]
     [InlineData("00:00:30", 30)]
     [InlineData("", 10)]
     public void Time_IsRead(string text, int seconds) =>
         Assert.Equal(TimeSpan.FromSeconds(seconds), Read(("Paxtor:SessionTimeToLive", text)).SessionTimeToLive);
+
+    [Fact]
+    public void Switch_ThatIsNull_IsFalse_AsInDotNet() => Assert.False(Read(("Paxtor:Found", null!)).Found);
 
     [Fact]
     public void NestedSettings_AreRead()
@@ -50,6 +56,8 @@ public sealed class SettingErrorTests
     [InlineData("Heartbeat", "100", "100ms")]
     [InlineData("Locks:SlowWait", "30", "add a unit")]
     [InlineData("Found", "yes", "true or false")]
+    [InlineData("Found", "", "true or false")]
+    [InlineData("ConnectionString", "Quorum=single", "Did you mean 'ConnectionStrings:paxtor'?")]
     [InlineData("Durability", "Paper", "Disk or Memory")]
     [InlineData("Locks:MaxRequests", "100,000", "without a unit or separators")]
     [InlineData("Locks:MaxRequests", "5000000000", "up to 2147483647")]
