@@ -19,13 +19,16 @@ internal static partial class Libc
     public const int SIGCHLD = 17;
     public const int SIGCONT = 18;
 
+    /// <summary>The error <c>ESRCH</c>.</summary>
+    public const int NoSuchProcess = 3;
+
     /// <summary>The error <c>EINTR</c>.</summary>
     public const int Interrupted = 4;
 
     /// <summary><c>O_CLOEXEC</c>, and the same flag of sockets, epoll and signalfd.</summary>
     public const int CloseOnExec = 0x80000;
 
-    [LibraryImport("libc", EntryPoint = "kill")]
+    [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
     public static partial int Kill(int process, int signal);
 
     [LibraryImport("libc", EntryPoint = "waitpid", SetLastError = true)]

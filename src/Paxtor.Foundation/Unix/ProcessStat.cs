@@ -9,7 +9,7 @@ namespace Paxtor.Foundation.Unix;
 /// <param name="IsThread">Whether the id is that of a further thread of a process.</param>
 internal readonly record struct ProcessStat(int Parent, long Started, bool IsThread)
 {
-    /// <summary>Whether it has exited, and only waits for its parent to notice (a zombie).</summary>
+    /// <summary>Whether all its threads have exited, and it only waits for its parent to notice (a zombie).</summary>
     public bool HasExited { get; init; }
 
     /// <summary>
@@ -37,7 +37,10 @@ internal readonly record struct ProcessStat(int Parent, long Started, bool IsThr
         // Field 38, the signal for the parent, is -1 for threads.
         return new ProcessStat(parent, started, Skip(field22, 38 - 22).StartsWith("-1"u8))
         {
-            HasExited = line[at + ") ".Length] is (byte)'Z' or (byte)'X',
+            // The state is that of the first thread. Field 20 counts the threads.
+            HasExited =
+                line[at + ") ".Length] is (byte)'Z' or (byte)'X'
+                && Skip(field4, 20 - 4) is [<= (byte)'1', (byte)' ', ..],
         };
     }
 

@@ -184,6 +184,7 @@ internal sealed class Handshaker(
                     e is OperationCanceledException
                         ? $"the handshake timed out after {options.HandshakeTimeout.TotalSeconds} s"
                         : e.Message;
+            dial.IsUnanswered = e is OperationCanceledException;
             Report($"{dial.Peer.Name} at {dial.Endpoint.Host}:{dial.Endpoint.Port}", e, attempt.CertificateProblem);
             await TryRefuseAsync(attempt, e, either.Token).ConfigureAwait(false);
         }

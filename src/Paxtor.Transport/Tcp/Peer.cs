@@ -37,6 +37,9 @@ internal sealed class Peer(PeerTable table, PeerId id, string name, bool isArbit
 
     public DialAttempt? Dial { get; set; }
 
+    /// <summary>Whether the last attempt to dial has failed in a way that a pause does not explain.</summary>
+    public bool IsUnreachable { get; set; }
+
     /// <summary>The timer for the next attempt to dial. The first <see cref="PeerTable.Open"/> makes it.</summary>
     public LoopTimer? Retry { get; set; }
 
@@ -106,6 +109,9 @@ internal sealed class DialAttempt(
 
     /// <summary>The reason of its failure, for people; null without one. Set before it is posted.</summary>
     public string? Failure { get; set; }
+
+    /// <summary>Whether the peer's system has accepted the socket, but the handshake has timed out.</summary>
+    public bool IsUnanswered { get; set; }
 
     public CancellationToken Cancelled => cancelled.Token;
 

@@ -66,6 +66,10 @@ internal sealed class PeerTable
     /// <summary>See <see cref="TcpNetwork.SilenceOf"/>.</summary>
     public TimeSpan? SilenceOf(string name) => byName.GetValueOrDefault(name)?.Connection?.TicksSilent * tick;
 
+    /// <summary>See <see cref="TcpNetwork.AwaitsAnswer"/>.</summary>
+    public bool AwaitsAnswer(string name) =>
+        byName.GetValueOrDefault(name) is { Endpoint: not null, IsUnreachable: false };
+
     /// <summary>Begins to call the handler, and to dial the peers.</summary>
     public void Start(INetworkHandler theHandler, Action<DialAttempt> theDial)
     {
@@ -277,6 +281,7 @@ internal sealed class PeerTable
         if (!ReferenceEquals(peer.Dial, attempt))
             throw new InvalidOperationException("An attempt to dial ended that was not the peer's.");
         peer.Dial = null;
+        peer.IsUnreachable = attempt is { Failure: not null, IsUnanswered: false };
         if (peer.Connection is { IsStranded: true } stranded)
             ConnectionLost(stranded, "it was lost while switching to another socket", isFault: false);
         if (peer.Endpoint is not null && peer.Endpoint != attempt.Endpoint)

@@ -76,6 +76,9 @@ public sealed class TcpNetwork : INodeNetwork
     /// <summary>Returns how long a peer has sent nothing, or null if it is not connected. On the loop.</summary>
     internal TimeSpan? SilenceOf(string name) => peers.SilenceOf(name);
 
+    /// <summary>Whether a peer is dialed, and a pause would explain that it has not answered. On the loop.</summary>
+    internal bool AwaitsAnswer(string name) => peers.AwaitsAnswer(name);
+
     /// <summary>Begins to listen and to dial. Thread-safe; call it once.</summary>
     /// <param name="handler">Receives connections and frames, on the loop.</param>
     /// <exception cref="TransportException">The port is in use, or this machine does not have the address.</exception>

@@ -197,6 +197,9 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
     public bool IsAlone =>
         Voter?.Raft is { Configuration: { Voters: [var only], Learners: [] } } raft && only == raft.Id;
 
+    /// <summary>Identifies the voter's data directory. 0 on a node that has none.</summary>
+    public ulong DirectoryId => storage?.Key.Id ?? 0;
+
     /// <summary>See <see cref="QuorumStore.Keeps"/>. On the loop.</summary>
     public bool Keeps(string name) => store!.Keeps(name);
 

@@ -266,8 +266,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             failure.Report(new InvalidOperationException(reason))
         );
         Func<string, bool> isKept = embeddedEngine is { } embedded ? embedded.Keeps : static _ => false;
+        ulong directory = embeddedEngine?.DirectoryId ?? 0;
         if (settings.Pauses.AwaitsOthers && network is TcpNetwork sockets)
-            pausingMembers = new PausingMembers(loop, sockets, settings, isKept, logger);
+            pausingMembers = new PausingMembers(loop, sockets, settings, directory, isKept, logger);
         services = new NodeServices(
             new NodeServicesOptions
             {
@@ -316,7 +317,12 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         pausingMembers?.Start(services);
         if (loop.Time is PausingClock clock)
         {
-            services.Sessions.Record = services.Sessions.Record with { Process = ProcessMark.Own };
+            ProcessMark mark = ProcessMark.Of(Environment.ProcessId) with
+            {
+                CrashDelay = settings.SessionCrashDelay,
+                Directory = directory,
+            };
+            services.Sessions.Record = services.Sessions.Record with { Process = mark.ToString() };
             // Without a longer lease, a pause is harmless only while no other voter can let the lease expire.
             if (settings.Pauses.Allowance == TimeSpan.Zero)
                 loop.AtEndOfTurn(() => clock.SkipsPauses = embeddedEngine?.IsAlone == true);

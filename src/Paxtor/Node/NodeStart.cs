@@ -138,7 +138,8 @@ internal static partial class NodeStart
             );
             // etcd may grant a longer time to live than was asked for.
             TimeSpan window = settings.SessionTimeToLive + TimeSpan.FromMinutes(2);
-            return new PausingClock(BootTimeProvider.Instance, allowance, window).Start();
+            // The session's margin covers the drift of clocks within a time to live, but not within hours.
+            return new PausingClock(BootTimeProvider.Instance, allowance * 0.999, window).Start();
         }
 
         LogSurvivesPauses(logger, settings.Name, reason, "");

@@ -15,6 +15,17 @@ public sealed class ProcessStatTests
         Assert.Equal(new ProcessStat(4, 22, isThread), ProcessStat.Parse(System.Text.Encoding.UTF8.GetBytes(line)));
     }
 
+    [Theory]
+    [InlineData("Z", "1", true)]
+    [InlineData("Z", "2", false)]
+    [InlineData("Z", "12", false)]
+    [InlineData("T", "1", false)]
+    public void A_process_has_exited_when_its_last_thread_has(string state, string threads, bool hasExited)
+    {
+        string line = $"1 (a) {state} {string.Join(' ', Enumerable.Range(4, 49))}\n".Replace(" 20 ", $" {threads} ");
+        Assert.Equal(hasExited, ProcessStat.Parse(System.Text.Encoding.UTF8.GetBytes(line))?.HasExited);
+    }
+
     [Fact]
     public void This_process_is_found_with_its_parent()
     {

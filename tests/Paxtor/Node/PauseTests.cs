@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using PauseWorker;
+using Paxtor.Coordination;
 using Paxtor.Node;
+using Paxtor.Sessions;
 using Paxtor.Tests.Hosting;
 using Paxtor.Transport;
 
@@ -132,6 +134,86 @@ public sealed class ProductionPauseTests : PauseFixture
     }
 }
 
+/// <summary>Which sessions a node that awaits others takes for those of exited or paused processes.</summary>
+public sealed class PausingMembersTests : PauseFixture
+{
+    [Fact]
+    public async Task Lease_IsRevokedOnlyWithProofOfTheExit_AndAfterTheCrashDelayOfItsNode()
+    {
+        using TempFolder data = new();
+        await using PaxtorNode node = await StartAsync(o => (o.DataDirectory, o.Listen) = (data.Path, "127.0.0.1:0"));
+        string name = node.Status.Name;
+        await Wait.UntilAsync(() => node.Members.Any(m => m.Name == name));
+        ProcessMark here = ProcessMark.Parse(node.Members.Single(m => m.Name == name).Process)!;
+        ProcessMark elsewhere = here with { Machine = "other" };
+        LeaseId[] kept =
+        [
+            await AddAsync(name, elsewhere with { Directory = here.Directory + 1 }),
+            await AddAsync("far@other", elsewhere),
+            await AddAsync("alive@here", here),
+            await AddAsync("delayed@here", here with { Started = 0, CrashDelay = TimeSpan.FromHours(1) }),
+        ];
+        LeaseId earlierStart = await AddAsync(name, elsewhere);
+
+        await Wait.UntilAsync(async () => !await ExistsAsync(earlierStart));
+        foreach (LeaseId lease in kept)
+            Assert.True(await ExistsAsync(lease));
+
+        Task<LeaseId> AddAsync(string owner, ProcessMark mark) =>
+            node.OnStoreAsync(async store =>
+            {
+                LeaseId lease = new(Random.Shared.NextInt64(1, long.MaxValue));
+                byte[] record = new SessionRecord(owner, lease.Value) { Process = mark.ToString() }.Encode();
+                await store.GrantLeaseAsync(lease, TimeSpan.FromHours(2));
+                await store.CommitAsync(Transaction.Of(Operation.Put(SessionRecord.KeyOf(lease), record, lease)));
+                return lease;
+            });
+
+        Task<bool> ExistsAsync(LeaseId lease) =>
+            node.OnStoreAsync(async store =>
+                (await store.CommitAsync(Transaction.Of(Operation.Get(SessionRecord.KeyOf(lease))))).Results[0].First
+                    is not null
+            );
+    }
+
+    [Fact]
+    public async Task NodeThatRefusesConnections_IsNotPaused_SoCallsTimeOut()
+    {
+        await using PaxtorNode unreachable = await StartAsync(static o =>
+            (o.Listen, o.Advertise) = ("127.0.0.1:0", $"127.0.0.1:{OwnPorts.Take()}")
+        );
+        await using PaxtorNode node = await StartAsync(static o => o.Processes.Add<NeverReplies>());
+        await Wait.UntilAsync(() => node.Members.Any(m => m.Name == unreachable.Status.Name));
+
+        Pid pid = await node.Processes.StartAsync(ProcessSpec.For<NeverReplies>());
+        CallOptions options = new() { Timeout = TimeSpan.FromSeconds(0.5) };
+        Task call = node.Processes.Get<INeverReplies>(pid, options).WaitAsync().AsTask();
+        await Wait.UntilAsync(() => call.IsCompleted);
+        await Assert.ThrowsAsync<TimeoutException>(() => call);
+    }
+
+    private Task<PaxtorNode> StartAsync(Action<PaxtorOptions> configure)
+    {
+        PaxtorOptions options = new() { SurvivePauses = true, SessionWitness = false };
+        Voter.Configure(options);
+        configure(options);
+        return PaxtorNode.StartAsync(options);
+    }
+}
+
+[ProcessContract("never-replies")]
+public interface INeverReplies
+{
+    ValueTask WaitAsync(CancellationToken cancellationToken = default);
+}
+
+[Process("never-replies")]
+public sealed class NeverReplies : INeverReplies
+{
+    public ValueTask WaitAsync(CancellationToken cancellationToken) =>
+        new(new TaskCompletionSource().Task.WaitAsync(cancellationToken));
+}
+
 public sealed class FirstQuorumTests : PauseFixture
 {
     [Fact]
@@ -180,12 +262,22 @@ public sealed class PauseSettingTests
     public async Task ProcessMark_TellsAPausedProcessFromOneThatHasEnded()
     {
         await using ChildProcess child = ChildProcess.Start("/bin/cat");
-        string mark = ProcessMark.Of(child.Id);
+        ProcessMark mark = ProcessMark.Of(child.Id);
         child.Signal(Signals.SIGSTOP);
-        Assert.True(ProcessMark.Exists(mark));
-        Assert.False(ProcessMark.Exists(mark + "0")); // an earlier process with this id
+        Assert.True(mark.Exists());
+        Assert.False((mark with { Started = mark.Started - 1 }).Exists()); // an earlier process with this id
         await child.KillAsync();
-        Assert.False(ProcessMark.Exists(mark));
-        Assert.Null(ProcessMark.Exists("other" + mark));
+        Assert.False(mark.Exists());
+        Assert.Null((mark with { Machine = "other" }).Exists());
+        Assert.Null((mark with { Started = null }).Exists());
     }
+
+    [Theory]
+    [InlineData("m 7 9 1500 3", "m 7 9 1500 3")]
+    [InlineData("m 7  0 0", "m 7  0 0")]
+    [InlineData("m 7 9 1500 3 of a later version", "m 7 9 1500 3")]
+    [InlineData("m -1 9 0 0", null)]
+    [InlineData("m 7 9", null)]
+    public void ProcessMark_IsReadAsItWasWritten(string text, string? read) =>
+        Assert.Equal(read, ProcessMark.Parse(text)?.ToString());
 }

@@ -17,6 +17,7 @@ internal sealed partial class PausingMembers(
     EventLoop loop,
     TcpNetwork network,
     NodeSettings settings,
+    ulong directory,
     Func<string, bool> isKeptByQuorum,
     ILogger log
 ) : IDisposable
@@ -25,6 +26,12 @@ internal sealed partial class PausingMembers(
     public static readonly TimeSpan PingInterval = TimeSpan.FromMilliseconds(200);
 
     private static readonly TimeSpan Silence = PingInterval * 2.5;
+
+    /// <summary>
+    /// Calls wait for that many more looks after a pause, which makes up for the time that it took to notice the pause.
+    /// Otherwise each step in a debugger would use up half a second of their timeouts.
+    /// </summary>
+    private const int LooksAfterPause = 4;
 
     /// <summary>A node that merely connects, or is busy, is not worth a line in the log.</summary>
     private const int LooksUntilLogged = 10;
@@ -38,6 +45,7 @@ internal sealed partial class PausingMembers(
     private NodeServices? services;
     private LoopTimer? timer;
     private int looksHeld;
+    private int looksToHold;
 
     public CallClock Calls { get; } = new(loop.Time);
 
@@ -66,11 +74,13 @@ internal sealed partial class PausingMembers(
         string? waitsFor = null;
         foreach (Member member in members.Where(m => m.Name != settings.Name || m.Incarnation != own))
         {
-            // This node has the lock of the data directory, which an earlier start of it held as long as it ran.
-            bool? exists = ProcessMark.Exists(member.Process)
-                ?? (member.Name == settings.Name && settings.DataDirectory is not null ? false : null);
+            ProcessMark? mark = ProcessMark.Parse(member.Process);
+            // An earlier start held the lock of the data directory as long as it ran. The name alone proves nothing:
+            // the voter that this one replaces may still run.
+            bool hadDirectory = member.Name == settings.Name && directory != 0 && mark?.Directory == directory;
+            bool? exists = mark?.Exists() ?? (hadDirectory ? false : null);
             if (exists == false)
-                Revoke(member);
+                Revoke(member, mark!.CrashDelay);
             else if (member.Name != settings.Name && IsPaused(member, exists == true))
                 waitsFor = member.Name;
         }
@@ -86,20 +96,18 @@ internal sealed partial class PausingMembers(
                 network.Close(peer);
         }
 
-        looksHeld = waitsFor is null ? 0 : looksHeld + 1;
-        if (looksHeld == LooksUntilLogged)
-            LogPaused(log, waitsFor!);
-        Calls.Hold(waitsFor is not null);
+        looksToHold = waitsFor is null ? Math.Max(looksToHold - 1, 0) : LooksAfterPause + 1;
+        if (looksToHold == 0)
+            looksHeld = 0;
+        else if (waitsFor is not null && ++looksHeld == LooksUntilLogged)
+            LogPaused(log, waitsFor);
+        Calls.Hold(looksToHold > 0);
     }
 
-    private void Revoke(Member member)
+    private void Revoke(Member member, TimeSpan delay)
     {
         if (settings.Security.Access.Role == AccessRole.Operator && reported.Add(member.Lease.Value))
-            services!.CrashNotices.Revoke(
-                member.Name,
-                member.Incarnation,
-                new CrashNotice(member.Lease, settings.SessionCrashDelay)
-            );
+            services!.CrashNotices.Revoke(member.Name, member.Incarnation, new CrashNotice(member.Lease, delay));
     }
 
     private bool IsPaused(Member member, bool isHere)
@@ -108,7 +116,9 @@ internal sealed partial class PausingMembers(
             return false;
         Keep(member);
         // One that was paused before this node started cannot complete a connection.
-        return network.SilenceOf(member.Name) is { } silence ? silence >= Silence : isHere && Keeps(member.Name);
+        return network.SilenceOf(member.Name) is { } silence
+            ? silence >= Silence
+            : isHere && network.AwaitsAnswer(member.Name);
     }
 
     private void Keep(Member member)

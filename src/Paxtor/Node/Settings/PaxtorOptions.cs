@@ -198,7 +198,7 @@ public sealed class PaxtorOptions
     /// </summary>
     /// <remarks>
     /// In a cluster, the node's lease is two hours longer for that. If its process ends, nodes of the same machine take
-    /// over at once. If its machine fails, others wait for those two hours, so do not use it in production.
+    /// over. If its machine fails or reboots, others wait for those two hours, so do not use it in production.
     /// </remarks>
     public bool? SurvivePauses { get; set; }
 
