@@ -21,9 +21,9 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         "'Quorum=n1@a:4700,n2@b:4700,n3@c:4700;SecretFile=/run/secret' or 'Etcd:Endpoints=https://a:2379'";
     private const int MaxLength = 16 * 1024;
 
-    private readonly string key;
+    private readonly string source;
 
-    private ConnectionString(string key) => this.key = key;
+    private ConnectionString(string source) => this.source = source;
 
     /// <summary>Returns the key in the configuration, for the name of the node's options.</summary>
     public static string KeyOf(string name) => $"ConnectionStrings:{(name.Length > 0 ? name : "paxtor")}";
@@ -66,7 +66,7 @@ internal sealed partial class ConnectionString : ConfigurationProvider
             read.Fill(options.Quorum);
     }
 
-    public override string ToString() => key;
+    public override string ToString() => source;
 
     /// <summary>Also true for a misspelt key, which must be an error rather than be ignored.</summary>
     private static bool SelectsEngine(string key) =>
@@ -100,7 +100,7 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         {
             if (Setting().Match(text, at) is not { Success: true } setting)
                 throw new PaxtorConfigurationException(
-                    $"{key} is malformed at character {at - added.Length + 1}. Write it like {Example}, and quote a "
+                    $"{source} is malformed at character {at - added.Length + 1}. Write it like {Example}, and quote a "
                         + "value that contains ';'."
                 );
             at += setting.Length;
@@ -113,8 +113,8 @@ internal sealed partial class ConnectionString : ConfigurationProvider
             // The error for such a value would show it, with the secret that follows.
             else if (!IsSecret(name) && FurtherSetting().IsMatch(value))
                 throw new PaxtorConfigurationException(
-                    $"The value of {name} in {key} contains another setting. Separate settings with ';', or quote the "
-                        + "value."
+                    $"The value of {name} in {source} contains another setting. Separate settings with ';', or "
+                        + "quote the value."
                 );
             settings[name] = value;
         }
@@ -128,10 +128,10 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         bool isEtcd = settings.Keys.Any(IsOfEtcd);
         bool hasVoters = settings.Any(static s => IsQuorum(s.Key) && SettingText.Split([s.Value]).Length > 0);
         if (isEtcd && hasVoters)
-            throw new PaxtorConfigurationException($"{key} sets both Quorum and etcd. Remove one of them.");
+            throw new PaxtorConfigurationException($"{source} sets both Quorum and etcd. Remove one of them.");
         // Only the connection string says where the cluster is. A node must not fall back on another one.
         if (!isEtcd && !hasVoters)
-            throw new PaxtorConfigurationException($"{key} has no voters. Write it like {Example}.");
+            throw new PaxtorConfigurationException($"{source} has no voters. Write it like {Example}.");
         // Aspire turns it on for every project, which could otherwise not turn it off.
         if (SettingText.Clean(section[nameof(PaxtorOptions.SurvivePauses)]) is not null)
             settings.Remove(nameof(PaxtorOptions.SurvivePauses));

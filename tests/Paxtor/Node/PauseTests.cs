@@ -8,7 +8,7 @@ using Paxtor.Transport;
 
 namespace Paxtor.Tests.Node;
 
-/// <summary>Applications that stop in an actor's method for longer than a session, a call and a connection last.</summary>
+/// <summary>Applications that pause in an actor for longer than a session, a call and a connection last.</summary>
 public abstract class PauseFixture : IAsyncLifetime
 {
     private readonly List<ChildProcess> started = [];

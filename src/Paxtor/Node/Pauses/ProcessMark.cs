@@ -92,13 +92,13 @@ internal sealed record ProcessMark(string Machine, int Id, long? Started)
         string facts = $"{Environment.MachineName} {Environment.UserName}";
         // Without the facts of the kernel, no other process may take this one for its neighbour.
         if (OperatingSystem.IsLinux())
-            facts += $" {ReadKernel() ?? Guid.NewGuid().ToString()}";
+            facts += $" {ReadKernel() ?? RandomNumberGenerator.GetHexString(32)}";
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(facts)), 0, 8);
     }
 
     /// <summary>
-    /// Only the boot id tells machines apart. Clones of a VM, and containers of one Compose file on two hosts, can agree
-    /// in host name, <c>/etc/machine-id</c> and the numbers of their namespaces. A time namespace shifts start times.
+    /// Only the boot id tells machines apart. Clones of a VM, and containers of one Compose file on two hosts, can
+    /// agree in host name, <c>/etc/machine-id</c> and the numbers of namespaces. A time namespace shifts start times.
     /// </summary>
     private static string? ReadKernel()
     {
