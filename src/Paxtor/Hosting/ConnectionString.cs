@@ -108,14 +108,15 @@ internal sealed partial class ConnectionString : ConfigurationProvider
                 continue;
             string name = setting.Groups["key"].Value.TrimEnd().Replace("__", ":", StringComparison.Ordinal);
             string value = setting.Groups["value"].Value.TrimEnd();
-            if (value is [('"' or '\'') and var quote, .. var quoted, _])
-                value = quoted.Replace($"{quote}{quote}", $"{quote}", StringComparison.Ordinal);
+            bool isQuoted = value is ['"' or '\'', _, ..];
             // The error for such a value would show it, with the secret that follows.
-            else if (!IsSecret(name) && FurtherSetting().IsMatch(value))
+            if ((isQuoted ? IsQuorum(name) : !IsSecret(name)) && FurtherSetting().IsMatch(value))
                 throw new PaxtorConfigurationException(
-                    $"The value of {name} in {source} contains another setting. Separate settings with ';', or "
-                        + "quote the value."
+                    $"The value of {name} in {source} contains another setting. Separate settings with ';', "
+                        + (isQuoted ? "outside the quotes." : "or quote the value.")
                 );
+            if (isQuoted)
+                value = value[1..^1].Replace($"{value[0]}{value[0]}", $"{value[0]}", StringComparison.Ordinal);
             settings[name] = value;
         }
 
@@ -160,7 +161,7 @@ internal sealed partial class ConnectionString : ConfigurationProvider
     [GeneratedRegex(@"(^|[\s;,&])(?<key>[\w:.]{1,64})(?>\s*)=", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Keys();
 
-    [GeneratedRegex(@"[\s,&][\w:]{1,64}(?>\s*)=", RegexOptions.None, Timeout.Infinite)]
+    [GeneratedRegex(@"[\s,&;][\w:]{1,64}(?>\s*)=", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex FurtherSetting();
 
     /// <summary>The voters without the key <c>Quorum</c>, at the start.</summary>

@@ -41,6 +41,7 @@ public sealed class ConnectionStringTests
     [InlineData($"Paxtor__Quorum={Voters}", "has no voters")]
     [InlineData($"Secret=hunter2,Quorum={Voters}", "has no voters")]
     [InlineData($"Quorum={Voters},Secret=hunter2", "Separate settings with ';'")]
+    [InlineData($"Quorum='{Voters};Secret=hunter2'", "outside the quotes")]
     [InlineData($"Quorum={Voters}\nSecret=hunter2", "Separate settings with ';'")]
     [InlineData($"Cluster=shop Quorum={Voters}", "Separate settings with ';'")]
     [InlineData($"Quorum={Voters};hunter2;Cluster=shop", "is malformed")]
