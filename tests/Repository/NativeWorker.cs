@@ -12,10 +12,10 @@ internal sealed class NativeWorker(params string[] command)
     private const string NewProfile = """{"Name":"ada","Level":3,"Tags":["new"]}""";
 
     private static readonly string Order = """
-        {"Text":"é<","Size":1,"Basket":{"Lines":[{"Item":"tea","Count":1},{"Item":"jam","Count":2}],"Changes":2,
-        "Steps":[2,1]},"Weight":"NaN","Shelf":{"Item1":4,"Item2":"top"},"Payment":{"$type":"card","Number":"42"},
-        "Key":"(\"a\", 1)","Owner":"","Flags":[9],"Undo":[{"Item":"second","Count":1},{"Item":"first","Count":1}],
-        "Prices":{"tea":1.50}}
+        {"Text":"é<","Size":1,"Basket":{"Lines":[{"Item":"tea","Count":1},{"Item":"jam","Count":2}],"Notes":[],
+        "Changes":2,"Last":"jam","Steps":[2,1]},"Weight":"NaN","Shelf":{"Item1":4,"Item2":"top"},
+        "Payment":{"$type":"card","Number":"42"},"Key":"(\"a\", 1)","Owner":"","Flags":[9],
+        "Undo":[{"Item":"second","Count":1},{"Item":"first","Count":1}],"Prices":{"tea":1.50}}
         """.ReplaceLineEndings("");
 
     private static readonly string Built = Path.Combine(
@@ -76,6 +76,8 @@ internal sealed class NativeWorker(params string[] command)
                 saved {Key} {Order} True True
                 stream tea jam
                 count 2 True
+                refused True
+                tuple False
                 refused True
                 cell {release - 1}
                 profile {(isFirst ? OldProfile : NewProfile)}

@@ -21,6 +21,7 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
                 <UseSharedCompilation>false</UseSharedCompilation>
                 <InvariantGlobalization>true</InvariantGlobalization>
                 <NuGetAudit>false</NuGetAudit>
+                <NoWarn>SYSLIB1038</NoWarn>
                 <TrimmerSingleWarn>false</TrimmerSingleWarn>
                 <{setting}>true</{setting}>
               </PropertyGroup>

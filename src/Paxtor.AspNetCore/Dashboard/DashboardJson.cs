@@ -4,7 +4,7 @@ using Paxtor.Pools;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
-/// <summary>All that the page gets and sends as JSON. It is generated, so that the dashboard works with Native AOT.</summary>
+/// <summary>All that the page gets and sends as JSON, generated for Native AOT.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(DashboardActions.ActionRequest))]
 [JsonSerializable(typeof(ClusterEvent[]))]

@@ -65,21 +65,15 @@ internal static class JsonMembers
     /// </summary>
     public static IEnumerable<ISymbol> Returned(ISymbol member)
     {
-        string? name = ReturnedName(member);
+        IMethodSymbol? getter = (member as IPropertySymbol)?.GetMethod;
+        getter = getter?.PartialImplementationPart ?? getter;
+        string? name = NameIn(getter?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax());
         return name is null
             ? []
             : PayloadRules
                 .DataMembers(member.ContainingType)
                 .Where(m => m.Name == name)
                 .Select(static m => m.OriginalDefinition);
-    }
-
-    /// <summary>Returns the name that <see cref="Returned"/> looks for; null if the getter computes.</summary>
-    public static string? ReturnedName(ISymbol member)
-    {
-        IMethodSymbol? getter = (member as IPropertySymbol)?.GetMethod;
-        getter = getter?.PartialImplementationPart ?? getter;
-        return NameIn(getter?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax());
     }
 
     private static string? NameIn(SyntaxNode? node) =>
@@ -111,7 +105,7 @@ internal static class JsonMembers
             _ => null,
         };
 
-    private static bool IsView(string method) =>
+    public static bool IsView(string method) =>
         method is "AsReadOnly" or "AsEnumerable" or "ToArray" or "ToList"
         || method.StartsWith("ToImmutable", StringComparison.Ordinal);
 

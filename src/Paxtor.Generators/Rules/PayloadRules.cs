@@ -182,7 +182,8 @@ internal static class PayloadRules
     public static bool IsEndless(ITypeSymbol type, int depth = 0) =>
         depth > 8
         || (type is IArrayTypeSymbol array && IsEndless(array.ElementType, depth + 1))
-        || (type is INamedTypeSymbol named && named.TypeArguments.Any(a => IsEndless(a, depth + 1)));
+        || (type is INamedTypeSymbol named && named.TypeArguments.Any(a => IsEndless(a, depth + 1)))
+        || (type is INamedTypeSymbol { ContainingType: { } outer } && IsEndless(outer, depth));
 
     private static bool Ignored(ISymbol member) =>
         member

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Paxtor.Generators;
 
@@ -32,6 +31,7 @@ internal sealed class TypeParts(Compilation compilation)
     };
 
     private readonly HashSet<ITypeSymbol> seen = new(SymbolEqualityComparer.Default);
+    private readonly SourceCode source = new(compilation);
 
     public List<string> Lines { get; } = [];
 
@@ -98,13 +98,19 @@ internal sealed class TypeParts(Compilation compilation)
                 IsStatic: false,
                 IsAnonymousType: false,
                 IsUnboundGenericType: false
-            } named => IsVisible(named.OriginalDefinition) && Arguments(named).All(CanName),
+            } named => IsVisible(named.OriginalDefinition) && !LacksStatics(named) && Arguments(named).All(CanName),
             _ => false,
         };
 
+    private static bool LacksStatics(INamedTypeSymbol type) =>
+        type.TypeKind == TypeKind.Interface
+        && type.AllInterfaces.Add(type)
+            .SelectMany(static i => i.GetMembers())
+            .Any(static m => m is { IsStatic: true, IsAbstract: true });
+
     /// <summary>False if it is private, behind an extern alias, in two assemblies, or obsolete as an error.</summary>
     public bool IsVisible(INamedTypeSymbol type) =>
-        !type.IsFileLocal
+        type is { IsFileLocal: false, CanBeReferencedByName: true }
         && compilation.IsSymbolAccessibleWithin(type, compilation.Assembly)
         && !type.GetAttributes()
             .Any(static a =>
@@ -173,24 +179,28 @@ internal sealed class TypeParts(Compilation compilation)
         {
             ITypeSymbol held = PayloadRules.TypeOf(member);
             bool isHidden = JsonMembers.IsHidden(member);
+            AddValue(held);
             if (isHidden ? JsonMembers.HoldsData(member) : !IsAlwaysIgnored(member))
                 Add(held);
-            else
-                AddValue(held);
-            if (isHidden && member is IFieldSymbol field && JsonMembers.HoldsData(field))
+            if (isHidden && member is IFieldSymbol field)
                 AddField(type, field);
+            if (held.Name.EndsWith("Stack", StringComparison.Ordinal) && source.TurnsStack(type, member) is { } turns)
+                Lines.Add($"AddStack(typeof({name}), {ContractWriter.Text(member.Name)}, {Text(turns)});");
         }
 
-        // A parameter of a primary constructor that a member uses becomes a field.
+        // The fields of properties, and the parameters of a primary constructor that a member uses.
         foreach (IFieldSymbol field in type.GetMembers().OfType<IFieldSymbol>())
         {
-            if (field.Name.EndsWith(">P", StringComparison.Ordinal) && JsonMembers.HoldsData(field))
-            {
+            if (field is not { IsImplicitlyDeclared: true, IsStatic: false })
+                continue;
+            if (field.AssociatedSymbol is null && JsonMembers.HoldsData(field))
                 Add(field.Type);
+            if (field.AssociatedSymbol is not IPropertySymbol owner || source.Reads(owner, field))
                 AddField(type, field);
-            }
         }
     }
+
+    private static string Text(bool value) => value ? "true" : "false";
 
     private static bool IsAlwaysIgnored(ISymbol member) =>
         member
@@ -205,34 +215,19 @@ internal sealed class TypeParts(Compilation compilation)
 
     private void AddField(INamedTypeSymbol type, IFieldSymbol field)
     {
-        string source = field.Name.TrimStart('<').Split('>')[0];
-        IPropertySymbol[] readers =
-        [
-            .. type.GetMembers().OfType<IPropertySymbol>().Where(p => Names(p.GetMethod, source)),
-        ];
-        if (readers.Length == 0 && !SymbolEqualityComparer.Default.Equals(field.ContainingAssembly, compilation.Assembly))
+        IPropertySymbol[] readers = [.. type.GetMembers().OfType<IPropertySymbol>().Where(p => source.Reads(p, field))];
+        if (readers.Length == 0 && !source.Declares(field) || !IsVisible(field.ContainingType.OriginalDefinition))
             return;
-        IPropertySymbol[] views = [.. readers.Where(p => JsonMembers.ReturnedName(p) == source)];
-        bool isConstant =
-            field.IsReadOnly
-            && field.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
-                is VariableDeclaratorSyntax { Initializer.Value: LiteralExpressionSyntax }
-            && !field.ContainingType.InstanceConstructors.Any(c => Names(c, source));
+        IPropertySymbol[] views = [.. readers.Where(p => source.Returns(p, field))];
         if (views.Any(v => !SymbolEqualityComparer.Default.Equals(v.Type, field.Type)))
             AddBuilder(field.Type);
         Lines.Add(
-            $"AddField(typeof({Formats.Open(field.ContainingType)}), {ContractWriter.Text(field.Name)}, {(isConstant ? "true" : "false")}, "
+            $"AddField(typeof({Formats.Open(field.ContainingType)}), {ContractWriter.Text(field.Name)}, "
+                + $"{Text(source.IsConstant(field))}, {Text(source.IsComputed(field))}, "
                 + $"{List(views)}, {List(readers.Where(r => Array.IndexOf(views, r) < 0))});"
         );
 
         static string List(IEnumerable<IPropertySymbol> properties) =>
             $"new string[] {{ {string.Join(", ", properties.Select(static p => ContractWriter.Text(p.Name)))} }}";
     }
-
-    // The syntax of a primary constructor is its whole type.
-    private static bool Names(IMethodSymbol? method, string name) =>
-        (method?.PartialImplementationPart ?? method)?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
-            is { } code
-                and not TypeDeclarationSyntax
-        && code.DescendantNodes().OfType<IdentifierNameSyntax>().Any(n => n.Identifier.ValueText == name);
 }

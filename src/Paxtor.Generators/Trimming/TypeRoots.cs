@@ -68,10 +68,9 @@ internal sealed class TypeRoots(Compilation compilation)
         string open = model.TypeParameters.Count == 0 ? "" : $"<{new string(',', model.TypeParameters.Count - 1)}>";
         // The size of a waiting message is estimated from the fields of its request.
         Lines.AddRange(model.Methods.Select(m => $"Keep(typeof({holder}{open}.{m.Request}));"));
+        string arguments = string.Join(", ", TypeParts.Arguments(contract).Select(parts.NameOf));
         if (open.Length > 0 && parts.NameOf(contract) is not null)
-            Lines.Add(
-                $"AddContract<{holder}<{string.Join(", ", TypeParts.Arguments(contract).Select(parts.NameOf))}>.Definition>();"
-            );
+            Lines.Add($"AddContract<{holder}<{arguments}>.Definition>();");
     }
 
     public void AddArgument(ITypeSymbol? type)
@@ -99,12 +98,9 @@ internal sealed class TypeRoots(Compilation compilation)
             );
     }
 
-    public void AddContext(INamedTypeSymbol? context)
+    public void AddContext(INamedTypeSymbol context)
     {
-        if (
-            context is not { IsAbstract: false }
-            || !PayloadRules.WithBases(context).Any(static t => t.Name == "JsonSerializerContext")
-        )
+        if (context.IsAbstract || !PayloadRules.WithBases(context).Any(static t => t.Name == "JsonSerializerContext"))
             return;
         foreach (ITypeSymbol type in PayloadRules.TypesIn(context, "JsonSerializableAttribute"))
             parts.Add(type);

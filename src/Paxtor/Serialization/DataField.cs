@@ -73,6 +73,12 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         return (true, code[begin..store].Any(static i => i.Is("ldfld") || i.LoadsParameter));
     }
 
+    /// <summary>Whether the constructor that reading calls sets the field from a parameter or another field.</summary>
+    public bool IsComputedBy(ConstructorInfo? constructor) =>
+        ProgramCode.IsDynamic
+            ? In(constructor).IsComputed
+            : constructor?.DeclaringType == Field.DeclaringType && FieldUses.Of(Field)?.IsComputed == true;
+
     /// <summary>Whether the field always has a literal value, which a newer program may change.</summary>
     public bool IsConstant() =>
         !ProgramCode.IsDynamic
@@ -98,7 +104,11 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
         if (
             field.IsPublic
             || owner is not null
-                && (!ProgramCode.IsDynamic || owner.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute)))
+                && (
+                    ProgramCode.IsDynamic
+                        ? owner.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute))
+                        : FieldUses.Of(field) is null
+                )
         )
             return new DataField(field, owner is null ? [] : [owner], []);
         (PropertyInfo[] readers, PropertyInfo[] views) = ReadersOf(field, properties);
@@ -118,7 +128,7 @@ internal sealed record DataField(FieldInfo Field, PropertyInfo[] Views, Property
     {
         if (!ProgramCode.IsDynamic)
         {
-            FieldUses uses = FieldUses.Of(field) ?? new FieldUses(IsConstant: false, [], []);
+            FieldUses uses = FieldUses.Of(field) ?? new FieldUses(IsConstant: false, IsComputed: false, [], []);
             return (Named([.. uses.Views, .. uses.Readers]), Named(uses.Views));
         }
 

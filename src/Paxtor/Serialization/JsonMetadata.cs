@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -54,13 +55,35 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
                 .Select(r => r.GetTypeInfo(type, options))
                 .FirstOrDefault(static i => i is not null)
                 is { } found
-            ? InitialValues.Keep(found)
+            ? InitialValues.Keep(Align(found))
             : FindPlain(type, options);
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The application has turned reflection on.")]
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The application has turned reflection on.")]
     private static IJsonTypeInfoResolver Reflection() => JsonSerializerOptions.Default.TypeInfoResolver!;
+
+    /// <summary>Corrects the properties that generated metadata treats otherwise than reflection.</summary>
+    private static JsonTypeInfo Align(JsonTypeInfo info)
+    {
+        bool isLongTuple = KeptTypes.Definition(info.Type) == typeof(ValueTuple<,,,,,,,>);
+        foreach (JsonPropertyInfo property in info.Properties.ToList())
+        {
+            // It would write what is in Rest once more, as Item8 and so on.
+            if (isLongTuple && property.AttributeProvider is null)
+                info.Properties.Remove(property);
+            // For a private setter with [JsonInclude], it has one that throws.
+            if (
+                property is { Set: not null, AttributeProvider: PropertyInfo { SetMethod: { IsPublic: false } setter } }
+            )
+            {
+                MethodInvoker invoker = MethodInvoker.Create(setter);
+                property.Set = (owner, value) => invoker.Invoke(owner, value);
+            }
+        }
+
+        return info;
+    }
 
     private JsonTypeInfo? FindPlain(Type type, JsonSerializerOptions options)
     {

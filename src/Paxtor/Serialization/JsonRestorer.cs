@@ -68,14 +68,16 @@ internal static class JsonRestorer
             property is { Get: not null, AttributeProvider: PropertyInfo member }
             && !IsCarried(info, property)
             && Array.Find(fields, f =>
-                f is { Field.IsPublic: false, Views: [] } && FieldUses.Of(f.Field) is null && DataField.StandsFor(member, f.Field)
+                f is { Field.IsPublic: false, Views: [] }
+                && FieldUses.Of(f.Field) is null
+                && DataField.StandsFor(member, f.Field)
             )
                 is { } field
         )
             throw new NotSupportedException(
-                $"{Difference.NameOf(info.Type)}.{member.Name} may show the field {field.Name}, which a trimmed, Native "
-                    + "AOT or file-based app cannot tell for a type of another project. Add a setter or a constructor "
-                    + "parameter, or mark the field with [JsonIgnore]."
+                $"{Difference.NameOf(info.Type)}.{member.Name} may show the field {field.Name}, which a trimmed, "
+                    + "Native AOT or file-based app cannot tell for a type of another project. Add a setter or a "
+                    + "constructor parameter, or mark the field with [JsonIgnore]."
             );
     }
 
@@ -109,13 +111,16 @@ internal static class JsonRestorer
     private static bool TurnsStack(JsonTypeInfo info, JsonPropertyInfo property)
     {
         if (!ProgramCode.IsDynamic)
-            return MayTurnStack(info, property)
-                ? throw new NotSupportedException(
-                    $"{Difference.NameOf(info.Type)} may reverse the stack {property.Name} while it is read, which a "
-                        + "trimmed, Native AOT or file-based app cannot tell. Use a record or an auto-property with a "
-                        + "setter."
-                )
-                : false;
+            return FieldUses.TurnsStack(info.Type, property.AttributeProvider as MemberInfo)
+                ?? (
+                    MayTurnStack(info, property)
+                        ? throw new NotSupportedException(
+                            $"{Difference.NameOf(info.Type)} may reverse the stack {property.Name} while it is read, "
+                                + "which a trimmed, Native AOT or file-based app cannot tell for a type of another "
+                                + "project. Use a record class, or an auto-property with a setter."
+                        )
+                        : false
+                );
         MethodBase?[] reading =
         [
             property.AssociatedParameter is null
@@ -161,7 +166,7 @@ internal static class JsonRestorer
             || target.Name.EndsWith("k__BackingField", StringComparison.Ordinal)
             || field.IsConstant()
             || info.Properties.Any(p => field.IsShownBy(p.AttributeProvider) && IsCarried(info, p))
-            || target.IsInitOnly && field.In(info.ConstructorAttributeProvider as ConstructorInfo).IsComputed
+            || target.IsInitOnly && field.IsComputedBy(info.ConstructorAttributeProvider as ConstructorInfo)
         )
             return null;
         if (target.FieldType == property.PropertyType)

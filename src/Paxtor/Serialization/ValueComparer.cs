@@ -68,6 +68,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 // Equals is all that is left of a type whose fields are trimmed.
                 : KeptTypes.Has(type) || ToArray is not null ? Kind.Object
                 : Kind.Leaf;
+            IsTrimmed = !isLibrary && !KeptTypes.Has(type);
             Fields = Kind is Kind.Object or Kind.Collection ? DataField.Of(type, isJson) : [];
             TrustsEquals = hasConverter && hasEquals && !isLibrary;
             Default = type.IsValueType ? DefaultOf(type) : null;
@@ -78,6 +79,9 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
         public Kind Kind { get; }
 
         public DataField[] Fields { get; }
+
+        /// <summary>Whether it may have more fields, as a derived class that no state or contract names.</summary>
+        public bool IsTrimmed { get; }
 
         /// <summary>Whether it is or extends a collection of .NET, whose items are in none of the fields.</summary>
         public bool HasItems { get; }
@@ -116,7 +120,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                     value is null ? "is null, but is deserialized with a value" : "is deserialized as null"
                 );
             Shape shape = comparer.ShapeOf(value.GetType());
-            if (shape.Kind == Kind.Leaf)
+            if (shape.Kind == Kind.Leaf && (!shape.IsTrimmed || value.GetType() == copy.GetType()))
                 return AreEqual(value, copy) ? null : new Difference(WhyNot(value), value);
             if (shape.Kind == Kind.Opaque || shape.TrustsEquals && value.Equals(copy))
                 return null;
@@ -158,7 +162,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             if (
                 shape.Kind == Kind.Collection
                 && copy is IEnumerable
-                && (declared.IsInterface || shape.Fields.Length == 0)
+                && (declared.IsInterface || shape is { Fields: [], IsTrimmed: false })
             )
                 return CompareItems(value, copy, declared);
             if (

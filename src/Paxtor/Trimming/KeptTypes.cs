@@ -30,12 +30,12 @@ internal static class KeptTypes
     /// <summary>Whether reflection shows all data of a type.</summary>
     public static bool Has(Type type) => ProgramCode.IsUntrimmed || IsAdded(type);
 
-    /// <summary>Returns a type for reflection on its data. Where missing members matter, ask <see cref="Has"/>.</summary>
+    /// <summary>Returns a type for reflection. If missing members matter, ask <see cref="Has"/>.</summary>
     [return: DynamicallyAccessedMembers(Data)]
     [UnconditionalSuppressMessage("Trimming", "IL2068", Justification = "Generated code passes the types to Add.")]
     public static Type Members(Type type) => type;
 
-    /// <summary>Runs the module initializer of a type's assembly. A native program runs them all at its start.</summary>
+    /// <summary>Runs the module initializer of a type's assembly. A native program runs all at its start.</summary>
     public static void Load(Type type) => RuntimeHelpers.RunModuleConstructor(type.Module.ModuleHandle);
 
     private static bool IsAdded(Type type)

@@ -1,7 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Paxtor.Serialization;
 
 namespace Paxtor.Generators.Tests;
 
@@ -18,8 +20,12 @@ public sealed class TrimmingGeneratorTests
                 [Obsolete] public record Old(int Number);
                 [System.Diagnostics.CodeAnalysis.Experimental("NEW1")] public record Fresh(int Number);
                 public record Endless<T>(Endless<List<T>>? Next);
-                public class Outer<T> { [PaxtorKey("inner")] public record Inner(T Value); public enum Kind { One } }
+                public class Outer<T> { [PaxtorKey("inner")] public record Inner(T Value); public enum Kind { One }
+                    public record Deeper(Outer<List<T>>.Deeper? Next); }
                 file record Local(int Number);
+                public record Keep(Outer<int>.Deeper? Deeper);
+                public static class AreNeeded;
+                public interface IKinded { static abstract int Kind { get; } }
                 #pragma warning disable CS0169, CS0612, CS0649, NEW1
                 public unsafe class Odd(List<int> captured)
                 {
@@ -40,6 +46,8 @@ public sealed class TrimmingGeneratorTests
                     public Outer<int>.Kind? Kind { get; init; }
                     public ImmutableSortedDictionary<string, ImmutableArray<Fresh?>>? Deep { get; init; }
                     public Endless<int>? Endless { get; init; }
+                    public Keep? Keep { get; init; }
+                    public IKinded[]? Kinds { get; init; }
                     public nint Handle { get; init; }
                 }
                 [ProcessContract] public interface IStore<T> { ValueTask<T?> GetAsync(T key, CancellationToken token); }
@@ -50,27 +58,7 @@ public sealed class TrimmingGeneratorTests
                 """.Insert(0, "using System.Linq;\n")
             )
             .Compilation;
-        GeneratorRunResult result = CSharpGeneratorDriver
-            .Create(
-                [new TrimmingGenerator().AsSourceGenerator()],
-                parseOptions: (CSharpParseOptions)compilation.SyntaxTrees.First().Options
-            )
-            .RunGeneratorsAndUpdateCompilation(
-                compilation,
-                out Compilation after,
-                out _,
-                TestContext.Current.CancellationToken
-            )
-            .GetRunResult()
-            .Results.Single();
-
-        Assert.Null(result.Exception);
-        Assert.DoesNotContain(after.GetDiagnostics(TestContext.Current.CancellationToken), static d =>
-            d.Severity >= DiagnosticSeverity.Warning
-        );
-        string code = result.GeneratedSources.Single().SourceText.ToString();
-        Assert.Contains("\"limit\", true, new string[] { \"Limit\" }", code, StringComparison.Ordinal);
-        Assert.Contains("\"<captured>P\", false, new string[] { \"Captured\" }", code, StringComparison.Ordinal);
+        string code = Generate(compilation);
         Assert.Contains("Keep(typeof(global::Outer<>.Inner));", code, StringComparison.Ordinal);
         Assert.Contains(
             "AddContract<global::Paxtor.Generated.global_IStore_1<(int, global::System.Guid)>",
@@ -78,6 +66,101 @@ public sealed class TrimmingGeneratorTests
             StringComparison.Ordinal
         );
     }
+
+    [Theory]
+    [InlineData(LanguageVersion.CSharp7_3, false)]
+    [InlineData(LanguageVersion.CSharp9, true)]
+    public void AProjectWithAnOlderLanguageVersion_Compiles(LanguageVersion version, bool isGenerated)
+    {
+        SyntaxTree source = CSharpSyntaxTree.ParseText(
+            "class Late : System.Exception { public Paxtor.DurableState<int?[]> State() => null; }",
+            new CSharpParseOptions(version),
+            cancellationToken: TestContext.Current.CancellationToken
+        );
+        CSharpCompilation empty = Compiled.Sources();
+        string code = Generate(
+            empty
+                .WithOptions(empty.Options.WithNullableContextOptions(NullableContextOptions.Disable))
+                .AddSyntaxTrees(source)
+        );
+        Assert.Equal(isGenerated, code.Length > 0);
+    }
+
+    /// <summary>Otherwise one kind of node skips the field of a state that the other kind has saved.</summary>
+    [Fact]
+    public void TheSource_SaysOfEachFieldWhatTheILSays()
+    {
+        Compiled compiled = Compiled.From(
+            """
+            using System.Collections.ObjectModel;
+            using System.Linq;
+            public class State(int[] items, int captured)
+            {
+                private const int Max = 10;
+                private readonly List<int> list = [];
+                private readonly HashSet<int> set = new(items);
+                private readonly SortedSet<int> sorted = new(Comparer<int>.Create((a, b) => b - a));
+                private readonly ImmutableArray<int> frozen = [];
+                private readonly int limit = Max, low = -1, sum = items.Sum();
+                private readonly long wide = 5;
+                [System.Xml.Serialization.XmlIgnore] private int[] array = [];
+                public int[] Spread => [.. list];
+                public List<int> SpreadList => [.. set];
+                public int[] SpreadArray => [.. array];
+                public int[] SpreadStruct => [.. frozen];
+                public int[] Longer => [.. list, 1];
+                public IReadOnlyList<int> SpreadInterface => [.. list];
+                public List<int> New => new(list);
+                public ReadOnlyCollection<int> Wrapped => new(list);
+                public Collection<int> Named => new Collection<int>(list);
+                public List<int> Static => Enumerable.ToList(this.set);
+                public IEnumerable<int> Sorted => sorted;
+                public IEnumerable<int> Boxed => frozen;
+                public IEnumerable<int> Filtered => list.Where(i => i > 0);
+                public IReadOnlyList<int> Local { get { List<int> copy = set.ToList(); return copy.AsReadOnly(); } }
+                public int Guarded { get { GC.KeepAlive(this); return limit; } }
+                public long Widened => low;
+                public int Twice => 2 * sum;
+                public long Wide => wide;
+                public int Captured => captured;
+                public static object? Use(DurableState<State> state) => state;
+            }
+            """
+        );
+        string code = Generate(compiled.Compilation);
+        Type type = compiled.Load().GetType("State")!;
+        ConstructorInfo constructor = type.GetConstructors()[0];
+
+        Assert.Equal(
+            DataField
+                .Of(type)
+                .Select(f =>
+                    $"\"{f.Field.Name}\", {Text(f.IsConstant())}, "
+                    + $"{Text(f.Field.IsInitOnly && f.IsComputedBy(constructor))}, "
+                    + $"{List(f.Views)}, {List(f.Readers)}"
+                )
+                .Order(StringComparer.Ordinal),
+            code.Split('\n')
+                .Where(static l => l.Contains("AddField", StringComparison.Ordinal))
+                .Select(static l => l[l.IndexOf('"', StringComparison.Ordinal)..^2])
+        );
+
+        static string Text(bool value) => value ? "true" : "false";
+        static string List(PropertyInfo[] all) =>
+            $"new string[] {{ {string.Join(", ", all.Select(static p => $"\"{p.Name}\""))} }}";
+    }
+
+    [Theory]
+    [InlineData("record S(Stack<int> Items);", "false")]
+    [InlineData("class S(Stack<int> items) { public Stack<int> Items { get; } = items; }", "false")]
+    [InlineData("record S(Stack<int> Items) { public Stack<int> Items { get; init; } = new(Items); }", "true")]
+    [InlineData("class S { Stack<int> s = []; public Stack<int> Items { get => s; set => s = new(value); } }", "true")]
+    public void CodeThatReversesAStack_IsReported(string type, string expected) =>
+        Assert.Contains(
+            $"AddStack(typeof(global::S), \"Items\", {expected});",
+            Generate(Compiled.From($"{type} interface IUse {{ DurableState<S> State(); }}").Compilation),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("true", "PAX013 PAX013")]
@@ -103,6 +186,23 @@ public sealed class TrimmingGeneratorTests
             .GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(expected, string.Join(' ', found.Select(static d => d.Id)));
+    }
+
+    /// <summary>Returns the generated code, which must compile without a warning.</summary>
+    private static string Generate(Compilation compilation)
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        GeneratorRunResult result = CSharpGeneratorDriver
+            .Create(
+                [new TrimmingGenerator().AsSourceGenerator()],
+                parseOptions: (CSharpParseOptions)compilation.SyntaxTrees.First().Options
+            )
+            .RunGeneratorsAndUpdateCompilation(compilation, out Compilation after, out _, token)
+            .GetRunResult()
+            .Results.Single();
+        Assert.Null(result.Exception);
+        Assert.DoesNotContain(after.GetDiagnostics(token), static d => d.Severity >= DiagnosticSeverity.Warning);
+        return string.Concat(result.GeneratedSources.Select(static s => s.SourceText.ToString()));
     }
 
     private sealed class Provider(AnalyzerConfigOptions options) : AnalyzerConfigOptionsProvider

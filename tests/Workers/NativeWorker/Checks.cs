@@ -80,6 +80,16 @@ internal static class Checks
             Console.WriteLine($"refused {e.Fault.Message.Contains("Order.Basket.secret", StringComparison.Ordinal)}");
         }
 
+        Console.WriteLine($"tuple {Json(new Entity()).Contains("Item8", StringComparison.Ordinal)}");
+        try
+        {
+            Json<Entity>(new RushEntity { Fee = 5 });
+        }
+        catch (ContractException e)
+        {
+            Console.WriteLine($"refused {e.Message.Contains("is a RushEntity", StringComparison.Ordinal)}");
+        }
+
         ICell<long> cell = node.Names.Get<ICell<long>>((5, Size.Large));
         long next = isFirst ? 1 : 2;
         Console.WriteLine($"cell {await cell.SwapAsync(next)}");

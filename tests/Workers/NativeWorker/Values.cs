@@ -10,6 +10,7 @@ namespace NativeWorker;
     UseStringEnumConverter = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault
 )]
+[JsonSerializable(typeof(Entity))]
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(Profile0))]
 [JsonSerializable(typeof(Profile1))]
@@ -70,9 +71,18 @@ public sealed class Basket
     private int secret;
 #pragma warning restore PAX043
 
-    public IReadOnlyList<Line> Lines => lines;
+    public Line[] Lines => [.. lines];
+
+    public List<string> Notes
+    {
+        get => field ?? [];
+        set;
+    }
 
     public int Changes { get; private set; }
+
+    [JsonInclude]
+    public string Last { get; private set; } = "";
 
     public Stack<int> Steps { get; set; } = new();
 
@@ -80,10 +90,28 @@ public sealed class Basket
     {
         lines.Add(line);
         Steps.Push(++Changes);
+        Last = line.Item;
         return this;
     }
 
     public int Hide(int value) => secret += value;
+}
+
+public class Entity
+{
+    public int Id { get; set; }
+
+    public (int, int, int, int, int, int, int, int) Week { get; set; }
+
+    public override bool Equals(object? obj) => obj is Entity other && other.Id == Id;
+
+    public override int GetHashCode() => Id;
+}
+
+/// <summary>No context names it, so it is trimmed, and it equals its copy.</summary>
+public sealed class RushEntity : Entity
+{
+    public int Fee { get; set; }
 }
 
 public sealed record Profile0(string Nick);

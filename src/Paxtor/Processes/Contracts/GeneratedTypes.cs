@@ -36,10 +36,23 @@ public static class GeneratedTypes
     /// <param name="type">The type that declares it.</param>
     /// <param name="name">Its name.</param>
     /// <param name="isConstant">Whether it always has a literal value.</param>
+    /// <param name="isComputed">Whether the constructor sets it from a parameter or another field.</param>
     /// <param name="views">The properties that return it.</param>
     /// <param name="readers">The other properties that read it.</param>
-    public static void AddField(Type type, string name, bool isConstant, string[] views, string[] readers) =>
-        FieldUses.Add(type, name, new FieldUses(isConstant, views, readers));
+    public static void AddField(
+        Type type,
+        string name,
+        bool isConstant,
+        bool isComputed,
+        string[] views,
+        string[] readers
+    ) => FieldUses.Add(type, name, new FieldUses(isConstant, isComputed, views, readers));
+
+    /// <summary>Says how the source code treats a stack that is read.</summary>
+    /// <param name="type">The type that is read.</param>
+    /// <param name="name">The name of its member.</param>
+    /// <param name="isTurned">Whether the code reverses the stack.</param>
+    public static void AddStack(Type type, string name, bool isTurned) => FieldUses.AddStack(type, name, isTurned);
 
     /// <summary>Adds a value type that is part of a state or message.</summary>
     /// <typeparam name="T">The type.</typeparam>
