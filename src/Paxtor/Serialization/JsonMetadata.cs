@@ -37,9 +37,9 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
         : options.TryGetTypeInfo(type, out JsonTypeInfo? info) ? info
         : throw new NotSupportedException(
             "no JsonSerializerContext has this type, and a trimmed, Native AOT or file-based app cannot serialize by "
-                + $"reflection. Add this to the project:\n[JsonSerializable(typeof({nameOf(type)}))]\n"
-                + "internal partial class AppJson : JsonSerializerContext;\n"
-                + "If the serializer's options set a TypeInfoResolver, add the attribute to that context."
+                + "reflection. Add the attribute to your public or internal context (the TypeInfoResolver, if you have "
+                + $"set one), or declare one:\n[JsonSerializable(typeof({nameOf(type)}))]\n"
+                + "internal partial class AppJson : JsonSerializerContext;"
         );
 
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
