@@ -67,6 +67,20 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
         Assert.Contains("#:property PublishAot=false", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task TheSettingsOfACommandLine_DoNotReachTheGeneratorOfAReferencedPaxtor()
+    {
+        string value = await packages.RunAsync(
+            Tree.Root,
+            "dotnet",
+            "msbuild",
+            "src/Paxtor.Generators",
+            "-p:PublishAot=true;PublishTrimmed=true",
+            "-getProperty:PublishTrimmed"
+        );
+        Assert.Empty(value.Trim());
+    }
+
     private void Write(string file, string text)
     {
         string path = Path.Combine(packages.Folder, file);
