@@ -38,9 +38,9 @@ else
 
 await using WebApplication app = builder.Build();
 app.MapHealthChecks("/health");
-app.MapPaxtorDashboard("/paxtor", static o => o.RoleOf = static _ => DashboardRole.Viewer);
 try
 {
+    app.MapPaxtorDashboard("/paxtor", static o => o.RoleOf = static _ => DashboardRole.Viewer);
     await app.StartAsync();
 }
 catch (Microsoft.Extensions.Options.OptionsValidationException e) when (role == "unlisted")
