@@ -71,7 +71,7 @@ public sealed class Basket
     private int secret;
 #pragma warning restore PAX043
 
-    public Line[] Lines => [.. lines];
+    public IReadOnlyList<Line> Lines => lines;
 
     public List<string> Notes
     {
