@@ -75,6 +75,20 @@ public sealed class LocationTransparencyTests(LocationTransparencyTests.Cluster 
 
     [Theory]
     [MemberData(nameof(Ways))]
+    public async Task Exception_WhoseGettersThrow_FailsOnlyItsCallOrStart(string from, bool byKey)
+    {
+        board.Break("mute", 1);
+        ProcessStartException start = await Assert.ThrowsAsync<ProcessStartException>(async () =>
+            await (await GetAsync(from, byKey)).EchoAsync("")
+        );
+        Assert.True(start.Reason.Fault!.Is<Mute>());
+        IMirror mirror = await GetAsync(from, byKey);
+        Assert.True((await Assert.ThrowsAsync<CallFaultedException>(() => mirror.ThrowAsync("mute"))).Is<Mute>());
+        Assert.Equal("", await mirror.EchoAsync(""));
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
     public async Task Cancellation_ThrowsWithTheCallersToken(string from, bool byKey)
     {
         IMirror mirror = await GetAsync(from, byKey);
@@ -194,7 +208,7 @@ public sealed class LocationTransparencyTests(LocationTransparencyTests.Cluster 
         );
     }
 
-    /// <summary>The sender's activity stops before its messages are delivered, and no listener wants the spans.</summary>
+    /// <summary>The sender's activity stops before its messages arrive, and no listener wants the spans.</summary>
     [Theory]
     [InlineData("a")]
     [InlineData("b")]
@@ -233,6 +247,25 @@ public sealed class LocationTransparencyTests(LocationTransparencyTests.Cluster 
         request.AddBaggage("large", new string('x', 10_000));
         string seen = await mirror.SeeAsync();
         Assert.Equal((64, false), (seen.Count(static c => c == '['), seen.Contains("large")));
+    }
+
+    [Theory]
+    [MemberData(nameof(Ways))]
+    public async Task AListenerThatThrows_ChangesNoOutcome(string from, bool byKey)
+    {
+        IMirror mirror = await GetAsync(from, byKey);
+        await mirror.EchoAsync("");
+        using ActivityListener listener = Listen(ActivitySamplingResult.AllData, []);
+        listener.ActivityStopped = static span =>
+        {
+            if (span.OperationName.Contains("Async", StringComparison.Ordinal))
+                throw new InvalidOperationException("of the listener");
+        };
+        using Activity request = Request(out _);
+        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(() => mirror.ThrowAsync("own"));
+        Assert.Equal(Own, Describe(error.InnerException));
+        Assert.Equal("a", await mirror.EchoAsync("a"));
+        Assert.Equal(40, await mirror.SeeManyAsync().CountAsync());
     }
 
     [Fact]
