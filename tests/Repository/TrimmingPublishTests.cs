@@ -21,6 +21,7 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
                 <UseSharedCompilation>false</UseSharedCompilation>
                 <InvariantGlobalization>true</InvariantGlobalization>
                 <NuGetAudit>false</NuGetAudit>
+                <NoWarn>SYSLIB1038</NoWarn>
                 <TrimmerSingleWarn>false</TrimmerSingleWarn>
                 <{setting}>true</{setting}>
               </PropertyGroup>
@@ -64,6 +65,20 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
         string output = await packages.RunAsync("pool", "sh", "-c", "! dotnet build app.cs");
         Assert.Contains("error PAXTORPOOL1", output, StringComparison.Ordinal);
         Assert.Contains("#:property PublishAot=false", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task TheSettingsOfACommandLine_DoNotReachTheGeneratorOfAReferencedPaxtor()
+    {
+        string value = await packages.RunAsync(
+            Tree.Root,
+            "dotnet",
+            "msbuild",
+            "src/Paxtor.Generators",
+            "-p:PublishAot=true;PublishTrimmed=true",
+            "-getProperty:PublishTrimmed"
+        );
+        Assert.Empty(value.Trim());
     }
 
     private void Write(string file, string text)
