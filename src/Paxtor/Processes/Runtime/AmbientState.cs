@@ -6,8 +6,14 @@ namespace Paxtor.Processes;
 /// </summary>
 internal readonly struct AmbientState()
 {
+    /// <summary>The execution context of a thread-pool thread that starts new work.</summary>
+    private static readonly ExecutionContext? Nothing = CaptureNothing();
+
     private readonly ExecutionContext? flow = ExecutionContext.Capture();
     private readonly SynchronizationContext? place = SynchronizationContext.Current;
+
+    /// <summary>Whether nothing flows into code in this state, as on a fresh thread-pool thread.</summary>
+    public bool IsClean => ReferenceEquals(flow, Nothing) && place is null;
 
     public void Restore()
     {
@@ -16,5 +22,14 @@ internal readonly struct AmbientState()
             ExecutionContext.Restore(flow);
         if (SynchronizationContext.Current != place)
             SynchronizationContext.SetSynchronizationContext(place);
+    }
+
+    private static ExecutionContext? CaptureNothing()
+    {
+        ExecutionContext? nothing = null;
+        Thread thread = new(() => nothing = ExecutionContext.Capture());
+        thread.UnsafeStart();
+        thread.Join();
+        return nothing;
     }
 }

@@ -33,16 +33,6 @@ internal static class ContinuationContext
             : place;
     }
 
-    /// <summary>The execution context of a thread-pool thread that starts new work.</summary>
-    private static readonly ExecutionContext? Nothing = CaptureNothing();
-
-    /// <summary>
-    /// Whether no execution context flows from this thread into code that it runs now. This is so on a thread-pool
-    /// thread that starts new work.
-    /// </summary>
-    public static bool IsClean =>
-        ReferenceEquals(ExecutionContext.Capture(), Nothing) && SynchronizationContext.Current is null;
-
     /// <summary>Queues the continuation in its context.</summary>
     /// <param name="place">The result of <see cref="Capture"/>, or null for none.</param>
     /// <param name="item">Runs it.</param>
@@ -77,15 +67,6 @@ internal static class ContinuationContext
             default:
                 throw new InvalidOperationException("An answer's continuation has a place of no known kind.");
         }
-    }
-
-    private static ExecutionContext? CaptureNothing()
-    {
-        ExecutionContext? nothing = null;
-        Thread thread = new(() => nothing = ExecutionContext.Capture());
-        thread.UnsafeStart();
-        thread.Join();
-        return nothing;
     }
 
     private sealed class Flowing(object? place, ExecutionContext flow) : IThreadPoolWorkItem

@@ -189,9 +189,10 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         // Read this before the turn. Afterwards the process may already be in its next turn.
         byte depth = inlineDepth;
         inlineDepth = 0;
+        AmbientState ambient = new();
         try
         {
-            continuation = RunTurn();
+            continuation = RunTurn(ambient);
         }
 #pragma warning disable CA1031 // Not the application's, which were caught before: the node reports it and ends.
         catch (Exception e)
@@ -202,15 +203,14 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         }
 
         if (continuation is not null)
-            RunContinuation(continuation, depth);
+            RunContinuation(continuation, depth, ambient.IsClean);
     }
 
     private void QueueTurn() => runtime.Scheduler.Queue(this);
 
     /// <returns>The reply whose continuation must run inline after the turn. Null for none.</returns>
-    private PendingReply? RunTurn()
+    private PendingReply? RunTurn(in AmbientState ambient)
     {
-        AmbientState ambient = new();
         ProcessMessage? message = current;
         if (message is not null)
         {
@@ -577,9 +577,9 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         return true;
     }
 
-    private void RunContinuation(PendingReply reply, byte depth)
+    private void RunContinuation(PendingReply reply, byte depth, bool isClean)
     {
-        if (!ContinuationContext.IsClean)
+        if (!isClean)
         {
             runtime.Scheduler.Queue(reply);
             return;
