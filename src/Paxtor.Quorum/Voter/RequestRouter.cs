@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.History;
@@ -27,6 +28,7 @@ internal sealed class RequestRouter
     private readonly QuorumVoter voter;
     private readonly RefusalLogger refusals;
     private readonly StoreStateMachine machine;
+    private readonly ILogger logger;
     private long leaderlessSince;
     private bool leaderless = true;
 
@@ -37,9 +39,11 @@ internal sealed class RequestRouter
         Outbox outbox,
         QuorumVoter voter,
         RefusalLogger refusals,
-        StoreStateMachine machine
+        StoreStateMachine machine,
+        ILogger logger
     )
     {
+        this.logger = logger;
         this.machine = machine;
         this.options = options;
         this.clock = clock;
@@ -100,7 +104,7 @@ internal sealed class RequestRouter
             frame.Id,
             clock.GetTimestamp() + clock.ToTimestamp(wait),
             frame.Hops > 0,
-            RequestTrace.Begin(frame, options.Name),
+            RequestTrace.Begin(frame, options.Name, logger),
             ClientOf(from, frame)
         )
         {

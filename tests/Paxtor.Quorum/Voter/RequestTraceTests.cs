@@ -55,6 +55,47 @@ public sealed class RequestTraceTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void ListenerThatThrows_HarmsNothing(bool atStart)
+    {
+        ClusterRun run = ClusterRun.Started();
+        RawPeer peer = new(run, "raw@sim");
+        ActivityTraceId id = ActivityTraceId.CreateRandom();
+        byte[] trace = new byte[TraceBytes.Length];
+        TraceBytes.Write(new ActivityContext(id, ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded), trace);
+        int thrown = 0;
+        void Fail(Activity span)
+        {
+            if (span.TraceId == id)
+                throw new InvalidOperationException($"failure {++thrown} of the listener");
+        }
+
+        using ActivityListener listener = new()
+        {
+            ShouldListenTo = static s => s.Name == "Paxtor",
+            Sample = (ref ActivityCreationOptions<ActivityContext> o) =>
+                o.TraceId == id ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
+            ActivityStarted = atStart ? Fail : null,
+            ActivityStopped = atStart ? null : Fail,
+        };
+        ActivitySource.AddActivityListener(listener);
+        peer.Send(
+            run.Followers.First(),
+            RawPeer.Request(
+                1,
+                RequestOperation.Write,
+                static w =>
+                    StoreCodec.WriteTransaction(w, Transaction.Of(Operation.Put(StoreKey.FromText("k"), default))),
+                trace: trace
+            )
+        );
+        run.Until(() => peer.Responses.Any(), "an answer");
+        Assert.Equal((ResponseStatus.Ok, 2), (peer.Responses.Single().Status, thrown));
+        Assert.Null(Activity.Current);
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(24)]
     [InlineData(25)]
