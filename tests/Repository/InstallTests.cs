@@ -123,7 +123,7 @@ public sealed class InstallTests(PackedPackages packages)
             StringComparison.Ordinal
         );
 
-    /// <summary>Packing the command asks each library what to publish, before or after that library is packed.</summary>
+    /// <summary>Packing the command asks each library what to publish, before or after it is packed.</summary>
     [Fact]
     public async Task Packing_GivesThePrecompilerAllReferences_AlsoAfterTheCommand()
     {

@@ -106,7 +106,7 @@ public sealed class SourceInstallTests(SourceInstallTests.Submodule repository)
         );
     }
 
-    /// <summary>The user's repository. Its submodule has the files of this tree, also those not yet committed.</summary>
+    /// <summary>The user's repository. Its submodule has the files of this tree, committed or not.</summary>
     public sealed class Submodule : IAsyncLifetime
     {
         private readonly TempFolder folder = TempFolder.OnDisk();
