@@ -80,7 +80,7 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
             Report(context, Rules.Blocking, method.Name + "()", process?.Name ?? "");
         else if (
             method.Name == "ConfigureAwait"
-            && IsStream(context.ContainingSymbol)
+            && (IsStream(context.ContainingSymbol) || Interleaves(process))
             && call.Arguments.Any(static a => a.Value.ConstantValue is { HasValue: true, Value: false })
         )
             Report(context, Rules.LeavesProcess, context.ContainingSymbol.Name);
@@ -89,6 +89,7 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
             && KnownTypes.Is(method.ContainingType, "Paxtor.IProcesses")
             && process is not null
             && IsOwn(call, process)
+            && !Interleaves(process)
         )
             Report(context, Rules.OwnProxy, process.Name);
     }
@@ -107,6 +108,22 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
         return argument is IPropertyReferenceOperation { Property: { Name: "Self" } self }
             && KnownTypes.Is(self.ContainingType, "Paxtor.ProcessContext");
     }
+
+    private static bool Interleaves(INamedTypeSymbol? process) =>
+        process is not null
+        && (
+            HasAttribute(process)
+            || process.AllInterfaces.SelectMany(static i => i.GetMembers()).Any(HasAttribute)
+            || Interleaves(process.BaseType)
+        );
+
+    private static bool HasAttribute(ISymbol symbol) =>
+        symbol
+            .GetAttributes()
+            .Any(static a =>
+                KnownTypes.Is(a.AttributeClass, "Paxtor.ReentrantAttribute")
+                || KnownTypes.Is(a.AttributeClass, "Paxtor.AlwaysInterleaveAttribute")
+            );
 
     private static bool IsStream(ISymbol symbol) =>
         symbol

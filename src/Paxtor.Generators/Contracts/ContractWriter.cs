@@ -57,6 +57,10 @@ internal static class ContractWriter
                 : $"internal static readonly string ContractName = {Space}.ContractName.Of<{model.Type}>();"
         );
         code.Line();
+        // Attributes and call filters read the methods by reflection, also in a trimmed program.
+        const string analysis = "global::System.Diagnostics.CodeAnalysis";
+        code.Line($"[{analysis}.DynamicDependency({analysis}.DynamicallyAccessedMemberTypes.All, typeof({model.OpenType}))]");
+        code.Line("public Definition() { }").Line();
         code.Line("public override string Name => ContractName;").Line();
         code.Line(
             $"public override global::System.Collections.Generic.IReadOnlyList<{Space}.ContractMethod> Methods {{ get; }} ="

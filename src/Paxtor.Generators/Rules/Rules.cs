@@ -121,7 +121,7 @@ internal static class Rules
     public static readonly DiagnosticDescriptor LeavesProcess = Warning(
         "PAX021",
         "Async iterator resumes outside its actor",
-        "ConfigureAwait(false) in the stream {0} lets it run concurrently with the actor's other messages: remove it",
+        "ConfigureAwait(false) in {0} lets it run concurrently with the actor's other messages: remove it",
         Processes
     );
 
@@ -149,7 +149,7 @@ internal static class Rules
     public static readonly DiagnosticDescriptor OwnProxy = Warning(
         "PAX025",
         "Actor calls itself through a proxy",
-        "{0} gets a proxy to itself: a call through it queues behind the current message until it times out; "
+        "{0} gets a proxy to itself: an awaited call through it fails with a CallCycleException; "
             + "call the method directly",
         Processes
     );

@@ -9,6 +9,10 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
 
     internal override bool IsUsedOnce => true;
 
+    internal override bool AwaitsProcess => true;
+
+    internal override WaitTarget WaitTarget => new() { Key = spec.Key };
+
     public NamedProcessSpec Spec => spec;
 
     /// <summary>The start arguments, as nodes send them.</summary>

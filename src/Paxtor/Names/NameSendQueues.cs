@@ -131,6 +131,8 @@ internal sealed class NameSendQueues(ProcessRuntime runtime)
 /// <param name="spec">The name.</param>
 internal abstract class QueuedSend(NamedProcessSpec spec) : PendingResult<bool>
 {
+    protected NamedProcessSpec Spec => spec;
+
     /// <summary>Delivers it, or fails it with the exception. Does not throw.</summary>
     /// <param name="progressAt">
     /// The timestamp at which the last message of the queue was delivered. A time-out counts from then at the earliest.
@@ -150,6 +152,10 @@ internal abstract class QueuedSend(NamedProcessSpec spec) : PendingResult<bool>
 /// <param name="spec">The name.</param>
 internal sealed class QueuedCallTurn(NamedProcessSpec spec) : QueuedSend(spec)
 {
+    internal override bool AwaitsProcess => true;
+
+    internal override WaitTarget WaitTarget => new() { Key = Spec.Key };
+
     public ValueTask Begin(CallTimeoutSweeper sweeper, TimeSpan timeout, CancellationToken cancellationToken)
     {
         Begin(sweeper, sweeper.ToStamps(timeout), cancellationToken);

@@ -211,6 +211,9 @@ internal sealed class NameService : IClusterNames
         new NamedEndpoint(Runtime, this, spec, options);
 
     /// <inheritdoc/>
+    public Task<Pid?> HolderAsync(LockKey key) => Public.HolderAsync(key, null, CancellationToken.None);
+
+    /// <inheritdoc/>
     public void Serve(ReplyAddress address, ReadOnlySpan<byte> frame)
     {
         StartNameRequest request = StartNameFrame.Read(frame).ToRequest();

@@ -271,7 +271,7 @@ internal sealed class NamedEndpoint(
     /// <param name="dead">The process that did not handle it.</param>
     /// <param name="unreachable">The exception, if that process cannot be reached.</param>
     /// <param name="trace">The caller's trace, or null.</param>
-    public async Task CallAgainAsync<TContract, TRequest, TResult>(
+    public void CallAgain<TContract, TRequest, TResult>(
         PendingReply<TResult> call,
         TRequest request,
         ResolvedName dead,
@@ -281,27 +281,14 @@ internal sealed class NamedEndpoint(
         where TContract : class
         where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
     {
-        CancellationToken cancellationToken = call.Cancellation;
         Forget(dead);
-        trace?.Resume();
-        try
+        new Relay<TResult>(call, AgainAsync()).Start();
+
+        async ValueTask<TResult> AgainAsync()
         {
-            call.TrySetResult(
-                await FindAndCallAsync<TContract, TRequest, TResult>(
-                        request,
-                        dead,
-                        unreachable,
-                        call.SeenAt,
-                        cancellationToken
-                    )
-                    .ConfigureAwait(OwnContext.IsCurrent)
-            );
-        }
-#pragma warning disable CA1031 // The caller gets it.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            call.TrySetException(e);
+            trace?.Resume();
+            return await FindAndCallAsync<TContract, TRequest, TResult>(request, dead, unreachable, call.SeenAt, call.Cancellation)
+                .ConfigureAwait(OwnContext.IsCurrent);
         }
     }
 
@@ -589,7 +576,7 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
     public override void Take<TContract, TRequest, TResult>(
         LocalCall<TContract, TRequest, TResult> call,
         TRequest request
-    ) => _ = owner.CallAgainAsync<TContract, TRequest, TResult>(call, request, this, null, call.Trace);
+    ) => owner.CallAgain<TContract, TRequest, TResult>(call, request, this, null, call.Trace);
 }
 
 /// <summary>A one-way message that waits until the process of its name is found.</summary>
@@ -695,5 +682,5 @@ internal sealed class ResendableCall<TContract, TRequest, TResult>(
     }
 
     public void Execute() =>
-        _ = owner.CallAgainAsync<TContract, TRequest, TResult>(call!, request, resolved, unreachable, trace);
+        owner.CallAgain<TContract, TRequest, TResult>(call!, request, resolved, unreachable, trace);
 }

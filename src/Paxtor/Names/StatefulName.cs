@@ -186,6 +186,11 @@ internal sealed class StatefulName : HostedName, IStateOwner
                 "A streaming method cannot save: other messages are handled while it waits, and it would overwrite "
                     + "their saves. Call another method of the actor to save."
             );
+        if (InterleavedCall.IsReadOnly)
+            throw new InvalidOperationException(
+                "An [AlwaysInterleave] method cannot save: it runs while other methods await, which would overwrite its "
+                    + "save. Remove the attribute, or save in another method."
+            );
         if (value is { Length: var size } && size > MaxBytes)
             throw TooLarge($"{size:N0}");
         if (external is not null)

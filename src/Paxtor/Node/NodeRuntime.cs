@@ -256,7 +256,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     }
 
     /// <summary>Makes the parts that live on the loop and starts them. On the loop.</summary>
-    public void Assemble(ILoggerFactory loggers, long incarnation, IServiceProvider? applicationServices)
+    public void Assemble(ILoggerFactory loggers, long incarnation, IServiceProvider? applicationServices, CallFilters? filters)
     {
         store = embeddedEngine?.CreateStore(loop, network)
             ?? settings.Engine!.CreateStore(
@@ -296,6 +296,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                 Cluster = settings.Cluster,
                 CopiesMessages = settings.CopiesLocalMessages,
                 Services = applicationServices,
+                Filters = filters,
                 Loggers = loggers,
             }
         );

@@ -60,6 +60,7 @@ internal sealed class NodeServices
         {
             Cluster = options.Cluster,
             CopiesMessages = options.CopiesMessages,
+            Filters = options.Filters,
         };
         Remoting = new Remoting(
             store.Loop,
@@ -186,6 +187,9 @@ internal sealed record NodeServicesOptions
 
     /// <summary>The application's services. Null when it has none.</summary>
     public IServiceProvider? Services { get; init; }
+
+    /// <summary>See <see cref="ProcessRuntime.Filters"/>.</summary>
+    public CallFilters? Filters { get; init; }
 
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 }

@@ -39,6 +39,7 @@ internal static partial class NodeStart
         {
             cancellationToken.ThrowIfCancellationRequested();
             CheckServices(settings, services, logger);
+            CallFilters? filters = CallFilters.Of(services);
             embeddedEngine = settings.Engine is null ? EmbeddedEngine.Open(settings, failure, loggers) : null;
             loop = new SerialLoop(
                 pausing ?? settings.Engine?.Time ?? BootTimeProvider.Instance,
@@ -55,7 +56,7 @@ internal static partial class NodeStart
             NodeRuntime made = runtime;
             failure.StopAll = made.StopActing;
             cancellationToken.ThrowIfCancellationRequested();
-            await loop.RunOnLoopAsync(() => made.Assemble(loggers, incarnation, services)).ConfigureAwait(false);
+            await loop.RunOnLoopAsync(() => made.Assemble(loggers, incarnation, services, filters)).ConfigureAwait(false);
             LogStarted(
                 logger,
                 settings.Name,

@@ -1,6 +1,9 @@
 namespace Paxtor;
 
-/// <summary>The options of calls through a proxy.</summary>
+/// <summary>
+/// The options of calls through a proxy. They replace <see cref="ProcessOptions.CallTimeout"/> and each
+/// <see cref="CallTimeoutAttribute"/>.
+/// </summary>
 public sealed record CallOptions
 {
     internal static readonly CallOptions Default = new();

@@ -47,6 +47,12 @@ public sealed class ProcessOptions
     /// </remarks>
     public long? MaxWaitingBytes { get; set; }
 
+    /// <summary>
+    /// The timeout of calls from this node, unless <see cref="CallOptions"/> or a <see cref="CallTimeoutAttribute"/>
+    /// set another. Less than a day, or <see cref="Timeout.InfiniteTimeSpan"/>. Default 5 s.
+    /// </summary>
+    public TimeSpan CallTimeout { get; set; } = CallOptions.Default.Timeout;
+
     /// <summary>The declared classes in their order, with the options of processes that are started by a key.</summary>
     internal IReadOnlyDictionary<Type, DeclaredClass> Classes => classes;
 

@@ -28,6 +28,15 @@ public sealed class HandlerAnalyzerTests
     }
 
     [Fact]
+    public async Task ReentrantClass_MayCallItself_ButNotLeaveItsContext()
+    {
+        const string statement = "await context.Processes.Get<IC>(context.Self).F().ConfigureAwait(false);";
+        string source = Process("P", ": IC", statement, "yield return 1;");
+        source = source.Replace(Contract, Contract + "[Reentrant] ", StringComparison.Ordinal);
+        Assert.Equal("PAX021", Assert.Single(await Compiled.AnalyzeAsync(source)).Id);
+    }
+
+    [Fact]
     public async Task Iterator_ThatLeavesTheProcess_IsReported()
     {
         Diagnostic found = Assert.Single(

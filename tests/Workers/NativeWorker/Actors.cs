@@ -105,15 +105,37 @@ public interface ISleeper
     ValueTask<string> DescribeAsync();
 
     Task SleepAsync(List<string> ballast);
+
+    [AlwaysInterleave]
+    [CallTimeout("3m")]
+    ValueTask<string> PeekAsync(int value);
+
+    /// <summary>Awaits a call to the actor with a pid.</summary>
+    Task<string> AskAsync(Pid pid);
 }
 
-public sealed class Sleeper([StartArgument] Size size, [StartArgument] long? number) : ISleeper
+public sealed class Sleeper([StartArgument] Size size, [StartArgument] long? number, IProcesses processes) : ISleeper
 {
     public static TaskCompletionSource Awake { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public ValueTask<string> DescribeAsync() => new($"{size} {number}");
 
     public Task SleepAsync(List<string> ballast) => Awake.Task;
+
+    public ValueTask<string> PeekAsync(int value) => new("");
+
+    public async Task<string> AskAsync(Pid pid) => await processes.Get<ISleeper>(pid).DescribeAsync();
+}
+
+/// <summary>Answers one method with its own name and arguments.</summary>
+public sealed class PeekFilter : IIncomingCallFilter
+{
+    public async ValueTask InvokeAsync(IncomingCallContext context)
+    {
+        await context.InvokeAsync();
+        if (context.Method.IsDefined(typeof(AlwaysInterleaveAttribute), inherit: false))
+            context.Result = $"{context.Method.Name} {context.Arguments[0]}";
+    }
 }
 
 [Process("unlisted")]

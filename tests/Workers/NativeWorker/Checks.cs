@@ -36,9 +36,13 @@ internal static class Checks
         }
 
         // Local arguments are not serialized, and still count towards the limit of the mailboxes.
-        ISleeper sleeper = node.Processes.Get<ISleeper>(
-            await node.Processes.StartAsync(ProcessSpec.For<Sleeper>(Size.Small, null))
-        );
+        Pid pid = await node.Processes.StartAsync(ProcessSpec.For<Sleeper>(Size.Small, null));
+        ISleeper sleeper = node.Processes.Get<ISleeper>(pid);
+        Task cycle = sleeper.AskAsync(pid);
+        await cycle.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Console.WriteLine($"cycle {cycle.Exception?.InnerException?.InnerException?.GetType().Name}");
+        Task first = sleeper.SleepAsync([]);
+        Console.WriteLine($"peek {await sleeper.PeekAsync(3)} {first.IsCompleted}");
         Task[] calls = [.. Enumerable.Range(0, 8).Select(_ => sleeper.SleepAsync([new string('x', 200_000)]))];
         Sleeper.Awake.SetResult();
         await Task.WhenAll(calls).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -20,6 +20,7 @@ if (role == "unlisted")
 else if (role == "host")
 {
     builder.Services.AddProcess<Shop>().AddProcess<Cell<long>>().AddProcess<Sleeper>();
+    builder.Services.AddSingleton<IIncomingCallFilter, PeekFilter>();
     _ = isFirst ? builder.Services.AddProcess<OldProfile>() : builder.Services.AddProcess<NewProfile>();
     builder.Services.AddClusterSingleton<Starts>("starts");
     builder.Services.AddClusterSingleton<Nightly>("nightly", Schedule.Cron("0 2 * * *", "W. Europe Standard Time"));

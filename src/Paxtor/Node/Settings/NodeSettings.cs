@@ -256,6 +256,12 @@ internal sealed class NodeSettings
             throw new PaxtorConfigurationException(
                 $"Paxtor:Processes:MaxWaitingBytes is {bytes}. Set it to at least 1048576 (1 MiB), or remove it."
             );
+        // .NET reads a number without a unit as days.
+        TimeSpan timeout = options.Processes.CallTimeout;
+        if (timeout != Timeout.InfiniteTimeSpan && (timeout <= TimeSpan.Zero || timeout >= TimeSpan.FromDays(1)))
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Processes:CallTimeout is {timeout}. Set it to more than zero and less than a day, with a unit, such as 30s."
+            );
         try
         {
             return new ProcessDeclarations(options.Processes);

@@ -16,6 +16,12 @@ public abstract class ContractDefinition
 
     /// <summary>The interface.</summary>
     internal abstract Type Contract { get; }
+
+    /// <summary>The options that its <see cref="CallTimeoutAttribute"/> gives. Null for none.</summary>
+    internal CallOptions? Options { get; set; }
+
+    /// <summary>Whether a method has <see cref="ContractMethod.Options"/>.</summary>
+    internal bool HasMethodTimeouts { get; set; }
 }
 
 /// <summary>Describes a contract. For generated code only.</summary>

@@ -45,7 +45,7 @@ internal sealed class ContractInfo
     // First the methods of the interface itself, then those of each inherited interface, each once, in the order of
     // their declaration.
     [RequiresUnreferencedCode(ContractCatalog.Reflects)]
-    private static List<MethodInfo> All(Type contract)
+    public static List<MethodInfo> All(Type contract)
     {
         List<MethodInfo> all = [];
         foreach (Type one in contract.GetInterfaces().Prepend(contract))
@@ -57,7 +57,7 @@ internal sealed class ContractInfo
                             | BindingFlags.Static
                             | BindingFlags.DeclaredOnly
                     )
-                    .OrderBy(static m => m.MetadataToken)
+                    .OrderBy(static m => m.HasMetadataToken() ? m.MetadataToken : 0)
             );
         all.RemoveAll(static m => !m.IsAbstract && (m.IsStatic || !m.IsVirtual || m.IsPrivate));
         return all;

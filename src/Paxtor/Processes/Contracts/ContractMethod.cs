@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Reflection;
 
 namespace Paxtor.Processes;
 
@@ -37,6 +38,18 @@ public abstract class ContractMethod
     /// contract, or else when it makes the first proxy.
     /// </summary>
     public abstract IEnumerable<Type> PayloadTypes { get; }
+
+    /// <summary>The options that its <see cref="CallTimeoutAttribute"/> gives. Null for none.</summary>
+    internal CallOptions? Options { get; set; }
+
+    /// <summary>Whether it has a <see cref="ReentrantAttribute"/>.</summary>
+    internal bool IsReentrant { get; set; }
+
+    /// <summary>Whether it has an <see cref="AlwaysInterleaveAttribute"/>.</summary>
+    internal bool Interleaves { get; set; }
+
+    /// <summary>The method of the interface, once <see cref="CallAttributes.InfoOf"/> has found it.</summary>
+    internal MethodInfo? Info { get; set; }
 
     /// <summary>Makes the code that serves this method to other nodes.</summary>
     internal abstract ServedMethod Serve(Remoting remoting);

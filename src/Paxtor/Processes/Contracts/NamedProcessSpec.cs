@@ -60,6 +60,10 @@ internal sealed class NamedProcessSpec
     public static NamedProcessSpec OfClass(string className, LockKey key, NameOptions options) =>
         new(Checked(LockKey.Tuple(className, key)), className, null, [], null, options);
 
+    /// <summary>Returns the key that <see cref="OfClass"/> was given, or else the whole name.</summary>
+    public static LockKey OwnKey(string className, LockKey name) =>
+        KeyText.Parts(name.Encoded) is [var first, var own] && first == className ? own : name;
+
     /// <summary>Makes a spec that came in a message, with its arguments as they were sent.</summary>
     public static NamedProcessSpec Sent(
         LockKey key,

@@ -20,6 +20,11 @@ public readonly ref struct PayloadWriter
     private readonly ProtoWriter writer;
     private readonly IPayloadSerializer serializer;
 
+    /// <summary>Receives the values themselves, if no bytes are written.</summary>
+    private readonly List<object?>? values;
+
+    internal PayloadWriter(List<object?> values) => (this.values, writer, serializer) = (values, null!, null!);
+
     internal PayloadWriter(ProtoWriter writer, IPayloadSerializer serializer)
     {
         this.writer = writer;
@@ -35,7 +40,9 @@ public readonly ref struct PayloadWriter
     /// <param name="value">The value.</param>
     public void Write<T>(int field, T value)
     {
-        if (!typeof(T).IsValueType)
+        if (values is not null)
+            values.Add(value);
+        else if (!typeof(T).IsValueType)
             WriteReference(field, value);
         else if (typeof(T) == typeof(bool))
             writer.UInt64Always(field, Unsafe.As<T, bool>(ref value) ? 1UL : 0UL);

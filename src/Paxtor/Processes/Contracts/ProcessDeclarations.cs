@@ -32,6 +32,7 @@ internal sealed class ProcessDeclarations
     {
         clients = options.Clients.ToFrozenDictionary();
         MaxWaitingBytes = options.MaxWaitingBytes;
+        CallOptions = new CallOptions { Timeout = options.CallTimeout };
         (plainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
         Serializer = new DeclaringSerializer(plainSerializer, verifies, this);
         List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Value.Type, c.Value.Names))];
@@ -64,6 +65,9 @@ internal sealed class ProcessDeclarations
 
     /// <summary>See <see cref="ProcessOptions.MaxWaitingBytes"/>.</summary>
     public long? MaxWaitingBytes { get; }
+
+    /// <summary>The options of calls for which nothing else sets any.</summary>
+    public CallOptions CallOptions { get; }
 
     /// <summary>
     /// The application's serializer, which also knows these declarations. Every <see cref="PayloadWriter"/> and
@@ -183,6 +187,7 @@ internal sealed class ProcessDeclarations
                     + $"{WireTypeNames.Of(contracts[0].Contract)}. Remove one of the two interfaces."
             );
         CheckState(info);
+        CallAttributes.CheckClass(type);
         return new ProcessDeclaration(info, contracts, names with { }) { Unsendable = unsendable };
     }
 

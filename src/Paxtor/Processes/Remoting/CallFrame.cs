@@ -39,6 +39,9 @@ internal readonly ref struct CallFrame
     /// <summary>See <see cref="MessageTrace.WriteBaggage"/>.</summary>
     public ReadOnlySpan<byte> Baggage { get; init; }
 
+    /// <summary>See <see cref="CallContext.Write"/>.</summary>
+    public ReadOnlySpan<byte> Context { get; init; }
+
     /// <summary>The name of a one-way method, in some messages; see <see cref="SentMethodNames"/>.</summary>
     public string? MethodName { get; init; }
 
@@ -64,6 +67,8 @@ internal readonly ref struct CallFrame
             writer.Bytes(9, Baggage);
         if (MethodName is { } method)
             writer.String(10, method);
+        if (!Context.IsEmpty)
+            writer.Bytes(11, Context);
         return writer.BeginMessage(PayloadField);
     }
 
@@ -80,6 +85,7 @@ internal readonly ref struct CallFrame
             timeout = 0;
         ReadOnlySpan<byte> trace = default,
             baggage = default,
+            context = default,
             payload = default;
         ProtoReader reader = new(message);
         while (reader.Next(out int field))
@@ -116,6 +122,9 @@ internal readonly ref struct CallFrame
                 case 10:
                     methodName = reader.String();
                     break;
+                case 11:
+                    context = reader.Bytes();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -133,6 +142,7 @@ internal readonly ref struct CallFrame
             TimeoutOrCredit = timeout,
             Trace = trace,
             Baggage = baggage,
+            Context = context,
             MethodName = methodName,
             Payload = payload,
         };

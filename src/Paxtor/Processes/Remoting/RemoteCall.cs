@@ -30,6 +30,11 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
 
     protected override Pid Target => target.PidOrNode;
 
+    internal override bool AwaitsProcess => true;
+
+    /// <summary>Null while the call waits for its connection, where a probe would overtake it.</summary>
+    internal override WaitTarget? WaitTarget => Epoch == 0 ? null : new() { Method = method, Remote = target, Id = Id };
+
     /// <summary>Sends the call.</summary>
     public short Start<TRequest>(
         RemoteTarget to,

@@ -65,7 +65,7 @@ internal sealed class RemoteTarget
         writer.LimitBytes = Link.MaxFrameBytes;
         try
         {
-            int mark = Begin(writer, kind, id, method, timeoutOrCredit, trace, trace is null ? Activity.Current : null);
+            int mark = Begin(writer, kind, id, method, timeoutOrCredit, trace, trace is { IsTraced: true } ? null : Activity.Current);
             PayloadWriter payload = new(writer, remoting.Serializer);
             TRequest copy = request;
             copy.Write(ref payload);
@@ -107,10 +107,11 @@ internal sealed class RemoteTarget
             MethodName = kind == ProcessFrameKind.Send ? Link.MethodNames.NameIfNew(method, Link.Epoch) : null,
             TimeoutOrCredit = timeoutOrCredit,
             Trace =
-                trace is not null ? TraceBytes.Write(trace.Parent, context)
+                trace is { IsTraced: true } ? TraceBytes.Write(trace.Parent, context)
                 : activity is { IdFormat: ActivityIdFormat.W3C } ? TraceBytes.Write(activity.Context, context)
                 : default,
             Baggage = trace is null ? default : trace.WriteBaggage(),
+            Context = trace?.Context is { } flowing ? flowing.Write() : default,
         };
         return frame.Begin(writer, kind);
     }

@@ -56,6 +56,9 @@ internal sealed class RequestServer(
             case ProcessFrameKind.Command:
                 remoting.Commands?.Serve(AddressOf(link, RequestId.Find(message)), message);
                 break;
+            case ProcessFrameKind.FindCycle:
+                runtime.Cycles.Serve(AddressOf(link, RequestId.Find(message)), message);
+                break;
             case ProcessFrameKind.WhereIs:
                 LookupFrame where = LookupFrame.Read(message, kind);
                 AddressOf(link, where.Id).Number(runtime.Find(where.Name)?.Number ?? 0);

@@ -26,8 +26,9 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
 
     public override IServedMessage Make(NodeLink link, in CallFrame frame)
     {
+        MessageTrace? trace = MessageTrace.Of(frame);
         IncomingCall<TContract, TRequest, TResult> call = Take();
-        call.Begin(new ReplyAddress(Remoting, link, link.Epoch, frame.Id), MessageTrace.Of(frame));
+        call.Begin(new ReplyAddress(Remoting, link, link.Epoch, frame.Id), trace);
         try
         {
             if (IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes)
@@ -80,10 +81,17 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
     }
 }
 
+/// <summary>A call from another node.</summary>
+internal interface IIncomingCall : ICallMessage
+{
+    ReplyAddress Address { get; }
+}
+
 /// <summary>A call from another node in a process's mailbox.</summary>
 internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TContract, TRequest, TResult> served)
     : ProcessMessage,
         IServedMessage,
+        IIncomingCall,
         IIncomingRequest
     where TContract : class
     where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
@@ -99,6 +107,12 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     private volatile bool cancelled;
 
     public ProcessMessage Message => this;
+
+    public ContractMethod Method => served.Method;
+
+    public MessageTrace? Trace => trace;
+
+    public ReplyAddress Address => address;
 
     public override int Size =>
         MessageTrace.SizeWith(MessageSize.OfReceived<TRequest>(isRead ? null : bytes.Capacity), trace);
@@ -119,6 +133,14 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
 
     public override bool Run(ProcessCell cell)
     {
+        if (cell.IsRefused(address))
+        {
+            ReplyAddress to = address;
+            End(cell);
+            to.Contract("It was part of a cycle of calls.");
+            return true;
+        }
+
         if (cancelled)
         {
             End(cell);
@@ -138,7 +160,9 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
         try
         {
             trace?.Begin(served.Method, ActivityKind.Server, cell);
-            ValueTask<TResult> task = request.InvokeAsync(target, Token(cell));
+            ValueTask<TResult> task = cell.Runtime.Filters is { } filters
+                ? filters.CallAsync<TContract, TRequest, TResult>(cell, target, request, Token(cell))
+                : request.InvokeAsync(target, Token(cell));
             if (!task.IsCompleted)
             {
                 pending = task;

@@ -94,7 +94,7 @@ internal class IncomingSend<TContract, TRequest>(
             }
         }
 
-        return arguments.InvokeAsync(target, served.Method.TakesToken ? cell.Stopping : default);
+        return InvokeAsync(cell, target, arguments);
     }
 }
 

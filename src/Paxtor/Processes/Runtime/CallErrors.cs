@@ -29,6 +29,20 @@ internal static class CallErrors
                 + "timeout if items are further apart."
         );
 
+    /// <param name="method">The method that is called. Null if the call waits for an activation.</param>
+    /// <param name="path">The actors of the cycle.</param>
+    public static CallCycleException Cycle(ContractMethod? method, string path) =>
+        new(
+            $"The call {(method is null ? "" : $"to {method} ")}would deadlock, because these actors await each other: "
+                + $"{path}. It was not handled. Make the call back one-way or do not await it"
+                + (
+                    method is null
+                        ? ": an actor handles no calls until its OnStartAsync has returned, or while it exits."
+                        : ", mark the first actor's class or method [Reentrant], or mark a read-only method "
+                            + "[AlwaysInterleave]."
+                )
+        );
+
     /// <summary>The caller and the process disagree about a method, and no handler has run.</summary>
     public static ContractException Rejected(ContractMethod method, string whom, string reason) =>
         new($"The call to {method} on {whom} was rejected. {reason}");

@@ -14,6 +14,12 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
     /// <summary>How often it checks the replies.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>
+    /// A call that waits is checked for a cycle after 1, 2, 4 and 8 sweeps, and then whenever this many have passed.
+    /// One without a time-out keeps the timer running only for that long.
+    /// </summary>
+    private const int CycleSweeps = 16;
+
     private readonly Lock gate = new();
     private Entry[] entries = new Entry[64];
     private int count;
@@ -23,6 +29,9 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
     private long timedOut;
 
     public ProcessScheduler Scheduler => scheduler;
+
+    /// <summary>Called after each sweep, with the calls that are due for a check, or null.</summary>
+    public Action<List<SlowCall>?>? OnSwept { get; set; }
 
     /// <summary>The number of replies that it checks, waiting or not.</summary>
     public int Count
@@ -79,6 +88,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         lock (gate)
         {
             disposed = true;
+            OnSwept = null;
             timer?.Dispose();
             timer = null;
             entries = [];
@@ -132,6 +142,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
     {
         bool waiting = false;
         List<(PendingReply Reply, long Word)>? late = null;
+        List<SlowCall>? slow = null;
         lock (gate)
         {
             int kept = 0;
@@ -150,7 +161,8 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
                     || (entry.Reply is null && PendingReply.HasBegun(word) && !PendingReply.IsWaitingWord(word))
                 )
                     continue;
-                Check(ref entry, reply, word, now, ref waiting, ref late);
+                if (Check(ref entry, reply, word, now, ref waiting, ref late) && IsDueForCycles(++entry.Sweeps) && reply.AwaitsProcess)
+                    (slow ??= []).Add(new SlowCall(reply, word, entry.Sweeps));
                 entries[kept++] = entry;
             }
 
@@ -158,6 +170,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
             count = kept;
         }
 
+        OnSwept?.Invoke(slow);
         if (late is null)
             return waiting;
         foreach ((PendingReply reply, long word) in late)
@@ -169,7 +182,10 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         return waiting;
     }
 
-    private void Check(
+    private static bool IsDueForCycles(int sweeps) => int.IsPow2(sweeps) || sweeps % CycleSweeps == 0;
+
+    /// <returns>Whether the call was seen before, and waits on.</returns>
+    private bool Check(
         ref Entry entry,
         PendingReply reply,
         long word,
@@ -178,26 +194,32 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         ref List<(PendingReply Reply, long Word)>? late
     )
     {
-        if (!PendingReply.IsWaitingWord(word) || reply.TimeoutStamps == long.MaxValue)
+        long version = word >> PendingReply.StatusBits;
+        if (
+            !PendingReply.IsWaitingWord(word)
+            || (reply.TimeoutStamps == long.MaxValue && (!reply.AwaitsProcess || (entry.Version == version && entry.Sweeps >= CycleSweeps)))
+        )
         {
             if (entry.Reply is not null)
                 entry.Held = null;
-            return;
+            return false;
         }
 
         waiting = true;
-        long version = word >> PendingReply.StatusBits;
         if (entry.Version != version)
         {
             entry.Version = version;
+            entry.Sweeps = 0;
             // The time now and not the start of this sweep, because the call may have begun after that.
             entry.Since = reply.SeenAt = scheduler.CallTime.GetTimestamp();
             entry.Held = reply;
+            return false;
         }
-        else if (now - entry.Since >= reply.TimeoutStamps)
-        {
-            (late ??= []).Add((reply, word));
-        }
+
+        if (now - entry.Since < reply.TimeoutStamps)
+            return true;
+        (late ??= []).Add((reply, word));
+        return false;
     }
 
     private struct Entry
@@ -214,5 +236,11 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         /// <summary>The version of the call that was seen waiting, and the time when it was first seen.</summary>
         public long Version;
         public long Since;
+
+        /// <summary>The number of sweeps that have seen the call again.</summary>
+        public int Sweeps;
     }
 }
+
+/// <summary>A call that has waited for a number of sweeps.</summary>
+internal readonly record struct SlowCall(PendingReply Reply, long Word, int Sweeps);

@@ -52,11 +52,10 @@ internal sealed class DeferredProcesses : IProcesses
         where TContract : class
     {
         ArgumentNullException.ThrowIfNull(process);
-        return started is { } runtime
-            ? runtime.Processes.Get<TContract>(process, options)
-            : ContractCatalog
-                .Get<TContract>()
-                .CreateProxy(new DeferredEndpoint(this, process, options ?? CallOptions.Default));
+        if (started is { } runtime)
+            return runtime.Processes.Get<TContract>(process, options);
+        ContractDefinition<TContract> contract = ContractCatalog.Get<TContract>();
+        return contract.CreateProxy(new DeferredEndpoint(this, contract, process, options));
     }
 
     public async ValueTask<Pid?> WhereIsAsync(ProcessRef process, CancellationToken cancellationToken = default) =>

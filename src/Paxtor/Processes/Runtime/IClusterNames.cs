@@ -17,6 +17,9 @@ internal interface IClusterNames
     /// <summary>Makes the endpoint of a name, which finds or starts its process when it is used. Thread-safe.</summary>
     ProcessEndpoint CreateEndpoint(NamedProcessSpec spec, CallOptions options);
 
+    /// <summary>Finds the process for which a name is claimed, also while it starts. Thread-safe.</summary>
+    Task<Pid?> HolderAsync(LockKey key);
+
     /// <summary>Serves the request of another node to start the process of a name. On the loop.</summary>
     /// <param name="address">The address of the reply.</param>
     /// <param name="frame">The request, without its first byte.</param>

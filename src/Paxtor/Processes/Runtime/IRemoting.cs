@@ -64,6 +64,9 @@ internal interface IRemoting
     /// <summary>Returns whether a process of another node runs.</summary>
     ValueTask<bool> IsAliveAsync(Pid pid, CancellationToken cancellationToken);
 
+    /// <summary>Sends a <see cref="CycleProbe"/> to the node of a process, and returns the cycle it has found.</summary>
+    ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write, TimeSpan timeout);
+
     /// <summary>Returns whether this node is connected to the node of a process, in the same incarnation.</summary>
     bool IsConnected(Pid pid);
 

@@ -9,7 +9,7 @@ namespace Paxtor.Processes;
 /// <typeparam name="TContract">The contract.</typeparam>
 /// <typeparam name="TRequest">The arguments.</typeparam>
 /// <typeparam name="TResult">The result.</typeparam>
-internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TResult>
+internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TResult>, ICallMessage
     where TContract : class
     where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
 {
@@ -24,6 +24,12 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
 
     /// <summary>The caller's trace. Null for none.</summary>
     public MessageTrace? Trace { get; private set; }
+
+    public ContractMethod Method => TRequest.Method;
+
+    internal override bool AwaitsProcess => true;
+
+    internal override WaitTarget? WaitTarget => cell is { } called ? new() { Method = Method, Cell = called } : null;
 
     /// <summary>Makes a call.</summary>
     /// <param name="runtime">The node's runtime.</param>
@@ -90,7 +96,9 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             }
 
             Trace?.Begin(TRequest.Method, ActivityKind.Server, cell);
-            ValueTask<TResult> task = request.InvokeAsync(target, cancellationToken);
+            ValueTask<TResult> task = cell.Runtime.Filters is { } filters
+                ? filters.CallAsync<TContract, TRequest, TResult>(cell, target, request, cancellationToken)
+                : request.InvokeAsync(target, cancellationToken);
             if (!task.IsCompleted)
             {
                 pending = task;

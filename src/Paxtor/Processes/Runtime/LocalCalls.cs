@@ -182,7 +182,7 @@ internal class LocalSend<TContract, TRequest>(in TRequest request) : OneWayMessa
     protected override ValueTask Handle(ProcessCell cell)
     {
         if (cell.Target is TContract target)
-            return request.InvokeAsync(target, TRequest.Method.TakesToken ? cell.Stopping : default);
+            return InvokeAsync(cell, target, request);
         cell.Runtime.Lost.Count(1);
         ProcessLogMessages.NotUnderstood(cell.Runtime.Log, cell.Kind.Name, TRequest.Method.ToString());
         return ValueTask.CompletedTask;

@@ -8,8 +8,9 @@ using Paxtor.Quorum.Wire;
 namespace Paxtor.Processes;
 
 /// <summary>
-/// The trace context and baggage of a message's sender, and the span of its handler. It exists only if a listener has
-/// subscribed to Paxtor's source, and the sender is in a trace.
+/// What flows from a message's sender: its trace context and baggage, and its <see cref="CallContext"/>. It also holds
+/// the span of the handler. It exists only if the sender has a call context, or is in a trace while a listener has
+/// subscribed to Paxtor's source.
 /// </summary>
 internal sealed class MessageTrace
 {
@@ -34,15 +35,20 @@ internal sealed class MessageTrace
 
     public ActivityContext Parent => parent;
 
+    /// <summary>Whether it has a <see cref="Parent"/>.</summary>
+    public bool IsTraced => parent.TraceId != default;
+
+    public CallContext? Context { get; private set; }
+
     /// <summary>Adds the estimated memory of a trace to that of its message, in bytes.</summary>
     public static int SizeWith(int size, MessageTrace? trace) =>
-        trace?.baggage is { } items
-            ? (int)Math.Min(int.MaxValue, size + (2L * trace.chars) + (64 * items.Count))
-            : size;
+        trace is null
+            ? size
+            : (int)Math.Min(int.MaxValue, size + (2L * (trace.chars + (trace.Context?.Bytes ?? 0))) + (64 * (trace.baggage?.Count ?? 0)));
 
     /// <summary>Returns the trace of the calling code, or null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static MessageTrace? Capture() => PaxtorTelemetry.Activities.HasListeners() ? OfCaller() : null;
+    public static MessageTrace? Capture() => PaxtorTelemetry.Activities.HasListeners() || CallContext.IsUsed ? Resumed.Value ?? With(OfCaller(), CallContext.Current) : null;
 
     /// <summary>
     /// Makes the calling async method send in the trace of a message that it delivers late. The sender's activity may
@@ -51,12 +57,16 @@ internal sealed class MessageTrace
     public void Resume() => Resumed.Value = this;
 
     /// <summary>Reads the trace in a frame. A malformed trace is no reason to refuse the message.</summary>
+    /// <exception cref="WireFormatException">The call context is malformed.</exception>
     public static MessageTrace? Of(in CallFrame frame) =>
-        !frame.Trace.IsEmpty
-        && PaxtorTelemetry.Activities.HasListeners()
-        && TraceBytes.TryRead(frame.Trace, out ActivityContext context)
-            ? Read(context, frame.Baggage)
-            : null;
+        With(
+            !frame.Trace.IsEmpty
+            && PaxtorTelemetry.Activities.HasListeners()
+            && TraceBytes.TryRead(frame.Trace, out ActivityContext context)
+                ? Read(context, frame.Baggage)
+                : null,
+            frame.Context.IsEmpty ? null : CallContext.Read(frame.Context)
+        );
 
     /// <summary>Returns the trace state and the baggage for a frame: 1 state, then 2 key and 3 value in turn.</summary>
     public ReadOnlySpan<byte> WriteBaggage()
@@ -75,9 +85,12 @@ internal sealed class MessageTrace
         return writer.Written;
     }
 
-    /// <summary>Starts the handler's span, and makes it current. In the turn.</summary>
+    /// <summary>Starts the handler's span, and makes it and the call context current. In the turn.</summary>
     public void Begin(ContractMethod method, ActivityKind kind, ProcessCell cell)
     {
+        Context?.Enter(continuesChains: kind == ActivityKind.Server);
+        if (!IsTraced)
+            return;
         log = cell.Runtime.Log;
         string name = method.ToString();
         ActivityContext context = new(parent.TraceId, parent.SpanId, parent.TraceFlags, state, parent.IsRemote);
@@ -94,8 +107,12 @@ internal sealed class MessageTrace
         span.Start();
     }
 
-    /// <summary>Makes the span current again, in a later message of its stream.</summary>
-    public void Enter() => Activity.Current = span;
+    /// <summary>Makes the span and the call context current again, in a later message of its stream.</summary>
+    public void Enter()
+    {
+        Activity.Current = span;
+        Context?.Enter(continuesChains: true);
+    }
 
     /// <summary>Ends the span, if it has begun and not ended. In the turn.</summary>
     public void End(Exception? error = null)
@@ -134,11 +151,16 @@ internal sealed class MessageTrace
         End();
     }
 
+    private static MessageTrace? With(MessageTrace? trace, CallContext? context)
+    {
+        if (context is not null)
+            (trace ??= new MessageTrace(default)).Context = context;
+        return trace;
+    }
+
     private static MessageTrace? OfCaller()
     {
-        if (Resumed.Value is { } resumed)
-            return resumed;
-        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C } current)
+        if (!PaxtorTelemetry.Activities.HasListeners() || Activity.Current is not { IdFormat: ActivityIdFormat.W3C } current)
             return null;
         MessageTrace trace = new(current.Context);
         trace.SetState(current.TraceStateString);

@@ -53,9 +53,8 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         where TContract : class
     {
         ArgumentNullException.ThrowIfNull(process);
-        return runtime
-            .Declarations.GetContract<TContract>()
-            .CreateProxy(runtime.EndpointOf(process, options ?? CallOptions.Default));
+        ContractDefinition<TContract> contract = runtime.Declarations.GetContract<TContract>();
+        return contract.CreateProxy(ProxyEndpoints.Of(runtime, contract, process, options));
     }
 
     public ValueTask<Pid?> WhereIsAsync(ProcessRef process, CancellationToken cancellationToken = default)

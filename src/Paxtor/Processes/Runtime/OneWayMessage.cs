@@ -23,4 +23,15 @@ internal abstract class OneWayMessage : HandlerMessage
     /// <returns>How many have done so in a row.</returns>
     /// <remarks>A message that has left its mailbox needs no depth. Another field would enlarge them all.</remarks>
     public int CountMiss() => -(Depth = Math.Min(Depth, 0) - 1);
+
+    /// <summary>Calls the handler, behind the filters.</summary>
+    protected static ValueTask InvokeAsync<TContract, TRequest>(ProcessCell cell, TContract target, TRequest request)
+        where TContract : class
+        where TRequest : struct, ISendRequest<TRequest, TContract>
+    {
+        CancellationToken stopping = TRequest.Method.TakesToken ? cell.Stopping : default;
+        return cell.Runtime.Filters is { } filters
+            ? filters.SendAsync(cell, target, request, stopping)
+            : request.InvokeAsync(target, stopping);
+    }
 }

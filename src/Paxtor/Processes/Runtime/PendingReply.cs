@@ -65,6 +65,15 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
     /// </summary>
     internal virtual bool IsUsedOnce => false;
 
+    /// <summary>Whether it waits for a process, and so can be part of a cycle of calls.</summary>
+    internal virtual bool AwaitsProcess => false;
+
+    /// <summary>What it waits for, or null. Valid if <see cref="Word"/> is unchanged afterwards.</summary>
+    internal virtual WaitTarget? WaitTarget => null;
+
+    /// <summary>The state of the continuation, for <see cref="Awaiters"/>. Null while it is not awaited.</summary>
+    internal object? Awaiter => Status == PendingReplyStatus.Awaited ? continuationState : null;
+
     /// <summary>Whether a call has begun.</summary>
     internal static bool HasBegun(long word) => word >> StatusBits != 0;
 
@@ -103,7 +112,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
             Volatile.Write(ref sweeper, owner);
         }
 
-        if (!isSwept && timeoutStamps != long.MaxValue)
+        if (!isSwept && (timeoutStamps != long.MaxValue || AwaitsProcess))
         {
             isSwept = true;
             owner.Add(this);
@@ -168,6 +177,10 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
 
     /// <summary>Ends a version of the call, because its time has passed.</summary>
     internal bool TryTimeOut(long seen) => TryAbandon(seen, PendingReplyStatus.TimedOut);
+
+    /// <summary>Abandons a version of an awaited call as a time-out does, but with another error.</summary>
+    internal bool TryBreak(long seen, CallCycleException error) =>
+        StatusOf(seen) == PendingReplyStatus.Awaited && TryAbandon(seen, PendingReplyStatus.TimedOut, error);
 
     /// <summary>
     /// Called once, on any thread, when the call was abandoned by time-out or cancellation. Overrides can notify the
@@ -240,7 +253,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
                 throw new InvalidOperationException("The result was requested before the reply had arrived.");
             case PendingReplyStatus.TimedOut:
                 Unregister();
-                error = TimedOut();
+                error = Error as CallCycleException ?? TimedOut();
                 return false;
             case PendingReplyStatus.Cancelled:
                 error = new OperationCanceledException(Cancellation);
@@ -265,13 +278,15 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
 
     private void Cancel() => TryAbandon(Volatile.Read(ref word), PendingReplyStatus.Cancelled);
 
-    private bool TryAbandon(long seen, PendingReplyStatus end)
+    private bool TryAbandon(long seen, PendingReplyStatus end, Exception? error = null)
     {
         while (IsWaitingWord(seen))
         {
             long found = Interlocked.CompareExchange(ref word, (seen & ~StatusMask) | (long)end, seen);
             if (found == seen)
             {
+                if (error is not null)
+                    Error = error;
                 OnAbandoned();
                 if (StatusOf(seen) == PendingReplyStatus.Awaited)
                     QueueContinuation();

@@ -101,7 +101,7 @@ internal sealed partial class ProcessCell
                         ? extras is { WasIdle: true, RunsEndCode: false }
                         : Volatile.Read(ref head) is null;
                 return !isIdle
-                    || extras is { Streams: not null }
+                    || extras is { Streams: not null } or { Interleaver.IsEmpty: false }
                     || (HasEndCode && clusterName is not { EndsWithoutCode: true });
             }
         }
@@ -134,7 +134,7 @@ internal sealed partial class ProcessCell
     {
         HandlerToken token;
         lock (this)
-            token = Extras.Handler ??= new HandlerToken(runtime);
+            token = Interleaver?.Running is { } call ? call.Token = new(runtime) : Extras.Handler ??= new(runtime);
         use = token.Begin();
         // Code that makes the process exit sets the phase first and then looks for the token.
         if (phase >= ProcessPhase.Exiting && !MayFinishHandler(extras!.Reason!))
@@ -147,8 +147,10 @@ internal sealed partial class ProcessCell
     {
         lock (this)
         {
-            if (phase >= ProcessPhase.Exiting && extras!.Handler is { } handler)
-                handler.Cancel(handler.Use);
+            if (phase < ProcessPhase.Exiting)
+                return;
+            extras!.Handler?.Cancel(extras.Handler.Use);
+            extras.Interleaver?.CancelHandlers();
         }
     }
 
@@ -162,7 +164,7 @@ internal sealed partial class ProcessCell
     /// <summary>Called when a handler that got a token has returned. In the turn.</summary>
     public void EndToken(HandlerToken token, long use)
     {
-        if (token.End(use))
+        if (token.End(use) || token != extras!.Handler)
             return;
         lock (this)
             extras!.Handler = null;
@@ -201,7 +203,7 @@ internal sealed partial class ProcessCell
         {
             hasNothing =
                 !kind.HasEnd
-                && extras is { Scope: null, Owner: null, Timers: null, Streams: null }
+                && extras is { Scope: null, Owner: null, Timers: null, Streams: null, Interleaver: null }
                 && clusterName is null;
             extras!.AreLocksClosed = hasNothing;
         }
@@ -224,6 +226,8 @@ internal sealed partial class ProcessCell
         {
             if (extras!.Stopping is { } stopping)
                 runtime.Cancel(stopping);
+            if (extras.Interleaver is { } interleaver)
+                await interleaver.DrainAsync().ConfigureAwait(true);
             if (extras.Streams is { } streams)
                 await EndStreamsAsync(streams).ConfigureAwait(true);
             await RunOwnEndAsync().ConfigureAwait(true);
@@ -269,7 +273,7 @@ internal sealed partial class ProcessCell
         if (!HasEndCode)
             return;
         if (TryBeginEndCode())
-            await RunEndCodeAsync(extras.Reason!).ConfigureAwait(true);
+            await EndCode.RunAsync(this, extras.Reason!, extras.Scope).ConfigureAwait(true);
         else
             clusterName!.LogEndWithoutCode();
         extras.RunsEndCode = false;
@@ -290,47 +294,6 @@ internal sealed partial class ProcessCell
         extras!.RunsEndCode = true;
         Interlocked.MemoryBarrier();
         return !name.EndsWithoutCode;
-    }
-
-    private async Task RunEndCodeAsync(ExitReason reason)
-    {
-        bool started = extras!.FailedStart is null;
-        await GuardAsync(started && target is IProcessStop stop ? () => stop.OnStopAsync(reason) : null)
-            .ConfigureAwait(true);
-        switch (target)
-        {
-            case IAsyncDisposable disposable:
-                await GuardAsync(disposable.DisposeAsync).ConfigureAwait(true);
-                break;
-            case IDisposable disposable:
-                await GuardAsync(() =>
-                    {
-                        disposable.Dispose();
-                        return ValueTask.CompletedTask;
-                    })
-                    .ConfigureAwait(true);
-                break;
-            default:
-                break;
-        }
-
-        if (extras.Scope is { } scope)
-            await GuardAsync(scope.DisposeAsync).ConfigureAwait(true);
-    }
-
-    private async Task GuardAsync(Func<ValueTask>? code)
-    {
-        try
-        {
-            if (code is not null)
-                await code().ConfigureAwait(true);
-        }
-#pragma warning disable CA1031 // It is logged: the process ends all the same.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            ProcessLogMessages.EndThrew(runtime.Log, e, Pid, kind.Name);
-        }
     }
 
     private async Task CloseLocksAsync()

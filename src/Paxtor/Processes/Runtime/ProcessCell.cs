@@ -89,6 +89,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         this.kind = kind;
         current = start;
         head = kind.IsBody ? MailboxSentinel.Unsupported : MailboxSentinel.Running;
+        if (kind.Interleaves)
+            Extras.Interleaver = new Interleaver(this);
         runtime.Table.Add(this);
     }
 
@@ -107,6 +109,11 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     public ProcessPhase Phase => phase;
 
+    /// <summary>The message whose handler is pending, or the start. Thread-safe.</summary>
+    public ProcessMessage? Current => Volatile.Read(ref current);
+
+    public Interleaver? Interleaver => kind.Interleaves ? extras!.Interleaver : null;
+
     /// <summary>The approximate number of messages in the mailbox. Thread-safe.</summary>
     public int Waiting => Math.Max(0, Volatile.Read(ref head)?.Depth ?? 0) + batchLeft;
 
@@ -115,6 +122,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <summary>Puts a message into the mailbox; see <see cref="MailboxBudget.TryAdd"/>. Thread-safe.</summary>
     public PostResult Post(ProcessMessage message, bool isSent = false)
     {
+        if (Interleaver?.TryPost(message) is { } taken)
+            return taken;
         ProcessMessage? seen = Volatile.Read(ref head);
         // A message to an idle process does not wait, so it is not measured.
         if (seen is { Depth: >= 0 and int before } && !runtime.Budget.TryAdd(this, message, before, isSent))
@@ -165,18 +174,39 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <returns>Always false, so that the caller can return it.</returns>
     public bool Park(ProcessMessage message, ValueTaskAwaiter task)
     {
-        current = message;
         // After this call, the next turn may begin on another thread.
-        task.UnsafeOnCompleted(resume ??= QueueTurn);
+        task.UnsafeOnCompleted(ResumerOf(message));
         return false;
     }
 
     /// <inheritdoc cref="Park(ProcessMessage, ValueTaskAwaiter)"/>
     public bool Park<T>(ProcessMessage message, ValueTaskAwaiter<T> task)
     {
-        current = message;
-        task.UnsafeOnCompleted(resume ??= QueueTurn);
+        task.UnsafeOnCompleted(ResumerOf(message));
         return false;
+    }
+
+    private Action ResumerOf(ProcessMessage message)
+    {
+        if (Interleaver?.Running is { } call)
+            return call.Queue;
+        current = message;
+        return resume ??= QueueTurn;
+    }
+
+    /// <summary>Makes the process skip a call from another node. Thread-safe.</summary>
+    public void Refuse(in ReplyAddress call)
+    {
+        lock (this)
+            (Extras.Refused ??= []).Add(call);
+    }
+
+    public bool IsRefused(in ReplyAddress call)
+    {
+        if (extras?.Refused is not { } refused)
+            return false;
+        lock (this)
+            return refused.Remove(call);
     }
 
     /// <summary>Starts the process. Call it once.</summary>
@@ -185,6 +215,12 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <summary>Runs one turn. Called by the scheduler.</summary>
     public void Execute()
     {
+        if (Interleaver?.Context is { } serial && SynchronizationContext.Current != serial)
+        {
+            serial.Queue(this);
+            return;
+        }
+
         PendingReply? continuation;
         // Read this before the turn. Afterwards the process may already be in its next turn.
         byte depth = inlineDepth;
@@ -215,7 +251,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         if (message is not null)
         {
             current = null;
-            bool isDone = message.Resume(this);
+            bool isDone = Interleaver?.Resume(message) ?? message.Resume(this);
             ambient.Restore();
             if (!isDone)
                 return null;
@@ -273,7 +309,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             if (message.CountedBytes != 0)
                 runtime.Budget.Remove(this, message);
             handled++;
-            bool isDone = message.Run(this);
+            bool isDone = Interleaver?.Run(message) ?? message.Run(this);
             ambient.Restore();
             if (!isDone)
                 return false;
@@ -570,6 +606,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             batch is not null
             || inlineReply is not null
             || !runtime.RunsInline
+            || kind.Interleaves
             || !ReferenceEquals(Volatile.Read(ref head), MailboxSentinel.Running)
         )
             return false;

@@ -78,8 +78,14 @@ internal sealed class ProcessExtras
 
     public StreamHost? Streams;
 
+    /// <summary>Set before the process begins.</summary>
+    public Interleaver? Interleaver;
+
+    /// <summary>The calls from other nodes in the mailbox that have failed as part of a cycle.</summary>
+    public HashSet<ReplyAddress>? Refused;
+
     /// <summary>
-    /// Whether the process has a link, monitor, local name, lock, timer or stream, or another process monitors it. On
+    /// Whether the process has a link, monitor, local name, lock, timer, stream or interleaved call, or another process monitors it. On
     /// the loop, because of the locks.
     /// </summary>
     public bool IsTied =>
@@ -90,6 +96,7 @@ internal sealed class ProcessExtras
         || Names is { Count: > 0 }
         || Timers is { Count: > 0 }
         || Streams is { IsEmpty: false }
+        || Interleaver is { IsEmpty: false }
         || Owner is { IsEmpty: false };
 }
 

@@ -27,6 +27,8 @@ internal sealed class ProcessKind
             typeof(IProcessStop).IsAssignableFrom(type)
             || typeof(IAsyncDisposable).IsAssignableFrom(type)
             || typeof(IDisposable).IsAssignableFrom(type);
+        IsReentrant = type.IsDefined(typeof(ReentrantAttribute), inherit: true) && !IsBody;
+        Interleaves = IsReentrant || declaration.Methods.Values.Any(static m => m.IsReentrant || m.Interleaves);
         Factory = new ProcessFactory(declaration.Info);
     }
 
@@ -42,6 +44,12 @@ internal sealed class ProcessKind
     public int MaxMailbox { get; private init; }
 
     public bool ExitOnFault { get; }
+
+    /// <summary>Whether the class has a <see cref="ReentrantAttribute"/>.</summary>
+    public bool IsReentrant { get; }
+
+    /// <summary>Whether its processes have an <see cref="Interleaver"/>.</summary>
+    public bool Interleaves { get; }
 
     public bool HandlesExits { get; }
 

@@ -59,6 +59,16 @@ internal static partial class ProcessLogMessages
     public static partial void ListenerFailed(ILogger log, Exception error, string span);
 
     [LoggerMessage(
+        EventId = 380,
+        Level = LogLevel.Warning,
+        Message = "A call failed with a CallCycleException, because these actors await each other: {Cycle}."
+    )]
+    public static partial void CycleBroken(ILogger log, string cycle);
+
+    [LoggerMessage(EventId = 381, Level = LogLevel.Debug, Message = "A slow call could not be checked for a cycle.")]
+    public static partial void ProbeFailed(ILogger log, Exception error);
+
+    [LoggerMessage(
         EventId = 333,
         EventName = "LogMessageLost",
         Level = LogLevel.Warning,

@@ -46,6 +46,15 @@ internal abstract class ProcessMessage
     public abstract void Reject(Pid pid);
 }
 
+/// <summary>A message that is a call with a reply.</summary>
+internal interface ICallMessage
+{
+    ContractMethod Method { get; }
+
+    /// <summary>What flows from the caller. Null for nothing.</summary>
+    MessageTrace? Trace { get; }
+}
+
 /// <summary>The result of putting a message into a mailbox.</summary>
 internal enum PostResult
 {

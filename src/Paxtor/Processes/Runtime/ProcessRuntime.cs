@@ -53,6 +53,8 @@ internal sealed partial class ProcessRuntime
         this.onBroken = onBroken;
         Locks = new NodeLocks(lockService);
         Sweeper = new CallTimeoutSweeper(scheduler);
+        Cycles = new CycleDetector(this);
+        Sweeper.OnSwept = Cycles.OnSwept;
         RunsInline = !scheduler.IsDeterministic;
         Table = new ProcessTable(scheduler.IsDeterministic ? 1 : 8);
         Log = loggers.CreateLogger("Paxtor.Processes");
@@ -81,6 +83,11 @@ internal sealed partial class ProcessRuntime
 
     /// <summary>Ends calls that time out, both local and remote ones.</summary>
     public CallTimeoutSweeper Sweeper { get; }
+
+    public CycleDetector Cycles { get; }
+
+    /// <summary>The application's call filters. Null when it has none.</summary>
+    public CallFilters? Filters { get; init; }
 
     public ProcessTable Table { get; }
 

@@ -230,7 +230,10 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
         try
         {
             Trace?.Begin(TRequest.Method, ActivityKind.Server, Cell!);
-            items = TakeRequest().Invoke(target, Source!.Token).GetAsyncEnumerator(Source.Token);
+            IAsyncEnumerable<TItem> stream = Cell!.Runtime.Filters is { } filters
+                ? filters.StreamAsync<TContract, TRequest, TItem>(Cell, target, TakeRequest(), Source!.Token)
+                : TakeRequest().Invoke(target, Source!.Token);
+            items = stream.GetAsyncEnumerator(Source.Token);
         }
 #pragma warning disable CA1031 // The consumer gets it.
         catch (Exception e)

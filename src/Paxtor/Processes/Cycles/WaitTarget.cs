@@ -1,0 +1,20 @@
+namespace Paxtor.Processes;
+
+/// <summary>What a pending reply waits for: a call to a process, or the activation of a name.</summary>
+internal sealed record WaitTarget
+{
+    /// <summary>The method. Null for an activation.</summary>
+    public ContractMethod? Method { get; init; }
+
+    /// <summary>The process, if it is on this node.</summary>
+    public ProcessCell? Cell { get; init; }
+
+    /// <summary>The process, if it is on another node.</summary>
+    public RemoteTarget? Remote { get; init; }
+
+    /// <summary>The id of the call to another node.</summary>
+    public RequestId Id { get; init; }
+
+    /// <summary>The name whose activation is awaited.</summary>
+    public LockKey? Key { get; init; }
+}

@@ -1,0 +1,105 @@
+using System.Reflection;
+using Paxtor.Processes;
+
+namespace Paxtor;
+
+/// <summary>A call, one-way message or stream that passes through filters.</summary>
+public abstract class CallFilterContext
+{
+    private readonly FilteredCall call;
+    private IReadOnlyList<object?>? arguments;
+    private int next;
+
+    private protected CallFilterContext(FilteredCall call) => this.call = call;
+
+    /// <summary>The interface through which the actor is called.</summary>
+    public Type Contract => call.Contract;
+
+    /// <summary>The method of the interface, for its name and attributes.</summary>
+    public MethodInfo Method => CallAttributes.InfoOf(call.Contract, call.Method);
+
+    /// <summary>The arguments, without a cancellation token.</summary>
+    public IReadOnlyList<object?> Arguments => arguments ??= call.ListArguments();
+
+    /// <summary>The key of the virtual actor, as given to <see cref="INames.Get"/>. Null for other actors.</summary>
+    public abstract LockKey? Key { get; }
+
+    /// <summary>The token of the call.</summary>
+    public CancellationToken CancellationToken => call.Cancellation;
+
+    /// <summary>
+    /// The result, once <see cref="InvokeAsync"/> has completed. Set it to replace the result, or to answer without
+    /// invoking the method. Null for a method without a result, and for a stream.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The method cannot return the value.</exception>
+    public object? Result
+    {
+        get => call.Result;
+        set => call.Result = value;
+    }
+
+    /// <summary>
+    /// Runs the next filter or, after the last one, the call. For a stream it completes when the stream has ended. It
+    /// may be awaited again, for a retry.
+    /// </summary>
+    public async ValueTask InvokeAsync()
+    {
+        int at = next++;
+        try
+        {
+            await (TryFilter(at, out ValueTask filtered) ? filtered : call.RunAsync()).ConfigureAwait(
+                OwnContext.IsCurrent
+            );
+        }
+        finally
+        {
+            next = at;
+        }
+    }
+
+    /// <returns>False after the last filter.</returns>
+    private protected abstract bool TryFilter(int index, out ValueTask task);
+}
+
+/// <summary>A call that an actor of this node is about to handle.</summary>
+public sealed class IncomingCallContext : CallFilterContext
+{
+    private readonly IIncomingCallFilter[] filters;
+    private readonly ProcessCell cell;
+
+    internal IncomingCallContext(FilteredCall call, IIncomingCallFilter[] filters, ProcessCell cell)
+        : base(call) => (this.filters, this.cell, Actor) = (filters, cell, cell.Target!);
+
+    /// <summary>The instance of the actor's class.</summary>
+    public object Actor { get; }
+
+    /// <inheritdoc/>
+    public override LockKey? Key => cell.ClusterName is { } name ? NamedProcessSpec.OwnKey(cell.Kind.Name, name.Key) : (LockKey?)null;
+
+    private protected override bool TryFilter(int index, out ValueTask task)
+    {
+        task = index < filters.Length ? filters[index].InvokeAsync(this) : default;
+        return index < filters.Length;
+    }
+}
+
+/// <summary>A call that this node is about to send.</summary>
+public sealed class OutgoingCallContext : CallFilterContext
+{
+    private readonly IOutgoingCallFilter[] filters;
+
+    internal OutgoingCallContext(FilteredCall call, IOutgoingCallFilter[] filters, ProcessRef target)
+        : base(call) => (this.filters, Target) = (filters, target);
+
+    /// <summary>The actor that is called.</summary>
+    public ProcessRef Target { get; }
+
+    /// <inheritdoc/>
+    public override LockKey? Key => Target.Key is NamedProcessSpec spec ? NamedProcessSpec.OwnKey(spec.Class, spec.Key) : (LockKey?)null;
+
+    private protected override bool TryFilter(int index, out ValueTask task)
+    {
+        task = index < filters.Length ? filters[index].InvokeAsync(this) : default;
+        return index < filters.Length;
+    }
+}

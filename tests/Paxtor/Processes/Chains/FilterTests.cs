@@ -1,0 +1,202 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Paxtor.Tests.Processes.Chains;
+
+public sealed class FilterTests
+{
+    private static readonly Func<Scripted, ValueTask<string>> Tenant = static _ => new(RequestContext.Get("tenant") ?? "none");
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task TheRequestContext_FlowsDownAChain_AndNeverBack(bool isSpread)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread);
+        int show = shop.Step(static _ => new(string.Join(' ', RequestContext.Entries.Select(static e => $"{e.Key}={e.Value}"))));
+        int inStock = shop.Step(async s =>
+        {
+            await Task.Yield();
+            RequestContext.Remove("gone");
+            return await s.Names.Get<ICart>("bob").RunAsync(show);
+        });
+        RequestContext.Set("tenant", "é");
+        RequestContext.Set("gone", "");
+        int inCart = shop.Step(s =>
+        {
+            RequestContext.Set("user", "");
+            return s.Names.Get<IStock>(7).RunAsync(inStock);
+        });
+        Assert.Equal("tenant=é user=", await shop.Cart.RunAsync(inCart));
+        Assert.Equal(["gone", "tenant"], RequestContext.Entries.Keys);
+        RequestContext.Clear();
+        Assert.Equal("", await shop.Cart.RunAsync(show));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task EachMessageAndStream_HasItsOwnContext_AlsoAfterAnExit(bool isSpread)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread);
+        ConcurrentQueue<string> seen = [];
+        int records = shop.Step(s =>
+        {
+            seen.Enqueue(RequestContext.Get("tenant") ?? "none");
+            s.Context.Exit();
+            return new("");
+        });
+        foreach (string? tenant in (string?[])["a", null, "b"])
+        {
+            RequestContext.Set("tenant", tenant);
+            shop.Stock.Tell(records);
+        }
+
+        await shop.Stock.RunAsync(records);
+        await shop.Stock.RunAsync(records);
+        Assert.Equal(["a", "none", "b", "b", "b"], seen);
+        Assert.Equal(["b"], (await shop.Stock.ListAsync(shop.Step(Tenant)).ToListAsync()).Distinct());
+    }
+
+    [Fact]
+    public async Task TheRequestContext_IsLimited_AndTheLargestOneCrossesNodes()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: true);
+        for (int i = 0; i < 64; i++)
+            RequestContext.Set($"{i:00}", new string('é', 63));
+        Assert.Throws<LimitReachedException>(static () => RequestContext.Set("00", new string('é', 64)));
+        Assert.Equal("64", await shop.Stock.RunAsync(shop.Step(static _ => new($"{RequestContext.Entries.Count}"))));
+        RequestContext.Set("00", "");
+        Assert.Contains("65 keys", Assert.Throws<LimitReachedException>(static () => RequestContext.Set("x", "")).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Filters_RunInOrderAroundEveryKindOfMethod(bool isSpread)
+    {
+        ConcurrentQueue<string> seen = [];
+        await using Shop shop = await Shop.StartAsync(isSpread, s =>
+            s.AddSingleton<IOutgoingCallFilter>(
+                    new Filter(c =>
+                    {
+                        RequestContext.Set("tenant", $"{c.Key}");
+                        return c.InvokeAsync();
+                    })
+                )
+                .AddSingleton<IIncomingCallFilter>(
+                    new Filter(async c =>
+                    {
+                        await c.InvokeAsync();
+                        seen.Enqueue($"{c.Contract.Name}.{c.Method.Name}({string.Join(',', c.Arguments)}) on {c.Key}: {c.Result}");
+                    })
+                )
+                .AddSingleton<IIncomingCallFilter>(
+                    new Filter(static async c =>
+                    {
+                        await c.InvokeAsync();
+                        if (c.Result is string text)
+                            c.Result = $"{text} of {((IncomingCallContext)c).Actor.GetType().Name}";
+                    })
+                )
+        );
+        int step = shop.Step(Tenant);
+        shop.Stock.Tell(step);
+        Assert.Equal("7 of Stock", await shop.Stock.RunTaskAsync(step));
+        Assert.Equal(Enumerable.Repeat("7", 100), await shop.Stock.ListAsync(step).ToListAsync());
+        Assert.Equal("7", await shop.Stock.ListAsync(step).FirstAsync());
+        await Wait.UntilAsync(() => seen.Count == 4);
+        Assert.Equal(
+            ["IStock.Tell(1) on 7: ", "IStock.RunTaskAsync(1) on 7: 7 of Stock", "IStock.ListAsync(1) on 7: ", "IStock.ListAsync(1) on 7: "],
+            seen
+        );
+        Assert.Null(RequestContext.Get("tenant"));
+    }
+
+    [Fact]
+    public async Task AFilterThatRejects_FailsCallsAndStreams_DropsMessages_AndTheActorSurvives()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: true, static s =>
+            s.AddSingleton<IIncomingCallFilter>(
+                new Filter(static c => RequestContext.Get("user") is null ? throw new UnauthorizedAccessException("Who?") : c.InvokeAsync())
+            )
+        );
+        int pid = shop.Step(static s => new($"{s.Context.Self}"));
+        RequestContext.Set("user", "ada");
+        string first = await shop.Stock.RunAsync(pid);
+        RequestContext.Clear();
+        shop.Stock.Tell(pid);
+        foreach (Func<Task> use in (Func<Task>[])[() => shop.Stock.RunTaskAsync(pid), async () => await shop.Stock.ListAsync(pid).ToListAsync()])
+            Assert.IsType<UnauthorizedAccessException>((await Assert.ThrowsAsync<CallFaultedException>(use)).InnerException);
+        await shop.Log.UntilAsync("a call filter rejected chains.stock.Tell with System.UnauthorizedAccessException: Who?");
+        RequestContext.Set("user", "ada");
+        Assert.Equal(first, await shop.Stock.RunAsync(pid));
+    }
+
+    [Fact]
+    public async Task AnOutgoingFilter_CanAnswerAndRetry_ButNotLeaveAWrongResult()
+    {
+        Func<CallFilterContext, ValueTask> act = static c => c.InvokeAsync();
+        await using Shop shop = await Shop.StartAsync(isSpread: false, s => s.AddSingleton<IOutgoingCallFilter>(new Filter(c => act(c))));
+        int tries = 0;
+        int step = shop.Step(_ => new($"{++tries}"));
+        act = static async c =>
+        {
+            await c.InvokeAsync();
+            await c.InvokeAsync();
+        };
+        Assert.Equal("2", await shop.Cart.RunAsync(step));
+        act = Answering("cached");
+        Assert.Equal("cached", await shop.Cart.RunAsync(step));
+        act = Answering(5);
+        await AssertFailsAsync("to System.Int32, but the method returns System.String");
+        act = static _ => default;
+        await AssertFailsAsync("returned without a result");
+        act = static _ => throw new ArithmeticException();
+        Assert.Throws<ArithmeticException>(() => shop.Cart.Tell(step));
+        Assert.Equal(2, tries);
+
+        static Func<CallFilterContext, ValueTask> Answering(object result) =>
+            c =>
+            {
+                c.Result = result;
+                return default;
+            };
+
+        async Task AssertFailsAsync(string part) =>
+            Assert.Contains(part, (await Assert.ThrowsAsync<InvalidOperationException>(() => shop.Cart.RunTaskAsync(step))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ACycle_IsFoundThroughFilters_ThatCallOnTheNamesOfTheirNode()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: true, static s =>
+            s.AddSingleton<IIncomingCallFilter, Passing>().AddSingleton<IOutgoingCallFilter, Passing>()
+        );
+        int inStock = shop.Step(static s => s.Names.Get<ICart>("ada").RunAsync(0));
+        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
+            await shop.Cart.RunAsync(shop.Step(s => s.Names.Get<IStock>(7).RunAsync(inStock)))
+        );
+        Assert.True(error.Fault.Is<CallCycleException>());
+    }
+
+    [Fact]
+    public void AFilterThatCannotBeCreated_IsAConfigurationError()
+    {
+        using ServiceProvider services = new ServiceCollection().AddScoped<IIncomingCallFilter, Passing>().BuildServiceProvider(validateScopes: true);
+        Assert.Contains(
+            "AddSingleton",
+            Assert.Throws<PaxtorConfigurationException>(() => Paxtor.Processes.CallFilters.Of(services)).Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    private class Filter(Func<CallFilterContext, ValueTask> act) : IIncomingCallFilter, IOutgoingCallFilter
+    {
+        public ValueTask InvokeAsync(IncomingCallContext context) => act(context);
+
+        public ValueTask InvokeAsync(OutgoingCallContext context) => act(context);
+    }
+
+    private sealed class Passing(INames names) : Filter(c => names is null ? default : c.InvokeAsync());
+}
