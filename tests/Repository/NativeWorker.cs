@@ -58,7 +58,15 @@ internal sealed class NativeWorker(params string[] command)
                 [$"--release={release}", "--Paxtor:Name=n1@127.0.0.1", $"--Paxtor:Listen={endpoint}", .. store]
             );
             foreach (
-                string line in new[] { $"starts {release}", "health Healthy", "cycle CallCycleException", "peek PeekAsync 3 False", "mailbox LimitReachedException", "READY" }
+                string line in new[]
+                {
+                    $"starts {release}",
+                    "health Healthy",
+                    "cycle CallCycleException",
+                    "peek PeekAsync 3 False",
+                    "mailbox LimitReachedException",
+                    "READY",
+                }
             )
                 Assert.Equal(line, await host.LineAsync());
 

@@ -59,7 +59,9 @@ internal static class ContractWriter
         code.Line();
         // Attributes and call filters read the methods by reflection, also in a trimmed program.
         const string analysis = "global::System.Diagnostics.CodeAnalysis";
-        code.Line($"[{analysis}.DynamicDependency({analysis}.DynamicallyAccessedMemberTypes.All, typeof({model.OpenType}))]");
+        code.Line(
+            $"[{analysis}.DynamicDependency({analysis}.DynamicallyAccessedMemberTypes.All, typeof({model.OpenType}))]"
+        );
         code.Line("public Definition() { }").Line();
         code.Line("public override string Name => ContractName;").Line();
         code.Line(

@@ -287,7 +287,13 @@ internal sealed class NamedEndpoint(
         async ValueTask<TResult> AgainAsync()
         {
             trace?.Resume();
-            return await FindAndCallAsync<TContract, TRequest, TResult>(request, dead, unreachable, call.SeenAt, call.Cancellation)
+            return await FindAndCallAsync<TContract, TRequest, TResult>(
+                    request,
+                    dead,
+                    unreachable,
+                    call.SeenAt,
+                    call.Cancellation
+                )
                 .ConfigureAwait(OwnContext.IsCurrent);
         }
     }

@@ -188,8 +188,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
             );
         if (InterleavedCall.IsReadOnly)
             throw new InvalidOperationException(
-                "An [AlwaysInterleave] method cannot save: it runs while other methods await, which would overwrite its "
-                    + "save. Remove the attribute, or save in another method."
+                "An [AlwaysInterleave] method cannot save: it runs while other methods await, which would overwrite "
+                    + "its save. Remove the attribute, or save in another method."
             );
         if (value is { Length: var size } && size > MaxBytes)
             throw TooLarge($"{size:N0}");

@@ -256,7 +256,12 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     }
 
     /// <summary>Makes the parts that live on the loop and starts them. On the loop.</summary>
-    public void Assemble(ILoggerFactory loggers, long incarnation, IServiceProvider? applicationServices, CallFilters? filters)
+    public void Assemble(
+        ILoggerFactory loggers,
+        long incarnation,
+        IServiceProvider? applicationServices,
+        CallFilters? filters
+    )
     {
         store = embeddedEngine?.CreateStore(loop, network)
             ?? settings.Engine!.CreateStore(

@@ -56,7 +56,8 @@ internal static partial class NodeStart
             NodeRuntime made = runtime;
             failure.StopAll = made.StopActing;
             cancellationToken.ThrowIfCancellationRequested();
-            await loop.RunOnLoopAsync(() => made.Assemble(loggers, incarnation, services, filters)).ConfigureAwait(false);
+            await loop.RunOnLoopAsync(() => made.Assemble(loggers, incarnation, services, filters))
+                .ConfigureAwait(false);
             LogStarted(
                 logger,
                 settings.Name,

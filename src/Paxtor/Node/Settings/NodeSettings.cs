@@ -260,7 +260,8 @@ internal sealed class NodeSettings
         TimeSpan timeout = options.Processes.CallTimeout;
         if (timeout != Timeout.InfiniteTimeSpan && (timeout <= TimeSpan.Zero || timeout >= TimeSpan.FromDays(1)))
             throw new PaxtorConfigurationException(
-                $"Paxtor:Processes:CallTimeout is {timeout}. Set it to more than zero and less than a day, with a unit, such as 30s."
+                $"Paxtor:Processes:CallTimeout is {timeout}. Set it to more than zero and less than a day, with a "
+                    + "unit, such as 30s."
             );
         try
         {

@@ -18,7 +18,11 @@ internal static class CallAttributes
     {
         Type contract = definition.Contract;
         definition.Options = TimeoutOf(contract);
-        if (!ContractInfo.All(contract).Exists(static m => Find(m) is not null || TimeoutOf(m.DeclaringType!) is not null))
+        if (
+            !ContractInfo
+                .All(contract)
+                .Exists(static m => Find(m) is not null || TimeoutOf(m.DeclaringType!) is not null)
+        )
             return definition;
         foreach (ContractMethodInfo info in ContractInfo.Of(contract).Methods)
         {
@@ -30,8 +34,8 @@ internal static class CallAttributes
             definition.HasMethodTimeouts |= method.Options is not null;
             if (method.Interleaves && info.Kind != MethodKind.Call)
                 throw new ContractException(
-                    $"{NameOf(info.Info)} is marked [AlwaysInterleave], but is a one-way method or a stream. Only calls "
-                        + "can interleave: return a Task or ValueTask without [OneWay], or remove the attribute."
+                    $"{NameOf(info.Info)} is marked [AlwaysInterleave], but is a one-way method or a stream. Only "
+                        + "calls can interleave: return a task without [OneWay], or remove the attribute."
                 );
         }
 
@@ -42,7 +46,9 @@ internal static class CallAttributes
     /// <exception cref="ContractException">There is one.</exception>
     public static void CheckClass(Type type)
     {
-        foreach (MethodInfo method in type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic))
+        foreach (
+            MethodInfo method in type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+        )
         {
             if (Find(method) is { } attribute)
                 throw new ContractException(
@@ -55,8 +61,7 @@ internal static class CallAttributes
     /// <summary>Finds the method of the interface.</summary>
     /// <exception cref="ContractException">The program was trimmed without it.</exception>
     public static MethodInfo InfoOf(Type contract, ContractMethod method) =>
-        method.Info ??=
-            ContractInfo.Of(contract).Methods.FirstOrDefault(m => m.Name == method.Name)?.Info
+        method.Info ??= ContractInfo.Of(contract).Methods.FirstOrDefault(m => m.Name == method.Name)?.Info
             ?? throw new ContractException(
                 $"The metadata of {method} was trimmed. Rebuild the contract's project with this version of Paxtor."
             );

@@ -24,7 +24,9 @@ internal static class ContractCatalog
     /// <inheritdoc cref="Get{TContract}"/>
     /// <param name="contract">Returns the definition of a contract.</param>
     public static ContractDefinition Get(Type contract) =>
-        Definitions.GetOrAdd(contract, static c => new Lazy<ContractDefinition>(() => CallAttributes.Apply(Make(c)))).Value;
+        Definitions
+            .GetOrAdd(contract, static c => new Lazy<ContractDefinition>(() => CallAttributes.Apply(Make(c))))
+            .Value;
 
     /// <summary>
     /// Finds the contracts that a class implements: its interfaces that are marked with

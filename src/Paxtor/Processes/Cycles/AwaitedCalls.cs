@@ -67,7 +67,9 @@ internal sealed class AwaitedCalls
     public AwaitedCall[] Of(object handler, int limit)
     {
         lock (gate)
-            return byHandler.TryGetValue(handler, out List<AwaitedCall>? calls) && calls.Count <= limit ? [.. calls] : [];
+            return byHandler.TryGetValue(handler, out List<AwaitedCall>? calls) && calls.Count <= limit
+                ? [.. calls]
+                : [];
     }
 
     public void RemoveEnded()

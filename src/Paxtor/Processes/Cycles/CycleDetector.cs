@@ -10,11 +10,11 @@ namespace Paxtor.Processes;
 /// <remarks>
 /// A probe starts at a call that waits for its turn, and follows the calls that the blocking handlers await. It reports
 /// no cycle that did not exist: each call is checked before the probe follows it and after the probe has returned, and
-/// the probe's reply cannot overtake the call's, since both use one connection. So all calls were pending at one moment.
+/// the probe's reply cannot overtake the call's, since both use one connection. So all were pending at one moment.
 /// </remarks>
 internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkItem
 {
-    /// <summary>The most probes that this node has under way, so that an overload does not multiply its requests.</summary>
+    /// <summary>The most probes under way, so that an overload does not multiply the node's requests.</summary>
     private const int MaxProbes = 16;
 
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
@@ -36,7 +36,9 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         if (slow is null)
             return;
         // All are added first, since each probe needs the others.
-        List<(AwaitedCall? Call, bool Insists)> added = slow.ConvertAll(s => (calls.Add(s.Reply, s.Word), s.Sweeps > 2));
+        List<(AwaitedCall? Call, bool Insists)> added = slow.ConvertAll(s =>
+            (calls.Add(s.Reply, s.Word), s.Sweeps > 2)
+        );
         lock (gate)
         {
             foreach ((AwaitedCall? call, bool insists) in added)
@@ -124,16 +126,25 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
                 case { Cell: { } cell }:
                     return await VisitAsync(cell, m => m == call.Reply, probe).ConfigureAwait(OwnContext.IsCurrent);
                 case { Remote: { } remote, Id: var id }:
-                    return await AskAsync(remote.PidOrNode, remote.Name, id, probe).ConfigureAwait(OwnContext.IsCurrent);
+                    return await AskAsync(remote.PidOrNode, remote.Name, id, probe)
+                        .ConfigureAwait(OwnContext.IsCurrent);
                 default:
-                    if (await runtime.ClusterNames!.HolderAsync(call.Target.Key!.Value).ConfigureAwait(OwnContext.IsCurrent) is not { } pid)
+                    if (
+                        await runtime
+                            .ClusterNames!.HolderAsync(call.Target.Key!.Value)
+                            .ConfigureAwait(OwnContext.IsCurrent)
+                        is not { } pid
+                    )
                         return [];
                     return await (
-                        runtime.IsOfThisNode(pid) ? VisitAsync(runtime.Find(pid), null, probe) : AskAsync(pid, null, null, probe)
+                        runtime.IsOfThisNode(pid)
+                            ? VisitAsync(runtime.Find(pid), null, probe)
+                            : AskAsync(pid, null, null, probe)
                     ).ConfigureAwait(OwnContext.IsCurrent);
             }
         }
-        catch (Exception e) when (e is PaxtorException or TimeoutException or ObjectDisposedException or OperationCanceledException)
+        catch (Exception e)
+            when (e is PaxtorException or TimeoutException or ObjectDisposedException or OperationCanceledException)
         {
             ProcessLogMessages.ProbeFailed(runtime.Log, e);
             return [];
@@ -141,7 +152,13 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
     }
 
     private Task<IReadOnlyList<CycleStep>> AskAsync(Pid pid, string? name, RequestId? call, CycleProbe probe) =>
-        runtime.Remoting!.FindCycleAsync(pid, (writer, id) => probe.Write(writer, id, pid.Number, name, call), ProbeTimeout).AsTask();
+        runtime
+            .Remoting!.FindCycleAsync(
+                pid,
+                (writer, id) => probe.Write(writer, id, pid.Number, name, call),
+                ProbeTimeout
+            )
+            .AsTask();
 
     /// <param name="cell">The process that a call waits for.</param>
     /// <param name="isCall">Recognizes the call. Null if the caller waits for the next activation.</param>
@@ -152,7 +169,11 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         CycleProbe probe
     )
     {
-        if (cell is null || probe.Path.Count == CycleProbe.MaxSteps || HandlerFor(cell, isCall) is not var (handler, isBlocked))
+        if (
+            cell is null
+            || probe.Path.Count == CycleProbe.MaxSteps
+            || HandlerFor(cell, isCall) is not var (handler, isBlocked)
+        )
             return [];
         bool isFirst = probe.Path is [];
         if (isFirst ? !isBlocked : isBlocked && probe.Path.Any(s => s.IsBlocked && s.Pid == cell.Pid))
@@ -162,19 +183,34 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
             .ConfigureAwait(OwnContext.IsCurrent);
         // Each blocked call of a cycle has a probe, and one failure is enough. Into the oldest activation goes the call
         // back, not the call that began the chain.
-        return !isFirst || probe.Insists || cycle.Where(static s => s.IsBlocked).OrderBy(static s => s.Token).ThenBy(static s => s.Pid.ToString(), StringComparer.Ordinal).FirstOrDefault()?.Pid == step.Pid
+        return
+            !isFirst
+            || probe.Insists
+            || cycle
+                .Where(static s => s.IsBlocked)
+                .OrderBy(static s => s.Token)
+                .ThenBy(static s => s.Pid.ToString(), StringComparer.Ordinal)
+                .FirstOrDefault()
+                ?.Pid == step.Pid
             ? cycle
             : [];
     }
 
     private async Task<IReadOnlyList<CycleStep>> SearchAsync(object handler, CycleProbe probe)
     {
-        if (probe.Node == runtime.Node && calls.Find(probe.Wait) is { } first && first.Handler == handler)
+        object[] handlers = [handler, .. (handler as ProcessCell)?.Interleaver?.Outliving() ?? []];
+        if (probe.Node == runtime.Node && calls.Find(probe.Wait) is { } first && handlers.Contains(first.Handler))
             return first.IsAwaited ? probe.Path : [];
-        AwaitedCall[] next = calls.Of(handler, limit: probe.Budget - 1);
+        AwaitedCall[] next = [.. handlers.SelectMany(h => calls.Of(h, limit: probe.Budget - 1))];
         foreach (AwaitedCall call in next.Where(static c => c.IsAwaited))
         {
-            IReadOnlyList<CycleStep> cycle = await FollowAsync(call, probe with { Budget = (probe.Budget - 1) / next.Length })
+            IReadOnlyList<CycleStep> cycle = await FollowAsync(
+                    call,
+                    probe with
+                    {
+                        Budget = (probe.Budget - 1) / next.Length,
+                    }
+                )
                 .ConfigureAwait(OwnContext.IsCurrent);
             if (cycle is not [] && call.IsAwaited)
                 return cycle;

@@ -74,7 +74,8 @@ public sealed class IncomingCallContext : CallFilterContext
     public object Actor { get; }
 
     /// <inheritdoc/>
-    public override LockKey? Key => cell.ClusterName is { } name ? NamedProcessSpec.OwnKey(cell.Kind.Name, name.Key) : (LockKey?)null;
+    public override LockKey? Key =>
+        cell.ClusterName is { } name ? NamedProcessSpec.OwnKey(cell.Kind.Name, name.Key) : (LockKey?)null;
 
     private protected override bool TryFilter(int index, out ValueTask task)
     {
@@ -95,7 +96,8 @@ public sealed class OutgoingCallContext : CallFilterContext
     public ProcessRef Target { get; }
 
     /// <inheritdoc/>
-    public override LockKey? Key => Target.Key is NamedProcessSpec spec ? NamedProcessSpec.OwnKey(spec.Class, spec.Key) : (LockKey?)null;
+    public override LockKey? Key =>
+        Target.Key is NamedProcessSpec spec ? NamedProcessSpec.OwnKey(spec.Class, spec.Key) : (LockKey?)null;
 
     private protected override bool TryFilter(int index, out ValueTask task)
     {

@@ -28,7 +28,7 @@ internal sealed class CallFilters(IIncomingCallFilter[] incoming, IOutgoingCallF
         }
     }
 
-    /// <summary>False for Paxtor's own contracts, whose calls carry nothing that an application's filter expects.</summary>
+    /// <summary>False for Paxtor's own contracts, whose calls lack what an application's filter expects.</summary>
     public static bool AppliesTo(Type contract) => contract.Assembly != typeof(CallFilters).Assembly;
 
     public ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
@@ -98,7 +98,8 @@ internal sealed class CallFilters(IIncomingCallFilter[] incoming, IOutgoingCallF
             ? request.Invoke(target, cancellationToken)
             : FilteredStream.ReadAsync(
                 () => request.Invoke(target, cancellationToken),
-                read => FilterAsync<TContract, TRequest, Nothing>(cell, TRequest.Method, request, read, cancellationToken),
+                read =>
+                    FilterAsync<TContract, TRequest, Nothing>(cell, TRequest.Method, request, read, cancellationToken),
                 CancellationToken.None
             );
 

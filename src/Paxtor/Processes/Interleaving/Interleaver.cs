@@ -102,6 +102,13 @@ internal sealed class Interleaver(ProcessCell cell)
             return calls.FirstOrDefault(c => match(c.Message));
     }
 
+    /// <summary>Returns the calls back for which the mailbox waits after their handler. Thread-safe.</summary>
+    public InterleavedCall[] Outliving()
+    {
+        lock (cell)
+            return calledBack is null ? [] : [.. calls.Where(static c => c.IsReentrant)];
+    }
+
     public void CancelHandlers()
     {
         foreach (HandlerToken token in calls.Select(static c => c.Token).OfType<HandlerToken>())
@@ -112,7 +119,9 @@ internal sealed class Interleaver(ProcessCell cell)
     public Task DrainAsync()
     {
         lock (cell)
-            return IsEmpty ? Task.CompletedTask : (drained = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            return IsEmpty
+                ? Task.CompletedTask
+                : (drained = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
     }
 
     /// <summary>Called when a handler of the mailbox, or the start, has returned.</summary>

@@ -33,7 +33,15 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
     internal override bool AwaitsProcess => true;
 
     /// <summary>Null while the call waits for its connection, where a probe would overtake it.</summary>
-    internal override WaitTarget? WaitTarget => Epoch == 0 ? null : new() { Method = method, Remote = target, Id = Id };
+    internal override WaitTarget? WaitTarget =>
+        Epoch == 0
+            ? null
+            : new()
+            {
+                Method = method,
+                Remote = target,
+                Id = Id,
+            };
 
     /// <summary>Sends the call.</summary>
     public short Start<TRequest>(

@@ -65,7 +65,15 @@ internal sealed class RemoteTarget
         writer.LimitBytes = Link.MaxFrameBytes;
         try
         {
-            int mark = Begin(writer, kind, id, method, timeoutOrCredit, trace, trace is { IsTraced: true } ? null : Activity.Current);
+            int mark = Begin(
+                writer,
+                kind,
+                id,
+                method,
+                timeoutOrCredit,
+                trace,
+                trace is { IsTraced: true } ? null : Activity.Current
+            );
             PayloadWriter payload = new(writer, remoting.Serializer);
             TRequest copy = request;
             copy.Write(ref payload);

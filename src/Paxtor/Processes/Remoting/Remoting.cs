@@ -261,8 +261,11 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     }
 
     public ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write, TimeSpan timeout) =>
-        new RemoteRequest<IReadOnlyList<CycleStep>>(this, "The search for a cycle", pid, static (in ReplyFrame reply, NodeLink _) =>
-            CycleProbe.ReadPath(reply.Payload)
+        new RemoteRequest<IReadOnlyList<CycleStep>>(
+            this,
+            "The search for a cycle",
+            pid,
+            static (in ReplyFrame reply, NodeLink _) => CycleProbe.ReadPath(reply.Payload)
         ).SendAsync(LinkTo(pid.Node), pid.Incarnation, write, timeout, CancellationToken.None);
 
     public bool IsConnected(Pid pid) =>

@@ -19,7 +19,11 @@ internal sealed class CallContext
     /// <summary>More than the largest context that a node writes.</summary>
     private const int MaxFrameBytes = 2 * MaxBytes;
 
-    public static readonly CallContext Empty = new(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal), 0, []);
+    public static readonly CallContext Empty = new(
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal),
+        0,
+        []
+    );
 
     private static readonly AsyncLocal<CallContext?> Ambient = new();
 

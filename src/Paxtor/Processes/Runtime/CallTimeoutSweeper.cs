@@ -161,7 +161,11 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
                     || (entry.Reply is null && PendingReply.HasBegun(word) && !PendingReply.IsWaitingWord(word))
                 )
                     continue;
-                if (Check(ref entry, reply, word, now, ref waiting, ref late) && IsDueForCycles(++entry.Sweeps) && reply.AwaitsProcess)
+                if (
+                    Check(ref entry, reply, word, now, ref waiting, ref late)
+                    && IsDueForCycles(++entry.Sweeps)
+                    && reply.AwaitsProcess
+                )
                     (slow ??= []).Add(new SlowCall(reply, word, entry.Sweeps));
                 entries[kept++] = entry;
             }
@@ -197,7 +201,10 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         long version = word >> PendingReply.StatusBits;
         if (
             !PendingReply.IsWaitingWord(word)
-            || (reply.TimeoutStamps == long.MaxValue && (!reply.AwaitsProcess || (entry.Version == version && entry.Sweeps >= CycleSweeps)))
+            || (
+                reply.TimeoutStamps == long.MaxValue
+                && (!reply.AwaitsProcess || (entry.Version == version && entry.Sweeps >= CycleSweeps))
+            )
         )
         {
             if (entry.Reply is not null)

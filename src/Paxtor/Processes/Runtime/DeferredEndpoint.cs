@@ -6,13 +6,18 @@ namespace Paxtor.Processes;
 /// The endpoint of a process, made on a node that has not started yet. Calls, awaited messages and streams wait for the
 /// start. Messages that cannot be awaited throw until then.
 /// </summary>
-internal sealed class DeferredEndpoint(DeferredProcesses processes, ContractDefinition contract, ProcessRef process, CallOptions? options)
-    : ProcessEndpoint
+internal sealed class DeferredEndpoint(
+    DeferredProcesses processes,
+    ContractDefinition contract,
+    ProcessRef process,
+    CallOptions? options
+) : ProcessEndpoint
 {
     private ProcessEndpoint? known;
 
     private ProcessEndpoint? Known =>
-        known ?? (processes.Started is { } runtime ? known = ProxyEndpoints.Of(runtime, contract, process, options) : null);
+        known
+        ?? (processes.Started is { } runtime ? known = ProxyEndpoints.Of(runtime, contract, process, options) : null);
 
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,

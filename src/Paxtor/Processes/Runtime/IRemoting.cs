@@ -64,7 +64,7 @@ internal interface IRemoting
     /// <summary>Returns whether a process of another node runs.</summary>
     ValueTask<bool> IsAliveAsync(Pid pid, CancellationToken cancellationToken);
 
-    /// <summary>Sends a <see cref="CycleProbe"/> to the node of a process, and returns the cycle it has found.</summary>
+    /// <summary>Sends a <see cref="CycleProbe"/> to the node of a process, and returns its cycle.</summary>
     ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write, TimeSpan timeout);
 
     /// <summary>Returns whether this node is connected to the node of a process, in the same incarnation.</summary>

@@ -44,11 +44,18 @@ internal sealed class MessageTrace
     public static int SizeWith(int size, MessageTrace? trace) =>
         trace is null
             ? size
-            : (int)Math.Min(int.MaxValue, size + (2L * (trace.chars + (trace.Context?.Bytes ?? 0))) + (64 * (trace.baggage?.Count ?? 0)));
+            : (int)
+                Math.Min(
+                    int.MaxValue,
+                    size + (2L * (trace.chars + (trace.Context?.Bytes ?? 0))) + (64 * (trace.baggage?.Count ?? 0))
+                );
 
     /// <summary>Returns the trace of the calling code, or null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static MessageTrace? Capture() => PaxtorTelemetry.Activities.HasListeners() || CallContext.IsUsed ? Resumed.Value ?? With(OfCaller(), CallContext.Current) : null;
+    public static MessageTrace? Capture() =>
+        PaxtorTelemetry.Activities.HasListeners() || CallContext.IsUsed
+            ? Resumed.Value ?? With(OfCaller(), CallContext.Current)
+            : null;
 
     /// <summary>
     /// Makes the calling async method send in the trace of a message that it delivers late. The sender's activity may
@@ -160,7 +167,10 @@ internal sealed class MessageTrace
 
     private static MessageTrace? OfCaller()
     {
-        if (!PaxtorTelemetry.Activities.HasListeners() || Activity.Current is not { IdFormat: ActivityIdFormat.W3C } current)
+        if (
+            !PaxtorTelemetry.Activities.HasListeners()
+            || Activity.Current is not { IdFormat: ActivityIdFormat.W3C } current
+        )
             return null;
         MessageTrace trace = new(current.Context);
         trace.SetState(current.TraceStateString);

@@ -85,8 +85,8 @@ internal sealed class ProcessExtras
     public HashSet<ReplyAddress>? Refused;
 
     /// <summary>
-    /// Whether the process has a link, monitor, local name, lock, timer, stream or interleaved call, or another process monitors it. On
-    /// the loop, because of the locks.
+    /// Whether the process has a link, monitor, local name, lock, timer, stream or interleaved call, or another
+    /// process monitors it. On the loop, because of the locks.
     /// </summary>
     public bool IsTied =>
         LinkedStarts > 0

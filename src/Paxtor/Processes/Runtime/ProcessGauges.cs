@@ -50,7 +50,12 @@ internal static class ProcessGauges
             "Calls, starts and waits for stream items from this node that timed out.",
             static r => r.Sweeper.TimedOut
         );
-        Counter("paxtor.process.call.cycles", "{call}", "Calls from this node that failed because they would deadlock.", static r => r.Cycles.Broken);
+        Counter(
+            "paxtor.process.call.cycles",
+            "{call}",
+            "Calls from this node that failed because they would deadlock.",
+            static r => r.Cycles.Broken
+        );
         Meter.CreateObservableCounter(
             "paxtor.process.exits",
             static () => MeasureExits(),

@@ -37,12 +37,18 @@ internal static class ChainRun
             {
                 Voters = 3,
                 Clients = Clients.Length,
-                Processes = new ProcessOptions { CallTimeout = TimeSpan.FromSeconds(15) }.Add<OpenHop>().Add<ClosedHop>(),
+                Processes = new ProcessOptions { CallTimeout = TimeSpan.FromSeconds(15) }
+                    .Add<OpenHop>()
+                    .Add<ClosedHop>(),
                 Network = new NetworkConditions { SlowProbability = 0.05, BreakProbability = 0.0005 },
             }
         );
         bool works = true;
-        NameFaults faults = new(cluster, world.Random, Clients, world.Counts) { OnStarted = Begin, OnEnded = static (_, _) => { } };
+        NameFaults faults = new(cluster, world.Random, Clients, world.Counts)
+        {
+            OnStarted = Begin,
+            OnEnded = static (_, _) => { },
+        };
         cluster.OnNodeFailed = faults.OnNodeFailed;
         simulation.AfterEachEvent = () =>
         {

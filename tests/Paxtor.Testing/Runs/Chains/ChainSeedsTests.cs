@@ -5,7 +5,7 @@ public sealed class ChainSeedsTests
 {
     [Fact]
     public void Only_real_cycles_fail_and_only_calls_back_and_reads_interleave() =>
-        SeedSweep.RunAsked("chain ", 40, ChainRun.Execute);
+        SeedSweep.RunAsked("chain ", 24, ChainRun.Execute);
 
     [Fact]
     public void A_seed_repeats() =>

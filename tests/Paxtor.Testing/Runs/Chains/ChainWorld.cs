@@ -38,7 +38,11 @@ internal sealed class ChainWorld : IDisposable
 
     public void Check(bool holds, string violation) => Violation ??= holds ? null : violation;
 
-    public void OnHandled(long call) => Check(handled.Add(call) && !broken.Contains(call), $"Call {call} was handled twice, or after it had failed as a cycle.");
+    public void OnHandled(long call) =>
+        Check(
+            handled.Add(call) && !broken.Contains(call),
+            $"Call {call} was handled twice, or after it had failed as a cycle."
+        );
 
     public void OnSaved(int actor, int value)
     {
@@ -121,5 +125,10 @@ internal sealed class ChainWorld : IDisposable
         from == to || (seen.Add(from) && awaited.Values.Any(a => a.From == from && Leads(a.To, to, seen)));
 
     private IHop Get(IProcesses processes, INames names, int actor) =>
-        processes.Get<IHop>(names.Name(actor, actor % 2 == 0 ? ProcessSpec.For<OpenHop>(seed, actor) : ProcessSpec.For<ClosedHop>(seed, actor)));
+        processes.Get<IHop>(
+            names.Name(
+                actor,
+                actor % 2 == 0 ? ProcessSpec.For<OpenHop>(seed, actor) : ProcessSpec.For<ClosedHop>(seed, actor)
+            )
+        );
 }

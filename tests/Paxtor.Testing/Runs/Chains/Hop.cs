@@ -23,7 +23,10 @@ internal abstract class Hop(ChainWorld world, int self, ProcessContext context, 
     {
         world.OnHandled(call);
         world.Check(RequestContext.Get("root") == $"{root}", $"Call {call} has another chain's request context.");
-        world.Check(running.TrueForAll(r => r == root && this is OpenHop), $"Call {call} entered actor {self} during another.");
+        world.Check(
+            running.TrueForAll(r => r == root && this is OpenHop),
+            $"Call {call} entered actor {self} during another."
+        );
         world.Counts.Add(running.Count == 0 ? "calls handled" : "calls back handled");
         running.Add(root);
         try
@@ -62,16 +65,31 @@ internal abstract class Hop(ChainWorld world, int self, ProcessContext context, 
     {
         TaskCompletionSource passed = new();
         TimeSpan span = TimeSpan.FromMilliseconds(world.Random.Next(10) == 0 ? world.Random.Next(300) : 1);
-        await using ITimer timer = context.Time.CreateTimer(_ => passed.SetResult(), null, span, Timeout.InfiniteTimeSpan);
+        await using ITimer timer = context.Time.CreateTimer(
+            _ => passed.SetResult(),
+            null,
+            span,
+            Timeout.InfiniteTimeSpan
+        );
         await passed.Task;
     }
 }
 
 [Process("closed hop")]
-internal sealed class ClosedHop([StartArgument] int seed, [StartArgument] int self, ProcessContext context, INames names, DurableState<int> state)
-    : Hop(ChainWorld.Of(seed), self, context, names, state);
+internal sealed class ClosedHop(
+    [StartArgument] int seed,
+    [StartArgument] int self,
+    ProcessContext context,
+    INames names,
+    DurableState<int> state
+) : Hop(ChainWorld.Of(seed), self, context, names, state);
 
 [Process("open hop")]
 [Reentrant]
-internal sealed class OpenHop([StartArgument] int seed, [StartArgument] int self, ProcessContext context, INames names, DurableState<int> state)
-    : Hop(ChainWorld.Of(seed), self, context, names, state);
+internal sealed class OpenHop(
+    [StartArgument] int seed,
+    [StartArgument] int self,
+    ProcessContext context,
+    INames names,
+    DurableState<int> state
+) : Hop(ChainWorld.Of(seed), self, context, names, state);

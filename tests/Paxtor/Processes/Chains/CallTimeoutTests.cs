@@ -25,7 +25,10 @@ public sealed class CallTimeoutTests
             (timed.WaitAsync(), "600 s"),
             (timed.LongAsync(), "5400 s"),
             (timed.InheritedAsync(), "900 s"),
-            (node.Processes.Get<ITimed>(pid, new CallOptions { Timeout = TimeSpan.FromMinutes(20) }).LongAsync(), "1200 s"),
+            (
+                node.Processes.Get<ITimed>(pid, new CallOptions { Timeout = TimeSpan.FromMinutes(20) }).LongAsync(),
+                "1200 s"
+            ),
         ];
         await Wait.UntilAsync(async () =>
         {
@@ -33,7 +36,11 @@ public sealed class CallTimeoutTests
             return calls.All(static c => c.Call.IsCompleted);
         });
         foreach ((Task call, string limit) in calls)
-            Assert.Contains($"within {limit}", (await Assert.ThrowsAsync<TimeoutException>(() => call)).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                $"within {limit}",
+                (await Assert.ThrowsAsync<TimeoutException>(() => call)).Message,
+                StringComparison.Ordinal
+            );
         Assert.False(endless.IsCompleted);
     }
 
@@ -42,13 +49,19 @@ public sealed class CallTimeoutTests
     [InlineData(typeof(IAmbiguous), "IAmbiguous.WaitAsync has [CallTimeout(\"00:30\")]")]
     [InlineData(typeof(IInterleavedMessage), "IInterleavedMessage.Tell is marked [AlwaysInterleave], but is a one-way")]
     public void AnAttributeThatCannotWork_IsRefused(Type contract, string message) =>
-        Assert.StartsWith(message, Assert.Throws<ContractException>(() => ContractCatalog.Get(contract)).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            message,
+            Assert.Throws<ContractException>(() => ContractCatalog.Get(contract)).Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void AnAttributeOnTheMethodOfAClass_IsRefused() =>
         Assert.Contains(
             "Misplaced.WaitAsync is marked [Reentrant], which has no effect",
-            Assert.Throws<ContractException>(static () => new ProcessDeclarations(new ProcessOptions().Add<Misplaced>())).Message,
+            Assert
+                .Throws<ContractException>(static () => new ProcessDeclarations(new ProcessOptions().Add<Misplaced>()))
+                .Message,
             StringComparison.Ordinal
         );
 
@@ -58,7 +71,11 @@ public sealed class CallTimeoutTests
     public async Task ANodesTimeout_OfZeroOrOfDays_IsRefused(int days) =>
         Assert.Contains(
             "Paxtor:Processes:CallTimeout",
-            (await Assert.ThrowsAsync<PaxtorConfigurationException>(() => TestNode.StartAsync(o => o.Processes.CallTimeout = TimeSpan.FromDays(days)))).Message,
+            (
+                await Assert.ThrowsAsync<PaxtorConfigurationException>(() =>
+                    TestNode.StartAsync(o => o.Processes.CallTimeout = TimeSpan.FromDays(days))
+                )
+            ).Message,
             StringComparison.Ordinal
         );
 }
@@ -96,7 +113,8 @@ internal sealed class Sleeper : ITimed, IUntimed
 
     public Task InheritedAsync() => Task.CompletedTask;
 
-    public Task EndlessAsync(CancellationToken cancellationToken) => new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+    public Task EndlessAsync(CancellationToken cancellationToken) =>
+        new TaskCompletionSource().Task.WaitAsync(cancellationToken);
 }
 
 [ProcessContract]

@@ -43,7 +43,11 @@ public sealed class CycleTests
         await using Shop shop = await Shop.StartAsync(isSpread: false);
         string message = await shop.Cart.RunAsync(
             shop.Step(async s =>
-                (await Assert.ThrowsAsync<CallCycleException>(async () => await s.Names.Get<ICart>("ada").RunAsync(0))).Message
+                (
+                    await Assert.ThrowsAsync<CallCycleException>(async () =>
+                        await s.Names.Get<ICart>("ada").RunAsync(0)
+                    )
+                ).Message
             )
         );
         Assert.Contains("cart ada → cart ada.", message, StringComparison.Ordinal);

@@ -5,7 +5,8 @@ namespace Paxtor.Tests.Processes.Chains;
 
 public sealed class FilterTests
 {
-    private static readonly Func<Scripted, ValueTask<string>> Tenant = static _ => new(RequestContext.Get("tenant") ?? "none");
+    private static readonly Func<Scripted, ValueTask<string>> Tenant = static _ =>
+        new(RequestContext.Get("tenant") ?? "none");
 
     [Theory]
     [InlineData(false)]
@@ -13,7 +14,9 @@ public sealed class FilterTests
     public async Task TheRequestContext_FlowsDownAChain_AndNeverBack(bool isSpread)
     {
         await using Shop shop = await Shop.StartAsync(isSpread);
-        int show = shop.Step(static _ => new(string.Join(' ', RequestContext.Entries.Select(static e => $"{e.Key}={e.Value}"))));
+        int show = shop.Step(static _ =>
+            new(string.Join(' ', RequestContext.Entries.Select(static e => $"{e.Key}={e.Value}")))
+        );
         int inStock = shop.Step(async s =>
         {
             await Task.Yield();
@@ -67,7 +70,11 @@ public sealed class FilterTests
         Assert.Throws<LimitReachedException>(static () => RequestContext.Set("00", new string('é', 64)));
         Assert.Equal("64", await shop.Stock.RunAsync(shop.Step(static _ => new($"{RequestContext.Entries.Count}"))));
         RequestContext.Set("00", "");
-        Assert.Contains("65 keys", Assert.Throws<LimitReachedException>(static () => RequestContext.Set("x", "")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "65 keys",
+            Assert.Throws<LimitReachedException>(static () => RequestContext.Set("x", "")).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -76,8 +83,7 @@ public sealed class FilterTests
     public async Task Filters_RunInOrderAroundEveryKindOfMethod(bool isSpread)
     {
         ConcurrentQueue<string> seen = [];
-        await using Shop shop = await Shop.StartAsync(isSpread, s =>
-            s.AddSingleton<IOutgoingCallFilter>(
+        await using Shop shop = await Shop.StartAsync(isSpread, s => s.AddSingleton<IOutgoingCallFilter>(
                     new Filter(c =>
                     {
                         RequestContext.Set("tenant", $"{c.Key}");
@@ -88,7 +94,9 @@ public sealed class FilterTests
                     new Filter(async c =>
                     {
                         await c.InvokeAsync();
-                        seen.Enqueue($"{c.Contract.Name}.{c.Method.Name}({string.Join(',', c.Arguments)}) on {c.Key}: {c.Result}");
+                        seen.Enqueue(
+                            $"{c.Contract.Name}.{c.Method.Name}({string.Join(',', c.Arguments)}) on {c.Key}: {c.Result}"
+                        );
                     })
                 )
                 .AddSingleton<IIncomingCallFilter>(
@@ -98,8 +106,7 @@ public sealed class FilterTests
                         if (c.Result is string text)
                             c.Result = $"{text} of {((IncomingCallContext)c).Actor.GetType().Name}";
                     })
-                )
-        );
+                ));
         int step = shop.Step(Tenant);
         shop.Stock.Tell(step);
         Assert.Equal("7 of Stock", await shop.Stock.RunTaskAsync(step));
@@ -107,7 +114,12 @@ public sealed class FilterTests
         Assert.Equal("7", await shop.Stock.ListAsync(step).FirstAsync());
         await Wait.UntilAsync(() => seen.Count == 4);
         Assert.Equal(
-            ["IStock.Tell(1) on 7: ", "IStock.RunTaskAsync(1) on 7: 7 of Stock", "IStock.ListAsync(1) on 7: ", "IStock.ListAsync(1) on 7: "],
+            [
+                "IStock.Tell(1) on 7: ",
+                "IStock.RunTaskAsync(1) on 7: 7 of Stock",
+                "IStock.ListAsync(1) on 7: ",
+                "IStock.ListAsync(1) on 7: ",
+            ],
             seen
         );
         Assert.Null(RequestContext.Get("tenant"));
@@ -118,7 +130,9 @@ public sealed class FilterTests
     {
         await using Shop shop = await Shop.StartAsync(isSpread: true, static s =>
             s.AddSingleton<IIncomingCallFilter>(
-                new Filter(static c => RequestContext.Get("user") is null ? throw new UnauthorizedAccessException("Who?") : c.InvokeAsync())
+                new Filter(static c =>
+                    RequestContext.Get("user") is null ? throw new UnauthorizedAccessException("Who?") : c.InvokeAsync()
+                )
             )
         );
         int pid = shop.Step(static s => new($"{s.Context.Self}"));
@@ -126,9 +140,16 @@ public sealed class FilterTests
         string first = await shop.Stock.RunAsync(pid);
         RequestContext.Clear();
         shop.Stock.Tell(pid);
-        foreach (Func<Task> use in (Func<Task>[])[() => shop.Stock.RunTaskAsync(pid), async () => await shop.Stock.ListAsync(pid).ToListAsync()])
-            Assert.IsType<UnauthorizedAccessException>((await Assert.ThrowsAsync<CallFaultedException>(use)).InnerException);
-        await shop.Log.UntilAsync("a call filter rejected chains.stock.Tell with System.UnauthorizedAccessException: Who?");
+        foreach (
+            Func<Task> use in (Func<Task>[])
+                [() => shop.Stock.RunTaskAsync(pid), async () => await shop.Stock.ListAsync(pid).ToListAsync()]
+        )
+            Assert.IsType<UnauthorizedAccessException>(
+                (await Assert.ThrowsAsync<CallFaultedException>(use)).InnerException
+            );
+        await shop.Log.UntilAsync(
+            "a call filter rejected chains.stock.Tell with System.UnauthorizedAccessException: Who?"
+        );
         RequestContext.Set("user", "ada");
         Assert.Equal(first, await shop.Stock.RunAsync(pid));
     }
@@ -137,7 +158,9 @@ public sealed class FilterTests
     public async Task AnOutgoingFilter_CanAnswerAndRetry_ButNotLeaveAWrongResult()
     {
         Func<CallFilterContext, ValueTask> act = static c => c.InvokeAsync();
-        await using Shop shop = await Shop.StartAsync(isSpread: false, s => s.AddSingleton<IOutgoingCallFilter>(new Filter(c => act(c))));
+        await using Shop shop = await Shop.StartAsync(isSpread: false, s =>
+            s.AddSingleton<IOutgoingCallFilter>(new Filter(c => act(c)))
+        );
         int tries = 0;
         int step = shop.Step(_ => new($"{++tries}"));
         act = static async c =>
@@ -164,7 +187,11 @@ public sealed class FilterTests
             };
 
         async Task AssertFailsAsync(string part) =>
-            Assert.Contains(part, (await Assert.ThrowsAsync<InvalidOperationException>(() => shop.Cart.RunTaskAsync(step))).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                part,
+                (await Assert.ThrowsAsync<InvalidOperationException>(() => shop.Cart.RunTaskAsync(step))).Message,
+                StringComparison.Ordinal
+            );
     }
 
     [Fact]
@@ -183,7 +210,9 @@ public sealed class FilterTests
     [Fact]
     public void AFilterThatCannotBeCreated_IsAConfigurationError()
     {
-        using ServiceProvider services = new ServiceCollection().AddScoped<IIncomingCallFilter, Passing>().BuildServiceProvider(validateScopes: true);
+        using ServiceProvider services = new ServiceCollection()
+            .AddScoped<IIncomingCallFilter, Passing>()
+            .BuildServiceProvider(validateScopes: true);
         Assert.Contains(
             "AddSingleton",
             Assert.Throws<PaxtorConfigurationException>(() => Paxtor.Processes.CallFilters.Of(services)).Message,

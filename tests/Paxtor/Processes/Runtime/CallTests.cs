@@ -79,14 +79,14 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task CallToOneself_TimesOut_AndTheProcessGoesOn()
+    public async Task CallToOneself_Fails_AndTheProcessGoesOn()
     {
         await using TestNode node = await TestNode.StartAsync();
         (_, IProbe probe) = await node.ProbeAsync(new Board());
         CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
             await probe.SelfCallAsync()
         );
-        Assert.True(error.Is<TimeoutException>());
+        Assert.True(error.Is<CallCycleException>());
 
         // The call that nobody waits for any more is not run.
         Assert.Equal(1, await probe.AddAsync(1));

@@ -186,9 +186,7 @@ public sealed class Probe(
 
 #pragma warning disable PAX025 // That is what is tested.
     public async ValueTask<int> SelfCallAsync() =>
-        await processes
-            .Get<IProbe>(context.Self, new CallOptions { Timeout = TimeSpan.FromMilliseconds(100) })
-            .AddAsync(1);
+        await processes.Get<IProbe>(context.Self, Deadlines.PatientCalls).AddAsync(1);
 #pragma warning restore PAX025
 
     public async ValueTask OnStopAsync(ExitReason reason)
