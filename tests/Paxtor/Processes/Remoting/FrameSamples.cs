@@ -46,6 +46,7 @@ internal static class FrameSamples
                 Method = ulong.MaxValue - 1,
                 TimeoutOrCredit = 5_000,
                 Trace = [1, 2, 3],
+                Context = CallContext.Empty.With("tenant", "acme").WithChain(7).Write(),
             };
             int mark = frame.Begin(writer, kind);
             writer.Raw([8, 1]);
@@ -132,6 +133,9 @@ internal static class FrameSamples
             Call(ProcessFrameKind.Call),
             Call(ProcessFrameKind.Send, 0, "cart"),
             Call(ProcessFrameKind.Stream),
+            Written(static w =>
+                new CycleProbe("a@h", 3, [new("cart ada", There, 4, true)], 9, true).Write(w, Id, 5, null, Id)
+            ),
             Reply(),
             Item(),
             Written(static w => StreamFrame.WriteCancel(w, Id)),
@@ -173,7 +177,10 @@ internal static class FrameSamples
                 HelloFrame.Read(message);
                 break;
             case ProcessFrameKind.Call or ProcessFrameKind.Send or ProcessFrameKind.Stream:
-                CallFrame.Read(message);
+                CallContext.Read(CallFrame.Read(message).Context);
+                break;
+            case ProcessFrameKind.FindCycle:
+                CycleProbe.Read(message, out _, out _, out _);
                 break;
             case ProcessFrameKind.Reply:
                 ReplyFrame.Read(message);
