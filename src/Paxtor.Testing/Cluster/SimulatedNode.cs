@@ -79,6 +79,9 @@ public sealed class SimulatedNode
     /// <summary>See <see cref="PaxtorOptions.Found"/>. It counts from the next start on.</summary>
     internal bool MayFound { get; set; } = true;
 
+    /// <summary>The classes of this node from its next start on; null for those of the cluster's options.</summary>
+    internal ProcessOptions? Program { get; set; }
+
     internal SimulatedLoop? Loop { get; private set; }
 
     /// <summary>The number of the latest incarnation. Each start has a greater one.</summary>
@@ -362,7 +365,9 @@ public sealed class SimulatedNode
                 Session = session,
                 IsKeptByQuorum = QuorumStore.Keeps,
                 Listens = static () => true,
-                Declarations = cluster.Options.Processes is { } declared ? new ProcessDeclarations(declared) : null,
+                Declarations = (Program ?? cluster.Options.Processes) is { } declared
+                    ? new ProcessDeclarations(declared)
+                    : null,
                 CopiesMessages = true,
                 Loggers = cluster.Loggers,
             }

@@ -66,6 +66,12 @@ internal class HostedName : SessionResource, IProcessTenure
     /// <summary>The node to which it moves. Null when any node may take it.</summary>
     public virtual string? MovesTo => null;
 
+    /// <summary>The version of its stored state, once that is read.</summary>
+    public virtual int StateVersion => 0;
+
+    /// <summary>Whether that version is newer than its class on this node.</summary>
+    public virtual bool IsStateTooNew => false;
+
     /// <summary>The process that has the name after it has moved.</summary>
     public Pid? MovedTo
     {
@@ -236,6 +242,8 @@ internal class HostedName : SessionResource, IProcessTenure
     private async ValueTask<bool> ReleaseOnLoopAsync(List<OneWayMessage>? left)
     {
         HasEnded = true;
+        // Messages can arrive between the claim and the reading of the state.
+        MovesAtEnd |= left is not null && IsStateTooNew;
         MailForwarder? mail = host.Forwarding.Collect(this, cell!, left);
         await host.ReleaseAsync(this, mail).ConfigureAwait(false);
         if (mail is null)

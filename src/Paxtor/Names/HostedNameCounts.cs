@@ -66,13 +66,14 @@ internal sealed class HostedNameCounts(NameService service)
     /// </summary>
     /// <param name="className">The class.</param>
     /// <param name="without">The nodes to leave out.</param>
-    public List<NameCandidate> Candidates(string className, ICollection<string> without)
+    /// <param name="isCapable">Whether a node has a suitable version of the class.</param>
+    public List<NameCandidate> Candidates(string className, ICollection<string> without, Predicate<Member> isCapable)
     {
         List<NameCandidate> open = [];
         List<NameCandidate> all = [];
         foreach (Member member in service.Members.All)
         {
-            if (!member.Declares(className) || without.Contains(member.Name))
+            if (!member.Declares(className) || without.Contains(member.Name) || !isCapable(member))
                 continue;
             NameCandidate candidate = new(member.Public, Of(member.Name));
             all.Add(candidate);

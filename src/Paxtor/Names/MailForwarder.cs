@@ -65,6 +65,10 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
 
     public int Messages => queue.Count(static m => m is OneWayMessage);
 
+    /// <summary>The numbers of the methods of those messages.</summary>
+    public uint[] Methods =>
+        [.. queue.OfType<OneWayMessage>().Select(static m => ClassVersion.NumberOf(m.Method.Id)).Distinct()];
+
     private NameService Service => owner.Service;
 
     private ProcessRuntime Runtime => Service.Runtime;
@@ -313,7 +317,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
         Pid? failed = next;
         (next, isWatched) = (null, false);
         (Pid? found, string problem) = await NextProcessSearch
-            .FindAsync(Service, request, pid, failed)
+            .FindAsync(Service, request, Methods, pid, failed)
             .ConfigureAwait(false);
         next = found;
         if (++searches > MaxSearches)

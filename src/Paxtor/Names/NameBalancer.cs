@@ -218,6 +218,7 @@ internal sealed class NameBalancer
                 t.Names < mean
                 && t.Names + 1 < service.Host.Count - round.Moving
                 && t.Declares(type)
+                && service.Versions.IsAsGood(t.Node, name)
                 && !service.HostedCounts.IsFailing(t.Node, type.Name)
                 && KeyAccess.Refuse(t.Access, t.Node, name.Key) is null
             )

@@ -119,14 +119,17 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     /// <returns>Whether names are left that can move, or are moving.</returns>
     private bool TryMoveSome()
     {
-        HashSet<string> classes = [.. service.Runtime.Declarations.All.Select(static d => d.Name).Where(IsElsewhere)];
+        Dictionary<string, int> readable = service.Runtime.Declarations.All.ToDictionary(
+            static d => d.Name,
+            d => StateVersionElsewhere(d.Name)
+        );
         foreach (HostedName name in moving)
             CancelIfLate(name);
         bool isLeft = false;
         foreach (HostedName name in service.Host.All)
         {
-            // The other nodes have refused this name. It would only come back.
-            if (name.Request.IsLastResort || !classes.Contains(name.Request.Class))
+            // The other nodes have refused this name, or would. It would only come back.
+            if (name.Request.IsLastResort || readable.GetValueOrDefault(name.Request.Class, -1) < name.StateVersion)
                 continue;
             isLeft = true;
             if (name.IsEnding)
@@ -172,7 +175,11 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
             Moved++;
     }
 
-    /// <summary>Whether another node takes names of a class.</summary>
-    private bool IsElsewhere(string className) =>
-        service.Members.All.Any(m => m.Name != service.Node && !m.KeepsOutNames && m.Declares(className));
+    /// <summary>Returns the newest state of a class that another node takes; -1 when none takes the class.</summary>
+    private int StateVersionElsewhere(string className) =>
+        service
+            .Members.All.Where(m => m.Name != service.Node && !m.KeepsOutNames && m.Declares(className))
+            .Select(m => service.Versions.StateVersionOf(m, className))
+            .DefaultIfEmpty(-1)
+            .Max();
 }

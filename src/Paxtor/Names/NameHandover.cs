@@ -29,25 +29,30 @@ internal sealed class NameHandover(NameService service)
     public async ValueTask<Pid?> MoveAsync(HostedName name, int mail)
     {
         HashSet<string> asked = new(StringComparer.Ordinal) { service.Node };
-        // A node that stays has time to wait for the start, unless that may take for ever.
-        bool isAwaited = name.MovesTo is not null && name.Request.StartTimeout >= TimeSpan.Zero;
+        // A node that stays has time to wait for the start, unless that may take for ever. Messages are sent after the
+        // reply, so the start must not come before it.
+        bool isAwaited = name.MovesTo is not null && mail == 0 && name.Request.StartTimeout >= TimeSpan.Zero;
         TimeSpan limit = isAwaited ? NameResolver.ReplyTimeoutOf(name.Request.StartTimeout) : HandoverTimeout;
         long deadline = service.Loop.Time.GetTimestamp() + service.Loop.Time.ToTimestamp(limit);
-        while (asked.Count <= MaxAsked && !name.Session!.IsLost && Choose(name, asked) is { } node)
+        uint[] methods = service.Host.Forwarding.Of(name.Pid.Number)?.Methods ?? [];
+        bool isForMethod = service.Versions.LacksHere(name.Request.Class, name.Request.Method);
+        while (asked.Count <= MaxAsked && !name.Session!.IsLost && Choose(name, methods, asked) is { } node)
         {
             TimeSpan left = service.Loop.Time.Until(deadline);
             if (left <= TimeSpan.Zero)
                 break;
             asked.Add(node);
             service.HostedCounts.Asked(node);
+            uint method = service.Versions.IfAdvertised(node, name.Request.Class, name.Request.Method);
             StartNameRequest request = name.Request with
             {
                 MovesFrom = name.Revision,
                 IsAwaited = isAwaited,
-                // They are sent after the reply, so the start must not come before it.
-                Mail = isAwaited ? 0 : mail,
+                Mail = mail,
+                Method = method,
+                HasMovedForMethod = method != 0 && name.Request.HasMovedForMethod,
                 IsRestart = true,
-                IsLastResort = node != name.MovesTo && service.Members.KeepsOutNames(node),
+                IsLastResort = (isForMethod || node != name.MovesTo) && service.Members.KeepsOutNames(node),
                 Restarts = name.Request.Restart == NameRestart.Permanent ? name.Request.Restarts + 1 : 0,
             };
             try
@@ -59,6 +64,10 @@ internal sealed class NameHandover(NameService service)
                     NameLogMessages.Moved(service.Log, name.Key, reply.Pid);
                     return reply.Pid;
                 }
+
+                // Or each call of that method would end the next activation too.
+                if (isForMethod)
+                    service.HostedCounts.RecordFailure(node, request.Class);
             }
             catch (Exception e) when (e is PaxtorException or TimeoutException or ObjectDisposedException)
             {
@@ -70,11 +79,11 @@ internal sealed class NameHandover(NameService service)
         return null;
     }
 
-    private string? Choose(HostedName name, HashSet<string> asked)
+    private string? Choose(HostedName name, uint[] mail, HashSet<string> asked)
     {
         if (name.MovesTo is { } node && !asked.Contains(node))
             return node;
-        List<NameCandidate> candidates = service.HostedCounts.Candidates(name.Request.Class, asked);
+        List<NameCandidate> candidates = service.Versions.Successors(name.Request, name.StateVersion, mail, asked);
         return candidates.Count > 0 ? service.HostedCounts.Choose(candidates, name.Request.Class).Member.Name : null;
     }
 }

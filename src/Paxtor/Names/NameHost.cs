@@ -72,6 +72,9 @@ internal sealed class NameHost
     /// </summary>
     public Func<HostedName, int, ValueTask<Pid?>>? Move { get; set; }
 
+    /// <summary>See <see cref="MethodMoves.TryMoveForReminder"/>.</summary>
+    public Predicate<StatefulName>? TryMoveForReminder { get; set; }
+
     /// <summary>Passes on the one-way messages that processes leave.</summary>
     public required MailForwarding Forwarding { get; init; }
 
@@ -149,7 +152,13 @@ internal sealed class NameHost
                 LoopTasks.Run(Loop, RunAsync(added, from));
             else
                 await RunAsync(added).ConfigureAwait(false);
-            return await started.WaitAsync().ConfigureAwait(false);
+            StartNameReply reply = await started.WaitAsync().ConfigureAwait(false);
+            if (reply.Outcome != StartNameOutcome.UnusableState || !added.IsStateTooNew)
+                return reply;
+            // The next node that is asked must not find this claim.
+            if (request.MovesFrom == 0 && Find(request.Key) == added)
+                await added.WaitReleasedAsync().ConfigureAwait(false);
+            return reply with { StateVersion = added.StateVersion };
         }
     }
 

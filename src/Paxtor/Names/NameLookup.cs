@@ -11,6 +11,9 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
 
     public NamedProcessSpec Spec => spec;
 
+    /// <summary>The method that the process must have; null for none.</summary>
+    public ContractMethod? Method { get; init; }
+
     /// <summary>The start arguments, as nodes send them.</summary>
     public byte[] Arguments { get; set; } = [];
 

@@ -22,6 +22,7 @@ internal sealed class NameMetrics
     private long starts;
     private long startFailures;
     private long moved;
+    private long methodMoves;
     private long conflicts;
     private long reminderFailures;
 
@@ -52,6 +53,12 @@ internal sealed class NameMetrics
             static m => m.startFailures
         );
         Counter("paxtor.name.moved", "{name}", "Actors that other nodes took over from this one.", static m => m.moved);
+        Counter(
+            "paxtor.name.incompatible",
+            "{name}",
+            "Actors that this node deactivated to move them to a node whose class has a method that they need.",
+            static m => m.methodMoves
+        );
         Counter(
             "paxtor.name.conflicts",
             "{request}",
@@ -90,6 +97,8 @@ internal sealed class NameMetrics
     public void StartFailed() => Interlocked.Increment(ref startFailures);
 
     public void Moved() => Interlocked.Increment(ref moved);
+
+    public void MovedForMethod() => Interlocked.Increment(ref methodMoves);
 
     public void Conflicted() => Interlocked.Increment(ref conflicts);
 

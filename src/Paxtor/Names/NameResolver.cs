@@ -1,6 +1,7 @@
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Processes;
+using Paxtor.Sessions;
 
 namespace Paxtor.Names;
 
@@ -10,7 +11,8 @@ namespace Paxtor.Names;
 /// </summary>
 /// <remarks>
 /// It asks no quorum itself. The chosen node claims the name in one transaction. If a process has the name already, the
-/// same transaction returns that process.
+/// same transaction returns that process. If its node lacks the method of a lookup, that node is asked to move it
+/// (<see cref="MethodMoves"/>).
 /// </remarks>
 internal sealed class NameResolver(NameService service)
 {
@@ -21,7 +23,11 @@ internal sealed class NameResolver(NameService service)
 
     private readonly Dictionary<(LockKey Key, string Class, NameRestart? Restart), NameResolution> open = [];
 
+    private readonly MissingVersions missing = new(service);
+
     private EventLoop Loop => service.Loop;
+
+    private ClusterVersions Versions => service.Versions;
 
     /// <summary>Returns the time that a node has for its reply, from the time limit of the start.</summary>
     public static TimeSpan ReplyTimeoutOf(TimeSpan startTimeout) =>
@@ -51,6 +57,7 @@ internal sealed class NameResolver(NameService service)
         RetryBackoff backoff = new(Loop.Random);
         while (resolution.IsWanted)
         {
+            resolution.Method = resolution.Lookups[0].Method;
             try
             {
                 if (await ChooseAsync(resolution).ConfigureAwait(false) is { } node)
@@ -102,8 +109,14 @@ internal sealed class NameResolver(NameService service)
     private async ValueTask<bool> AskAsync(NameResolution resolution, string node)
     {
         NamedProcessSpec spec = resolution.First.Spec;
+        ContractMethod? method = resolution.Method;
+        Member? member = service.Members.Find(node);
+        bool isKnown = Versions.Of(member, spec.Class) is not null;
         StartNameRequest request = new()
         {
+            Method = isKnown && method is not null ? ClassVersion.NumberOf(method.Id) : 0,
+            MovesTo = node == resolution.Owner?.Name && Lacks(member, spec, method) ? resolution.Chosen : null,
+            Stays = spec.Options.Stays,
             Key = spec.Key,
             Class = spec.Class,
             Restart = spec.Restart ?? NameRestart.Temporary,
@@ -119,10 +132,18 @@ internal sealed class NameResolver(NameService service)
         TimeSpan timeout = ReplyTimeoutOf(request.StartTimeout);
         try
         {
+            // A node that has the name and turns out to lack the method may be about to release it.
+            if (
+                !isKnown
+                && member is not null
+                && method is not null
+                && !await Versions.Probes.MayHaveAsync(member, method, ReplyTimeout).ConfigureAwait(false)
+            )
+                return node != resolution.Owner?.Name;
             service.HostedCounts.Asked(node);
             reply =
                 node == service.Node
-                    ? await service.Host.StartAsync(request).ConfigureAwait(false)
+                    ? await service.Moves.StartAsync(request).ConfigureAwait(false)
                     : await service.RequestStartAsync(node, request, timeout).ConfigureAwait(false);
         }
         catch (Exception e)
@@ -154,10 +175,11 @@ internal sealed class NameResolver(NameService service)
         {
             case StartNameOutcome.Running:
                 await service.Host.Forwarding.WaitAsync(spec.Key, reply.Pid).ConfigureAwait(false);
+                SettleIfMoved(spec, method, reply.Pid);
                 service.Cache.Set(spec, Shared(reply.Pid));
-                resolution.Answer(reply.Pid, node);
-                // Lookups that still wait know that this process has ended, or that its node cannot be reached. Its
-                // node replies when it has released the name.
+                Answer(resolution, reply.Pid, node);
+                // Lookups that still wait know that this process has ended, or that its node cannot be reached or lacks
+                // their method. Its node replies when it has released the name.
                 resolution.Owner = reply.Pid.Node == node ? null : service.Members.OwnerOf(reply.Pid);
                 resolution.Prefer = resolution.Owner?.Name;
                 resolution.Tried.Clear();
@@ -170,12 +192,53 @@ internal sealed class NameResolver(NameService service)
                 return false;
             case StartNameOutcome.UnusableState:
                 resolution.SetProblem(new ContractException(reply.Text));
+                if (reply.StateVersion > resolution.State.Version)
+                    resolution.State = (reply.StateVersion, reply.Text);
                 return true;
+            case StartNameOutcome.LacksMethod when method is not null:
+                if (reply.Text.Length > 0)
+                    resolution.Fail(method, VersionErrors.CannotMove(spec, method, node, reply.Text));
+                resolution.Tried.Clear();
+                return reply.Text.Length > 0;
             default:
                 if (reply.Text.Length > 0)
                     resolution.SetProblem(new AccessDeniedException(reply.Text));
                 return true;
         }
+    }
+
+    private bool Lacks(Member? member, NamedProcessSpec spec, ContractMethod? method) =>
+        member is not null && Versions.Lacks(member, spec.Class, method);
+
+    /// <summary>Gives a process to the lookups, except those for which its node is first asked to move it.</summary>
+    private void Answer(NameResolution resolution, Pid pid, string from)
+    {
+        Member? owner = service.Members.OwnerOf(pid);
+        for (int i = resolution.Lookups.Count - 1; i >= 0; i--)
+        {
+            NameLookup lookup = resolution.Lookups[i];
+            bool mayMove =
+                Lacks(owner, lookup.Spec, lookup.Method)
+                && Versions.Of(owner, lookup.Spec.Class) is not null
+                && !(from == pid.Node && lookup.Method == resolution.Method);
+            if (!mayMove && !lookup.Answer(pid, from))
+                resolution.Lookups.RemoveAt(i);
+        }
+    }
+
+    /// <summary>
+    /// Keeps what this node sends to a process that has moved for a method behind what it has sent to the last one.
+    /// Its monitor may not have reported the end yet.
+    /// </summary>
+    private void SettleIfMoved(NamedProcessSpec spec, ContractMethod? method, Pid next)
+    {
+        if (
+            service.Cache.Find(spec) is { } last
+            && last != next
+            && last.Node != service.Node
+            && Lacks(service.Members.OwnerOf(last), spec, method)
+        )
+            service.Watches.Settle(spec.Key, last);
     }
 
     /// <summary>
@@ -205,16 +268,18 @@ internal sealed class NameResolver(NameService service)
         }
 
         NamedProcessSpec spec = resolution.First.Spec;
-        List<NameCandidate> candidates = service.HostedCounts.Candidates(spec.Class, resolution.Tried);
+        List<NameCandidate> candidates = service.HostedCounts.Candidates(spec.Class, resolution.Tried, m =>
+            !Lacks(m, spec, resolution.Method) && Versions.StateVersionOf(m, spec.Class) >= resolution.State.Version
+        );
         if (candidates.Count == 0)
         {
             if (resolution.Tried.Count == 0)
-                SetProblem(resolution, NoCandidate(spec));
+                OnNoCandidate(resolution);
             return null;
         }
 
         if (spec.Options.Placement is not { } rule)
-            return service.HostedCounts.Choose(candidates, spec.Class).Member.Name;
+            return resolution.Chosen = service.HostedCounts.Choose(candidates, spec.Class).Member.Name;
         NameCandidate chosen;
         try
         {
@@ -230,10 +295,31 @@ internal sealed class NameResolver(NameService service)
         }
 
         return candidates.Contains(chosen)
-            ? chosen.Member.Name
+            ? resolution.Chosen = chosen.Member.Name
             : throw new ContractException(
                 $"The placement rule of the actor {spec} chose a node that is not one of the candidates."
             );
+    }
+
+    /// <summary>Records why no node can be asked. Fails the lookups if all nodes have the wrong version.</summary>
+    private void OnNoCandidate(NameResolution resolution)
+    {
+        (NamedProcessSpec spec, ContractMethod? method) = (resolution.First.Spec, resolution.Method);
+        Member[] hosts = [.. service.Members.All.Where(m => m.Declares(spec.Class))];
+        if (hosts.Length == 0)
+        {
+            SetProblem(resolution, NoCandidate(spec));
+            return;
+        }
+
+        string[] nodes = [.. hosts.Select(static m => m.Name)];
+        ContractException error = hosts.All(m => Lacks(m, spec, method))
+            ? VersionErrors.NoMethod(spec, method!, nodes)
+            : VersionErrors.NoReader(spec, method, nodes, resolution.State.Problem);
+        if (missing.IsCertain(spec.Class, method, resolution.State.Version))
+            resolution.Fail(method, error);
+        else
+            SetProblem(resolution, error);
     }
 
     /// <summary>Makes the exception that says why no node can start the process of a name.</summary>
@@ -273,6 +359,15 @@ internal sealed class NameResolver(NameService service)
         /// <summary>The nodes that were asked without success, or cannot be reached.</summary>
         public List<string> Tried { get; } = [];
 
+        /// <summary>The method for which a node is being chosen: that of the oldest lookup.</summary>
+        public ContractMethod? Method { get; set; }
+
+        /// <summary>The version of the state and the reply of a node for which it was too new, if there was one.</summary>
+        public (int Version, string Problem) State { get; set; } = (0, "");
+
+        /// <summary>The last node that was chosen among the capable ones.</summary>
+        public string? Chosen { get; set; }
+
         /// <summary>The node to ask next.</summary>
         public string? Prefer { get; set; }
 
@@ -289,13 +384,12 @@ internal sealed class NameResolver(NameService service)
             }
         }
 
-        public void Answer(Pid pid, string from)
+        /// <summary>Fails the lookups for one method, each with a copy of the error.</summary>
+        public void Fail(ContractMethod? method, PaxtorException error)
         {
-            for (int i = Lookups.Count - 1; i >= 0; i--)
-            {
-                if (!Lookups[i].Answer(pid, from))
-                    Lookups.RemoveAt(i);
-            }
+            foreach (NameLookup lookup in Lookups.Where(l => l.Method == method))
+                lookup.TrySetException(error.Copy());
+            Lookups.RemoveAll(l => l.Method == method);
         }
 
         /// <summary>Fails all lookups, each with a copy of the error.</summary>

@@ -30,6 +30,8 @@ internal sealed class NameService : IClusterNames
         Claims = new NameClaims(store, sessions);
         Host = new NameHost(store.Loop, runtime, Claims, log) { Forwarding = new MailForwarding(this) };
         HostedCounts = new HostedNameCounts(this);
+        Versions = new ClusterVersions(this);
+        Moves = new MethodMoves(this);
         SendQueues = new NameSendQueues(runtime);
         Watches = new NameWatches(store.Loop, runtime, Cache);
         Resolver = new NameResolver(this);
@@ -39,6 +41,7 @@ internal sealed class NameService : IClusterNames
         Evacuation = new NameEvacuation(this, sessions);
         Host.FindSpec = Permanents.Find;
         Host.Move = new NameHandover(this).MoveAsync;
+        Host.TryMoveForReminder = Moves.TryMoveForReminder;
         Public = new NodeNames(runtime.Declarations, runtime.Processes);
         Public.Begin(this);
         runtime.ClusterNames = this;
@@ -69,6 +72,10 @@ internal sealed class NameService : IClusterNames
 
     public HostedNameCounts HostedCounts { get; }
 
+    public ClusterVersions Versions { get; }
+
+    public MethodMoves Moves { get; }
+
     public NameResolver Resolver { get; }
 
     /// <summary>The messages and calls that wait until the process of their name is found.</summary>
@@ -95,6 +102,7 @@ internal sealed class NameService : IClusterNames
     /// Finds the process of a name, or has it started. Thread-safe. Await it on the caller's context.
     /// </summary>
     /// <param name="spec">The name.</param>
+    /// <param name="method">The method that the process must have; null for none.</param>
     /// <param name="notPid">
     /// A process that has ended or cannot be reached, and so is not the result. The default value for none.
     /// </param>
@@ -106,11 +114,12 @@ internal sealed class NameService : IClusterNames
     /// <param name="cancellationToken">Ends the wait.</param>
     public ValueTask<Pid> FindAsync(
         NamedProcessSpec spec,
+        ContractMethod? method,
         Pid notPid,
         NodeUnreachableException? unreachable,
         TimeSpan timeout,
         CancellationToken cancellationToken
-    ) => FindAsync(new NameLookup(spec) { NotPid = notPid, Unreachable = unreachable }, timeout, cancellationToken);
+    ) => FindAsync(new NameLookup(spec) { Method = method, NotPid = notPid, Unreachable = unreachable }, timeout, cancellationToken);
 
     /// <summary>
     /// Finds the process of a name, or has it started, for a caller without a time-out. It waits for as long as the
@@ -259,7 +268,7 @@ internal sealed class NameService : IClusterNames
     {
         try
         {
-            StartNameReply reply = await Host.StartAsync(request, address.Link.Name).ConfigureAwait(false);
+            StartNameReply reply = await Moves.StartAsync(request, address.Link.Name).ConfigureAwait(false);
             ProtoWriter writer = new(128);
             StartNameReplyCodec.Write(writer, reply);
             address.Payload(writer.Written);

@@ -28,6 +28,10 @@ internal sealed class NamedEndpoint(
 
     public ProcessRuntime Runtime => runtime;
 
+    public ClusterVersions Versions => names.Versions;
+
+    public string Class => spec.Class;
+
     /// <summary>The name, for the log.</summary>
     public string Whom => LostMessages.Describe(spec.Class, spec.Key);
 
@@ -36,7 +40,7 @@ internal sealed class NamedEndpoint(
         CancellationToken cancellationToken
     )
     {
-        if (DirectTarget is not { } resolved)
+        if (DirectTarget is not { } resolved || !resolved.Has<TContract>(TRequest.Method))
             return FindAndCallAsync<TContract, TRequest, TResult>(request, null, null, 0, cancellationToken);
         if (resolved.Cell is { } cell)
             return LocalCalls.CallAsync<TContract, TRequest, TResult>(
@@ -59,7 +63,7 @@ internal sealed class NamedEndpoint(
 
     public override ValueTask CallAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
     {
-        if (DirectTarget is not { } resolved)
+        if (DirectTarget is not { } resolved || !resolved.Has<TContract>(TRequest.Method))
             return IgnoreAsync(
                 FindAndCallAsync<TContract, TRequest, Nothing>(request, null, null, 0, cancellationToken)
             );
@@ -88,7 +92,7 @@ internal sealed class NamedEndpoint(
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled(cancellationToken);
-        ResolvedName? resolved = DirectTarget;
+        ResolvedName? resolved = DirectTarget is { } last && last.Has<TContract>(TRequest.Method) ? last : null;
         if (resolved?.TryUseWatch() == true)
             return SendThereAsync<TContract, TRequest>(resolved, request, cancellationToken);
         return
@@ -108,7 +112,7 @@ internal sealed class NamedEndpoint(
 
     public override void Send<TContract, TRequest>(in TRequest request)
     {
-        ResolvedName? resolved = DirectTarget;
+        ResolvedName? resolved = DirectTarget is { } last && last.Has<TContract>(TRequest.Method) ? last : null;
         if (resolved?.TryUseWatch() == true)
         {
             resolved.Remote!.Send<TContract, TRequest>(request, byName: true);
@@ -224,7 +228,7 @@ internal sealed class NamedEndpoint(
         if (dead is null && names.SendQueues.IsBusy(spec))
         {
             await WaitForTurnAsync(TRequest.Method, begun, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
-            found = Last;
+            found = Last is { } last && last.Has<TContract>(TRequest.Method) ? last : null;
         }
 
         while (true)
@@ -349,7 +353,7 @@ internal sealed class NamedEndpoint(
         for (int ended = 0; ended < MaxEnded; ended++)
         {
             ResolvedName resolved =
-                Last is { } last && !ReferenceEquals(last, dead)
+                Last is { } last && !ReferenceEquals(last, dead) && last.Has<TContract>(TRequest.Method)
                     ? last
                     : await FindAsync(TRequest.Method, dead, unreachable, Left(begun), cancellationToken)
                         .ConfigureAwait(OwnContext.IsCurrent);
@@ -412,7 +416,7 @@ internal sealed class NamedEndpoint(
         while (true)
         {
             ResolvedName resolved =
-                DirectTarget is { } last && !ReferenceEquals(last, dead)
+                DirectTarget is { } last && !ReferenceEquals(last, dead) && last.Has<TContract>(TRequest.Method)
                     ? last
                     : await FindAsync(TRequest.Method, dead, unreachable, Left(begun), either)
                         .ConfigureAwait(OwnContext.IsCurrent);
@@ -459,7 +463,7 @@ internal sealed class NamedEndpoint(
         {
             return Resolve(
                 await names
-                    .FindAsync(spec, dead?.Pid ?? default, unreachable, timeout, cancellationToken)
+                    .FindAsync(spec, method, dead?.Pid ?? default, unreachable, timeout, cancellationToken)
                     .ConfigureAwait(OwnContext.IsCurrent)
             );
         }
@@ -559,6 +563,7 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
     : CallRedirect
 {
     private readonly bool isRemote = !owner.Runtime.IsOfThisNode(pid);
+    private bool hasContract;
     private ProcessEndpoint? endpoint;
     private volatile NameWatch? watch;
 
@@ -581,6 +586,16 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
         get => watch;
         set => watch = value;
     }
+
+    /// <summary>Whether the class of the process has a method of the endpoint's contract, as far as is known.</summary>
+    public bool Has<TContract>(ContractMethod method)
+        where TContract : class =>
+        hasContract
+        || (
+            isRemote
+                ? ClusterVersions.Has<TContract>(member?.VersionOf(owner.Class), method, ref hasContract)
+                : hasContract = cell?.Target is TContract || !owner.Versions.LacksHere(owner.Class, typeof(TContract))
+        );
 
     /// <summary>Whether the process is on another node and runs, as far as its monitor has reported.</summary>
     public bool TryUseWatch() => watch?.TryUse() == true;

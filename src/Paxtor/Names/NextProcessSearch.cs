@@ -17,12 +17,14 @@ internal static class NextProcessSearch
 
     /// <param name="service">The names of the node.</param>
     /// <param name="started">The request that started the last process.</param>
+    /// <param name="mail">The methods of the messages.</param>
     /// <param name="last">The last process.</param>
     /// <param name="failed">A later process that has ended or cannot be reached. Null for none.</param>
     /// <returns>The process, or why there is none.</returns>
     public static async ValueTask<(Pid? Pid, string Problem)> FindAsync(
         NameService service,
         StartNameRequest started,
+        uint[] mail,
         Pid last,
         Pid? failed
     )
@@ -35,10 +37,13 @@ internal static class NextProcessSearch
         long begun = time.GetTimestamp();
         List<string> refused = [];
         string problem = "no other node accepts the actor";
-        while (time.GetElapsedTime(begun) < limit && Choose(service, started, refused) is { } node)
+        while (time.GetElapsedTime(begun) < limit && Choose(service, started, mail, refused) is { } node)
         {
+            uint method = service.Versions.IfAdvertised(node, started.Class, started.Method);
             StartNameRequest request = started with
             {
+                Method = method,
+                HasMovedForMethod = method != 0 && started.HasMovedForMethod,
                 MovesFrom = 0,
                 IsRestart = true,
                 IsLastResort = service.Members.KeepsOutNames(node),
@@ -76,11 +81,11 @@ internal static class NextProcessSearch
         return (null, problem);
     }
 
-    private static string? Choose(NameService service, StartNameRequest request, List<string> refused)
+    private static string? Choose(NameService service, StartNameRequest request, uint[] mail, List<string> refused)
     {
         if (service.Host is { IsLeaving: false, KeepsOut: false } && !refused.Contains(service.Node))
             return service.Node;
-        List<NameCandidate> candidates = service.HostedCounts.Candidates(request.Class, refused);
+        List<NameCandidate> candidates = service.Versions.Successors(request, 0, mail, refused);
         return candidates.Count > 0 ? service.HostedCounts.Choose(candidates, request.Class).Member.Name : null;
     }
 }

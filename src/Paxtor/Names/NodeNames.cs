@@ -204,7 +204,7 @@ internal sealed class NodeNames : INames
                 dead == default && service.Cache.Find(spec) is { } last
                     ? last
                     : await service
-                        .FindAsync(spec, dead, unreachable, CallOptions.Default.Timeout, cancellationToken)
+                        .FindAsync(spec, null, dead, unreachable, CallOptions.Default.Timeout, cancellationToken)
                         .ConfigureAwait(OwnContext.IsCurrent);
             try
             {

@@ -103,7 +103,7 @@ internal sealed class PermanentNameRestarter
         {
             if (
                 name.IsStarting
-                || RendezvousHash.Rank(name.Key, name.Spec!.Class, service.Node, service.Members.All, name.FailedOn)
+                || service.Versions.Rank(name.Key, name.Spec!.Class, name.FailedOn)
                     is not { } rank
             )
                 continue;

@@ -115,7 +115,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
             // A permanent name runs anyway. If it was removed, its reminders wait for its next use.
             if (
                 spec.Restart == NameRestart.Permanent
-                || RendezvousHash.Rank(spec.Key, spec.Class, service.Node, service.Members.All, []) is not { } rank
+                || service.Versions.Rank(spec.Key, spec.Class, []) is not { } rank
                 || now < StateKeys.TimeOfWake(item.Key) + (rank * RankPauseMs)
             )
                 return null;

@@ -27,12 +27,14 @@ internal static class RendezvousHash
     /// The nodes on which starts of the name failed. They are chosen last, in this order. Before them come the nodes
     /// that keep out names.
     /// </param>
+    /// <param name="lesser">The nodes that come after the others, because their version of the class has less.</param>
     public static int? Rank(
         LockKey key,
         string className,
         string node,
         IEnumerable<Member> members,
-        IReadOnlyList<string> failedOn
+        IReadOnlyList<string> failedOn,
+        IReadOnlySet<string>? lesser = null
     )
     {
         Member? own = null;
@@ -51,7 +53,7 @@ internal static class RendezvousHash
         {
             if (!member.Declares(className))
                 continue;
-            if (member != own && IsBefore(key, member, own, failedOn))
+            if (member != own && IsBefore(key, member, own, failedOn, lesser))
                 before++;
             if (IndexIn(failedOn, member.Name) < 0)
             {
@@ -64,13 +66,15 @@ internal static class RendezvousHash
         return isOpen && isKeptOut && !isFirstChoice ? before + HeadStart : before;
     }
 
-    private static bool IsBefore(LockKey key, Member first, Member second, IReadOnlyList<string> failedOn)
+    private static bool IsBefore(LockKey key, Member first, Member second, IReadOnlyList<string> failedOn, IReadOnlySet<string>? lesser)
     {
         int failure = IndexIn(failedOn, first.Name).CompareTo(IndexIn(failedOn, second.Name));
         if (failure != 0)
             return failure < 0;
         if (first.KeepsOutNames != second.KeepsOutNames)
             return second.KeepsOutNames;
+        if (lesser is { Count: > 0 } && lesser.Contains(first.Name) != lesser.Contains(second.Name))
+            return lesser.Contains(second.Name);
         int weight = Weight(key, second.Name).CompareTo(Weight(key, first.Name));
         return weight != 0 ? weight < 0 : string.CompareOrdinal(first.Name, second.Name) < 0;
     }

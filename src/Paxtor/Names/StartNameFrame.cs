@@ -43,6 +43,18 @@ internal readonly ref struct StartNameFrame
     /// <summary>See <see cref="StartNameRequest.Mail"/>.</summary>
     public ulong Mail { get; init; }
 
+    /// <summary>See <see cref="StartNameRequest.Method"/>.</summary>
+    public uint Method { get; init; }
+
+    /// <summary>See <see cref="StartNameRequest.MovesTo"/>.</summary>
+    public string? MovesTo { get; init; }
+
+    /// <summary>See <see cref="StartNameRequest.Stays"/>.</summary>
+    public bool Stays { get; init; }
+
+    /// <summary>See <see cref="StartNameRequest.HasMovedForMethod"/>.</summary>
+    public bool HasMovedForMethod { get; init; }
+
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
@@ -60,6 +72,10 @@ internal readonly ref struct StartNameFrame
         writer.Bool(12, IsAwaited);
         writer.Bool(13, IsLastResort);
         writer.UInt64(14, Mail);
+        writer.UInt64(15, Method);
+        writer.String(16, MovesTo ?? "");
+        writer.Bool(17, Stays);
+        writer.Bool(18, HasMovedForMethod);
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
@@ -71,7 +87,10 @@ internal readonly ref struct StartNameFrame
         ReadOnlySpan<byte> key = default,
             arguments = default;
         string type = "";
+        string? movesTo = null;
         bool permanent = false,
+            stays = false,
+            hasMoved = false,
             fenced = false,
             declared = false,
             awaited = false,
@@ -79,6 +98,7 @@ internal readonly ref struct StartNameFrame
         ulong timeout = 0,
             from = 0,
             mail = 0,
+            method = 0,
             restarts = 0;
         ProtoReader reader = new(message);
         while (reader.Next(out int field))
@@ -127,6 +147,18 @@ internal readonly ref struct StartNameFrame
                 case 14:
                     mail = reader.UInt64();
                     break;
+                case 15:
+                    method = reader.UInt64();
+                    break;
+                case 16:
+                    movesTo = reader.String();
+                    break;
+                case 17:
+                    stays = reader.Bool();
+                    break;
+                case 18:
+                    hasMoved = reader.Bool();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -137,6 +169,8 @@ internal readonly ref struct StartNameFrame
             throw new WireFormatException("a request to start a virtual actor has no key or no class");
         if (from > long.MaxValue)
             throw new WireFormatException("the revision of the claim to move is out of range");
+        if (method > uint.MaxValue || (movesTo is { Length: > 0 } && !Pid.IsNodeName(movesTo)))
+            throw new WireFormatException("a request to start a virtual actor has an invalid method or node");
         return new StartNameFrame
         {
             Id = new RequestId(index, version),
@@ -152,6 +186,10 @@ internal readonly ref struct StartNameFrame
             IsAwaited = awaited,
             IsLastResort = lastResort,
             Mail = mail,
+            Method = (uint)method,
+            MovesTo = movesTo,
+            Stays = stays,
+            HasMovedForMethod = hasMoved,
         };
     }
 
@@ -174,6 +212,10 @@ internal readonly ref struct StartNameFrame
             IsLastResort = IsLastResort,
             Mail = (int)Math.Min(Mail, int.MaxValue),
             Restarts = (int)Math.Min(Restarts, int.MaxValue),
+            Method = Method,
+            MovesTo = MovesTo,
+            Stays = Stays,
+            HasMovedForMethod = HasMovedForMethod,
         };
 
     public static StartNameFrame Of(RequestId id, StartNameRequest request) =>
@@ -193,12 +235,16 @@ internal readonly ref struct StartNameFrame
             IsAwaited = request.IsAwaited,
             IsLastResort = request.IsLastResort,
             Mail = (ulong)request.Mail,
+            Method = request.Method,
+            MovesTo = request.MovesTo,
+            Stays = request.Stays,
+            HasMovedForMethod = request.HasMovedForMethod,
         };
 }
 
 /// <summary>
 /// Writes and reads a <see cref="StartNameReply"/> in the payload of a reply. Its fields: 1 outcome, 2 pid, 3 text, 4
-/// how many named processes the node hosts.
+/// how many named processes the node hosts, 5 the version of a state that is too new for it.
 /// </summary>
 internal static class StartNameReplyCodec
 {
@@ -209,12 +255,14 @@ internal static class StartNameReplyCodec
             PidCodec.Write(writer, 2, reply.Pid);
         writer.String(3, reply.Text);
         writer.UInt64(4, (ulong)reply.Names);
+        writer.UInt64(5, (ulong)reply.StateVersion);
     }
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static StartNameReply Read(ReadOnlySpan<byte> bytes)
     {
         ulong outcome = 0,
+            version = 0,
             names = 0;
         Pid pid = default;
         string text = "";
@@ -235,6 +283,9 @@ internal static class StartNameReplyCodec
                 case 4:
                     names = reader.UInt64();
                     break;
+                case 5:
+                    version = reader.UInt64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -242,9 +293,12 @@ internal static class StartNameReplyCodec
         }
 
         StartNameOutcome known =
-            outcome <= (ulong)StartNameOutcome.UnusableState ? (StartNameOutcome)outcome : StartNameOutcome.Unknown;
+            outcome <= (ulong)StartNameOutcome.LacksMethod ? (StartNameOutcome)outcome : StartNameOutcome.Unknown;
         if (known == StartNameOutcome.Running && pid.Node.Length == 0)
             throw new WireFormatException("the activation of a virtual actor has no pid");
-        return new StartNameReply(known, pid, text, (int)Math.Min(names, int.MaxValue));
+        return new StartNameReply(known, pid, text, (int)Math.Min(names, int.MaxValue))
+        {
+            StateVersion = (int)Math.Min(version, int.MaxValue),
+        };
     }
 }

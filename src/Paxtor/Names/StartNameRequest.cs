@@ -57,6 +57,21 @@ internal sealed record StartNameRequest
     public int Mail { get; set; }
 
     /// <summary>
+    /// The number of the method for which the process is started or has moved (see <see cref="Sessions.ClassVersion"/>),
+    /// or 0. A node that lacks it starts nothing, and moves the process if it has it.
+    /// </summary>
+    public uint Method { get; init; }
+
+    /// <summary>The node that the caller has chosen for that move. Null for any.</summary>
+    public string? MovesTo { get; init; }
+
+    /// <summary>The caller's <see cref="NameOptions.Stays"/>.</summary>
+    public bool Stays { get; init; }
+
+    /// <summary>Whether the process has moved for <see cref="Method"/>. See <see cref="MethodMoves"/>.</summary>
+    public bool HasMovedForMethod { get; init; }
+
+    /// <summary>
     /// Whether the name consists of the class and a key. Then the options that are declared for the class apply to it.
     /// </summary>
     public bool IsOfClass => Arguments.Length == 0 && KeyText.Parts(Key.Encoded) is [var first, _] && first == Class;
@@ -123,6 +138,12 @@ internal enum StartNameOutcome
 
     /// <summary>The node cannot use the state of the name, for example because a newer program has saved it.</summary>
     UnusableState = 6,
+
+    /// <summary>
+    /// The node's class lacks the requested method. The text says why the process stays there all the same. Without a
+    /// text, the caller begins again.
+    /// </summary>
+    LacksMethod = 7,
 }
 
 /// <summary>The reply to a <see cref="StartNameRequest"/>.</summary>
@@ -130,4 +151,8 @@ internal enum StartNameOutcome
 /// <param name="Pid">The process of the name, if it has one.</param>
 /// <param name="Text">The conflict, or the reason of a refusal.</param>
 /// <param name="Names">The number of named processes on the node.</param>
-internal sealed record StartNameReply(StartNameOutcome Outcome, Pid Pid = default, string Text = "", int Names = 0);
+internal sealed record StartNameReply(StartNameOutcome Outcome, Pid Pid = default, string Text = "", int Names = 0)
+{
+    /// <summary>The version of the state, if it is too new for the node. Otherwise 0.</summary>
+    public int StateVersion { get; init; }
+}

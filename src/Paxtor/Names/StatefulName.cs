@@ -66,6 +66,12 @@ internal sealed class StatefulName : HostedName, IStateOwner
     public override string? MovesTo => movesTo;
 
     /// <inheritdoc/>
+    public override int StateVersion => Math.Max(writer?.Record.Version ?? 0, external?.Record.Version ?? 0);
+
+    /// <inheritdoc/>
+    public override bool IsStateTooNew => StateVersion > Math.Max(0, ClassVersion);
+
+    /// <inheritdoc/>
     /// <remarks>The next process would handle a reminder again that is not marked as handled yet.</remarks>
     protected override bool IsBusy => delivered is not null;
 
@@ -82,6 +88,15 @@ internal sealed class StatefulName : HostedName, IStateOwner
             return false;
         movesTo = node;
         MovesAtEnd = true;
+        return true;
+    }
+
+    /// <summary>Ends the process after its running handler. Then the name moves to another node.</summary>
+    public bool TryForceMoveTo(string node)
+    {
+        if (!TryMoveAway(isForced: true))
+            return false;
+        movesTo = node;
         return true;
     }
 
@@ -275,6 +290,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
             return;
         }
 
+        if (Host.TryMoveForReminder?.Invoke(this) == true)
+            return;
         if (!TryPost(Deliver(first, nowMs)))
             delivered = null;
     }

@@ -117,7 +117,12 @@ internal sealed class NodeServices
     public void Start(string endpoint)
     {
         if (options.Declarations is { } declarations)
-            Sessions.Record = Sessions.Record with { Endpoint = endpoint, Classes = ClassId.Of(declarations) };
+            Sessions.Record = Sessions.Record with
+            {
+                Endpoint = endpoint,
+                Classes = ClassId.Of(declarations),
+                Versions = Names!.Versions.Advertise(),
+            };
         bool onlyReads = options.Access.Role == AccessRole.Viewer;
         if (!onlyReads)
             Sessions.Start();

@@ -25,6 +25,9 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// </summary>
     public IReadOnlyList<ulong> Classes { get; init; } = [];
 
+    /// <summary>The versions of those classes. Older nodes advertise none, and others only as many as fit.</summary>
+    public IReadOnlyList<ClassVersion> Versions { get; init; } = [];
+
     /// <summary>The secrets or authorities by which the node accepts others, each as its short id.</summary>
     public IReadOnlyList<string> Accepted { get; init; } = [];
 
@@ -67,6 +70,8 @@ internal sealed record SessionRecord(string Node, long Incarnation)
         writer.Bool(7, KeepsOutNames);
         writer.Bool(8, IsLeaving);
         writer.String(9, Process);
+        foreach (ClassVersion version in Versions)
+            version.Write(writer, 10);
         return writer.Written.ToArray();
     }
 
@@ -80,6 +85,8 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             process = "";
         long incarnation = 0;
         ulong[] classes = [];
+        List<ClassVersion>? versions = null;
+        int versionBytes = 0;
         bool keepsOutNames = false,
             isLeaving = false;
         ProtoReader reader = new(data);
@@ -114,6 +121,13 @@ internal sealed record SessionRecord(string Node, long Incarnation)
                 case 9:
                     process = reader.String();
                     break;
+                case 10:
+                    ReadOnlySpan<byte> version = reader.Bytes();
+                    // Those beyond the limit count as not advertised. An empty one takes memory too.
+                    versionBytes += version.Length + 1;
+                    if (versionBytes <= ClassVersion.MaxAdvertisedBytes)
+                        (versions ??= []).Add(ClassVersion.Read(version));
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -126,6 +140,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
         {
             Endpoint = endpoint,
             Classes = classes,
+            Versions = versions?.ToArray() ?? [],
             Accepted = accepted.Split(' ', StringSplitOptions.RemoveEmptyEntries),
             Issuer = issuer,
             KeepsOutNames = keepsOutNames,

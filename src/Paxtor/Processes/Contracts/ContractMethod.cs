@@ -14,6 +14,7 @@ public abstract class ContractMethod
         Contract = contract;
         Name = name;
         TakesToken = takesToken;
+        Kind = kind;
         Id = MethodId.Of(contract, name, kind);
     }
 
@@ -37,6 +38,8 @@ public abstract class ContractMethod
     /// contract, or else when it makes the first proxy.
     /// </summary>
     public abstract IEnumerable<Type> PayloadTypes { get; }
+
+    internal MethodKind Kind { get; }
 
     /// <summary>Makes the code that serves this method to other nodes.</summary>
     internal abstract ServedMethod Serve(Remoting remoting);

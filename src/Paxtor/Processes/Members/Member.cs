@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Paxtor.Coordination;
+using Paxtor.Sessions;
 using Paxtor.Transport;
 
 namespace Paxtor.Processes;
@@ -27,6 +28,9 @@ internal sealed record Member(ClusterMember Public, IReadOnlyList<ulong> Classes
 
     /// <summary>See <see cref="Sessions.SessionRecord.Process"/>.</summary>
     public string Process { get; init; } = "";
+
+    /// <summary>See <see cref="SessionRecord.Versions"/>.</summary>
+    public IReadOnlyList<ClassVersion> Versions { get; init; } = [];
 
     public string Name => Public.Name;
 
@@ -57,6 +61,19 @@ internal sealed record Member(ClusterMember Public, IReadOnlyList<ulong> Classes
         }
 
         return false;
+    }
+
+    /// <summary>Returns the node's version of a class; null when it advertises none. Thread-safe.</summary>
+    public ClassVersion? VersionOf(string className)
+    {
+        ulong id = ClassId.Of(className);
+        for (int i = 0; i < Versions.Count; i++)
+        {
+            if (Versions[i].Id == id)
+                return Versions[i];
+        }
+
+        return null;
     }
 }
 

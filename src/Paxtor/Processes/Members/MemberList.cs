@@ -183,6 +183,7 @@ internal sealed class MemberList
                 KeepsOutNames = record.KeepsOutNames,
                 IsLeaving = record.IsLeaving,
                 Process = record.Process,
+                Versions = record.Versions,
             };
         }
         catch (WireFormatException e)
@@ -219,12 +220,14 @@ internal sealed class MemberList
         bool isChanged =
             known.KeepsOutNames != written.KeepsOutNames
             || known.IsLeaving != written.IsLeaving
-            || !known.Classes.SequenceEqual(written.Classes);
+            || !known.Classes.SequenceEqual(written.Classes)
+            || !known.Versions.SequenceEqual(written.Versions);
         // The session goes on, and with it the token that says when it ends.
         Member updated = isChanged
             ? known with
             {
                 Classes = written.Classes,
+                Versions = written.Versions,
                 KeepsOutNames = written.KeepsOutNames,
                 IsLeaving = written.IsLeaving,
             }

@@ -1,0 +1,101 @@
+using Paxtor.Processes;
+using Paxtor.Sessions;
+
+namespace Paxtor.Names;
+
+/// <summary>
+/// Moves an actor of this node to another one, because its class here lacks a method that a caller needs. The actor
+/// exits as when the node is drained, and <see cref="NameHandover"/> does the rest. On the loop.
+/// </summary>
+/// <remarks>
+/// An update may add one method and remove another. Old and new callers would then send the actor back and forth. So
+/// only its first move may cost it methods, and each further one must add some.
+/// </remarks>
+internal sealed class MethodMoves(NameService service)
+{
+    private NameHost Host => service.Host;
+
+    private ClusterVersions Versions => service.Versions;
+
+    /// <summary>
+    /// Serves a request as <see cref="NameHost.StartAsync"/> does, but never starts or returns an activation that lacks
+    /// the requested method.
+    /// </summary>
+    public ValueTask<StartNameReply> StartAsync(StartNameRequest request, string? from = null) =>
+        !request.IsRestart && Versions.LacksHere(request.Class, request.Method)
+            ? MoveAsync(request)
+            : Host.StartAsync(request, from);
+
+    /// <summary>Begins to move an actor whose reminder is due, if its class here has no handler.</summary>
+    /// <returns>Whether it moves.</returns>
+    public bool TryMoveForReminder(StatefulName name) =>
+        Versions.LacksHere(name.Request.Class, ClassVersion.ReminderMethod)
+        && Obstacle(name, name.Request) is null
+        && TryMove(name, ClassVersion.ReminderMethod, Targets(name, ClassVersion.ReminderMethod), null);
+
+    private async ValueTask<StartNameReply> MoveAsync(StartNameRequest request)
+    {
+        if (Host.Find(request.Key) is not { } name || name.Request.Class != request.Class)
+            return Refuse("");
+        if (!name.IsEnding)
+        {
+            if (Obstacle(name, request) is { } obstacle)
+                return Refuse(obstacle);
+            List<NameCandidate> targets = Targets(name, request.Method);
+            if (!TryMove((StatefulName)name, request.Method, targets, request.MovesTo))
+                // The actor may still be starting, or this node may not know the caller's choice yet.
+                return Refuse(
+                    targets.Count == 0 && service.Members.Find(request.MovesTo ?? "") is not null ? NoTarget(name) : ""
+                );
+        }
+
+        await name.WaitReleasedAsync().ConfigureAwait(false);
+        if (name.MovedTo is { } pid)
+            return new StartNameReply(StartNameOutcome.Running, pid, Names: Host.Count);
+        return Refuse("");
+    }
+
+    /// <summary>Returns why an actor cannot move at all; null when it can.</summary>
+    private string? Obstacle(HostedName name, StartNameRequest request) =>
+        service.Runtime.Declarations.Find(name.Request.Class)! switch
+        {
+            { Info.StateType: null } => "its class has no DurableState, so it would lose its data",
+            var declared when declared.Names.Stays || request.Stays => "NameOptions.Stays is set",
+            _ => null,
+        };
+
+    private List<NameCandidate> Targets(HostedName name, uint method)
+    {
+        string type = name.Request.Class;
+        return service.HostedCounts.Candidates(type, [], m =>
+            Versions.Of(m, type)?.Has(method) == true
+            && Versions.StateVersionOf(m, type) >= name.StateVersion
+            && (!name.Request.HasMovedForMethod || Versions.HasOwnMethods(m, type))
+        );
+    }
+
+    private bool TryMove(StatefulName name, uint method, List<NameCandidate> targets, string? chosen)
+    {
+        string type = name.Request.Class;
+        // Each attempt ends an activation that serves the other callers well.
+        NameCandidate[] sound = [.. targets.Where(t => !service.HostedCounts.IsFailing(t.Member.Name, type))];
+        if (sound.Length == 0)
+            return false;
+        string node = (
+            Array.Find(sound, t => t.Member.Name == chosen) ?? service.HostedCounts.Choose(sound, type)
+        ).Member.Name;
+        if (!name.TryForceMoveTo(node))
+            return false;
+        name.Request = name.Request with { Method = method, HasMovedForMethod = true };
+        Host.Metrics.MovedForMethod();
+        VersionLogMessages.Moves(service.Log, name.Key, node);
+        return true;
+    }
+
+    private static string NoTarget(HostedName name) =>
+        name.Request.HasMovedForMethod
+            ? "it has already moved for another method, and no node has both this method and all of its present ones"
+            : $"no node that has the method is known to read version {name.StateVersion} of its state";
+
+    private StartNameReply Refuse(string reason) => new(StartNameOutcome.LacksMethod, Text: reason, Names: Host.Count);
+}

@@ -1,0 +1,60 @@
+using Microsoft.Extensions.Logging;
+using Paxtor.Processes;
+
+namespace Paxtor.Names;
+
+/// <summary>The errors of calls for which nodes have the wrong version of a class. No handler has run.</summary>
+internal static class VersionErrors
+{
+    private const int MaxListed = 10;
+
+    public static ContractException NoMethod(NamedProcessSpec spec, ContractMethod method, string[] nodes) =>
+        new(
+            $"No node can handle {method} for the actor {spec}: the class '{spec.Class}' lacks that method on "
+                + $"{List(nodes)}. Deploy the version that has it before its callers. Otherwise check that the class "
+                + "implements the contract, and that the method has the same name and kind (call, one-way or stream) "
+                + "on all nodes."
+        );
+
+    public static ContractException NoReader(
+        NamedProcessSpec spec,
+        ContractMethod? method,
+        string[] nodes,
+        string problem
+    ) =>
+        new(
+            $"No node can start the actor {spec}{(method is null ? "" : $" for {method}")}. The class '{spec.Class}' "
+                + $"is on {List(nodes)}. {problem}"
+        );
+
+    public static ContractException CannotMove(NamedProcessSpec spec, ContractMethod method, string node, string why) =>
+        new(
+            $"The actor {spec} cannot handle {method}: it is active on {node}, where the class '{spec.Class}' lacks "
+                + $"that method. It is not moved, because {why}. Retry when that node is updated, or drain it with "
+                + $"'paxtor names move {node}'."
+        );
+
+    public static string List(string[] names) =>
+        string.Join(", ", names.Take(MaxListed))
+        + (names.Length > MaxListed ? $" and {names.Length - MaxListed} more" : "");
+}
+
+/// <summary>The log messages about versions of classes.</summary>
+internal static partial class VersionLogMessages
+{
+    [LoggerMessage(
+        EventId = 690,
+        Level = LogLevel.Debug,
+        Message = "The actor {Key} is moving to {Node}, because its class on this node lacks a method that it needs."
+    )]
+    public static partial void Moves(ILogger log, LockKey key, string node);
+
+    [LoggerMessage(
+        EventId = 691,
+        Level = LogLevel.Warning,
+        Message = "A node advertises at most {Bytes} bytes of actor methods, so these classes are left out: {Classes}. "
+            + "During a rolling update, their actors may start on a node that lacks a new method. Update all nodes "
+            + "before calling one, or host these classes on other nodes."
+    )]
+    public static partial void NotAdvertised(ILogger log, int bytes, string classes);
+}

@@ -1,0 +1,106 @@
+using System.Buffers.Binary;
+using Paxtor.Foundation.Wire;
+
+namespace Paxtor.Sessions;
+
+/// <summary>
+/// The version of an actor class on one node: its methods, and the newest state that it can read. Nodes advertise these
+/// in their <see cref="SessionRecord"/>.
+/// </summary>
+/// <param name="id">The number of the class between nodes.</param>
+/// <param name="stateVersion">See <see cref="ProcessAttribute.StateVersion"/>.</param>
+/// <param name="methods">The numbers of its methods (see <see cref="NumberOf"/>), in ascending order.</param>
+internal sealed class ClassVersion(ulong id, int stateVersion, uint[] methods) : IEquatable<ClassVersion>
+{
+    /// <summary>
+    /// The limit for all versions of a node. Every node gets the record whenever it is written, and so does every
+    /// transaction of the session that is refused.
+    /// </summary>
+    public const int MaxAdvertisedBytes = 8 << 10;
+
+    /// <summary>The number that stands for <c>IReminderHandler</c> among the methods.</summary>
+    public const uint ReminderMethod = 1;
+
+    /// <summary>The most bytes of a version without its methods.</summary>
+    private const int HeadBytes = 22;
+
+    public ulong Id => id;
+
+    public int StateVersion => stateVersion;
+
+    public ReadOnlySpan<uint> Methods => methods;
+
+    /// <summary>What it counts against <see cref="MaxAdvertisedBytes"/>.</summary>
+    public int Bytes => HeadBytes + (methods.Length * sizeof(uint));
+
+    /// <summary>The last contract of which it was found to have all methods. A cache, for any thread.</summary>
+    public object? KnownContract { get; set; }
+
+    /// <summary>
+    /// Shortens the id of a method to half its size. A collision only makes a node seem to have a method, and it then
+    /// rejects the call. 0 stands for no method.
+    /// </summary>
+    public static uint NumberOf(ulong methodId) =>
+        Math.Max(unchecked((uint)(methodId ^ (methodId >> 32))), ReminderMethod + 1);
+
+    public bool Has(uint method) => Methods.BinarySearch(method) >= 0;
+
+    /// <summary>Whether it has all methods of another version.</summary>
+    public bool HasAllOf(ClassVersion other) =>
+        Methods.SequenceEqual(other.Methods) || other.Methods.ToArray().All(Has);
+
+    public bool Equals(ClassVersion? other) =>
+        other is not null && id == other.Id && stateVersion == other.StateVersion && Methods.SequenceEqual(other.Methods);
+
+    public override bool Equals(object? obj) => Equals(obj as ClassVersion);
+
+    public override int GetHashCode() => HashCode.Combine(id, stateVersion, methods.Length);
+
+    /// <summary>Writes it as a message: 1 class, 2 state version, 3 methods, each as 4 bytes, little-endian.</summary>
+    public void Write(ProtoWriter writer, int field)
+    {
+        byte[] packed = new byte[methods.Length * sizeof(uint)];
+        for (int i = 0; i < methods.Length; i++)
+            BinaryPrimitives.WriteUInt32LittleEndian(packed.AsSpan(i * sizeof(uint)), methods[i]);
+        int mark = writer.BeginMessage(field);
+        writer.Fixed64(1, id);
+        writer.UInt64(2, (ulong)Math.Max(0, stateVersion));
+        writer.Bytes(3, packed);
+        writer.EndMessage(mark);
+    }
+
+    /// <exception cref="WireFormatException">The bytes are malformed.</exception>
+    public static ClassVersion Read(ReadOnlySpan<byte> bytes)
+    {
+        ulong type = 0,
+            version = 0;
+        ReadOnlySpan<byte> packed = default;
+        ProtoReader reader = new(bytes);
+        while (reader.Next(out int field))
+        {
+            switch (field)
+            {
+                case 1:
+                    type = reader.Fixed64();
+                    break;
+                case 2:
+                    version = reader.UInt64();
+                    break;
+                case 3:
+                    packed = reader.Bytes();
+                    break;
+                default:
+                    reader.Skip();
+                    break;
+            }
+        }
+
+        if (packed.Length % sizeof(uint) != 0)
+            throw new WireFormatException("a list of methods ends in the middle of one");
+        uint[] numbers = new uint[packed.Length / sizeof(uint)];
+        for (int i = 0; i < numbers.Length; i++)
+            numbers[i] = BinaryPrimitives.ReadUInt32LittleEndian(packed[(i * sizeof(uint))..]);
+        Array.Sort(numbers);
+        return new ClassVersion(type, (int)Math.Min(version, int.MaxValue), numbers);
+    }
+}
