@@ -27,7 +27,12 @@ internal static class ProcessParsers
         new(
             "records",
             Records,
-            new SessionRecord("a@h", 5) { Endpoint = "h:1", Classes = [1, 2] }.Encode(),
+            new SessionRecord("a@h", 5)
+            {
+                Endpoint = "h:1",
+                Classes = [1, 2],
+                Versions = [new(1, 2, [3, 4])],
+            }.Encode(),
             new ClaimRecord(Pid, "Shop.Cart", 1_000, 2).Encode(),
             new SpecRecord("Shop.Cart", [1, 2], OnLost.Fence, 1_000).Encode(),
             new LockQueueRecord(Pid, 1_000, 2_000).Encode(new ProtoWriter()),

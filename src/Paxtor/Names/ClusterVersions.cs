@@ -16,8 +16,8 @@ internal sealed class ClusterVersions
     private readonly NameService service;
     private readonly Dictionary<string, ClassVersion> own;
 
-    /// <summary>By class: the members whose version is a part of another member's, as of <see cref="seen"/>.</summary>
-    private readonly Dictionary<string, HashSet<string>> lesser = new(StringComparer.Ordinal);
+    /// <summary>The members that <see cref="Rank"/> orders, as of <see cref="seen"/>.</summary>
+    private readonly Dictionary<(string Class, uint Method), (Member[] All, HashSet<string> Lesser)> starters = [];
     private IReadOnlyCollection<Member>? seen;
 
     public ClusterVersions(NameService service)
@@ -38,19 +38,17 @@ internal sealed class ClusterVersions
     public static bool Has<TContract>(ClassVersion? version, ContractMethod method, ref bool hasContract)
         where TContract : class
     {
-        if (version is not null && !ReferenceEquals(version.KnownContract, typeof(TContract)))
+        if (version is null || version.WholeContract == typeof(TContract))
+            return hasContract = true;
+        if (version.PartialContract != typeof(TContract))
         {
-            IReadOnlyList<ContractMethod> all = ContractCatalog.Get<TContract>().Methods;
-            for (int i = 0; i < all.Count; i++)
-            {
-                if (!version.Has(ClassVersion.NumberOf(all[i].Id)))
-                    return version.Has(ClassVersion.NumberOf(method.Id));
-            }
-
-            version.KnownContract = typeof(TContract);
+            if (HasAll(version, ContractCatalog.Get<TContract>()))
+                version.WholeContract = typeof(TContract);
+            else
+                version.PartialContract = typeof(TContract);
         }
 
-        return hasContract = true;
+        return version.Has(ClassVersion.NumberOf(method.Id));
     }
 
     /// <summary>Returns the versions for this node's session record, and logs the classes that do not fit.</summary>
@@ -58,25 +56,14 @@ internal sealed class ClusterVersions
     {
         if (!service.Runtime.Declarations.HostsNames)
             return [];
-        (string Class, ClassVersion Version)[] all =
-        [
-            .. own.Select(static v => (v.Key, v.Value)).OrderBy(static v => (v.Value.Bytes, v.Value.Id)),
-        ];
-        int count = 0;
-        for (int bytes = 0; count < all.Length; count++)
-        {
-            bytes += all[count].Version.Bytes;
-            if (bytes > ClassVersion.MaxAdvertisedBytes)
-                break;
-        }
-
-        if (count < all.Length)
+        ClassVersion[] advertised = ClassVersion.ThatFit(own.Values);
+        if (advertised.Length < own.Count)
             VersionLogMessages.NotAdvertised(
                 service.Log,
                 ClassVersion.MaxAdvertisedBytes,
-                VersionErrors.List([.. all[count..].Select(static v => v.Class)])
+                VersionErrors.List([.. own.Keys.Where(c => !advertised.Contains(own[c])).Order(StringComparer.Ordinal)])
             );
-        return [.. all[..count].Select(static v => v.Version)];
+        return advertised;
     }
 
     /// <summary>Returns the version of a class on a member; null when it is not known. Thread-safe.</summary>
@@ -109,9 +96,9 @@ internal sealed class ClusterVersions
     public bool Lacks(Member member, string className, uint method) =>
         method != 0 && (Of(member, className) is { } version ? !version.Has(method) : Probes.Lacks(member, method));
 
-    /// <summary>Returns the newest state that a member can read, as far as is known.</summary>
-    public int StateVersionOf(Member? member, string className) =>
-        Of(member, className) is { } version ? Math.Max(0, version.StateVersion) : int.MaxValue;
+    /// <summary>Whether a member can read a version of the state, as far as is known.</summary>
+    public bool Reads(Member? member, string className, int stateVersion) =>
+        stateVersion <= 0 || Of(member, className) is not { } version || version.StateVersion >= stateVersion;
 
     /// <summary>Whether a member has all methods that a class has on this node, as far as is known.</summary>
     public bool HasOwnMethods(Member member, string className) =>
@@ -139,8 +126,7 @@ internal sealed class ClusterVersions
         string type = request.Class;
         uint required = LacksHere(type, request.Method) ? request.Method : 0;
         List<NameCandidate> candidates = service.HostedCounts.Candidates(type, without, m =>
-            StateVersionOf(m, type) >= stateVersion
-            && (required == 0 || Of(m, type)?.Has(required) == true)
+            Reads(m, type, stateVersion) && (required == 0 || Of(m, type)?.Has(required) == true)
         );
         foreach (uint method in mail.Append(request.Method))
             Prefer(candidates, m => !Lacks(m, type, method));
@@ -156,10 +142,39 @@ internal sealed class ClusterVersions
     /// Returns this node's place among those that start an actor without a call; see <see cref="RendezvousHash.Rank"/>.
     /// What the actor needs is not known then. So a node comes late if another one has all that it has, and more.
     /// </summary>
-    public int? Rank(LockKey key, string className, IReadOnlyList<string> failedOn) =>
-        own.ContainsKey(className)
-            ? RendezvousHash.Rank(key, className, service.Node, service.Members.All, failedOn, Lesser(className))
-            : null;
+    /// <param name="key">The name.</param>
+    /// <param name="className">Its class.</param>
+    /// <param name="method">A method without which a node gets no place, unless all lack it; or 0.</param>
+    /// <param name="failedOn">The nodes on which its starts have failed.</param>
+    public int? Rank(LockKey key, string className, uint method, IReadOnlyList<string> failedOn)
+    {
+        if (!own.ContainsKey(className))
+            return null;
+        IReadOnlyCollection<Member> members = service.Members.All;
+        if (!ReferenceEquals(seen, members))
+            starters.Clear();
+        seen = members;
+        if (!starters.TryGetValue((className, method), out (Member[] All, HashSet<string> Lesser) found))
+        {
+            Member[] hosts = [.. members.Where(m => m.Declares(className))];
+            if (hosts.Any(m => !Lacks(m, className, method)))
+                hosts = [.. hosts.Where(m => !Lacks(m, className, method))];
+            starters.Add((className, method), found = (hosts, Lesser(hosts, className)));
+        }
+
+        return RendezvousHash.Rank(key, className, service.Node, found.All, failedOn, found.Lesser);
+    }
+
+    private static bool HasAll(ClassVersion version, ContractDefinition contract)
+    {
+        for (int i = 0; i < contract.Methods.Count; i++)
+        {
+            if (!version.Has(ClassVersion.NumberOf(contract.Methods[i].Id)))
+                return false;
+        }
+
+        return true;
+    }
 
     private static ClassVersion Describe(ProcessDeclaration declaration, ContractDefinition[] contracts)
     {
@@ -186,14 +201,9 @@ internal sealed class ClusterVersions
         bool IsBetter(NameCandidate candidate) => isBetter(service.Members.Find(candidate.Member.Name)!);
     }
 
-    private HashSet<string> Lesser(string className)
+    /// <summary>Returns the members whose version of a class is a part of another member's.</summary>
+    private static HashSet<string> Lesser(Member[] members, string className)
     {
-        IReadOnlyCollection<Member> members = service.Members.All;
-        if (!ReferenceEquals(seen, members))
-            lesser.Clear();
-        seen = members;
-        if (lesser.TryGetValue(className, out HashSet<string>? known))
-            return known;
         IGrouping<ClassVersion, string>[] versions =
         [
             .. members
@@ -201,10 +211,12 @@ internal sealed class ClusterVersions
                 .Where(static m => m.Version is not null)
                 .GroupBy(static m => m.Version!, static m => m.Name),
         ];
-        return lesser[className] =
+        return
         [
             .. versions
-                .Where(v => versions.Any(o => o != v && o.Key.StateVersion >= v.Key.StateVersion && o.Key.HasAllOf(v.Key)))
+                .Where(v =>
+                    versions.Any(o => o != v && o.Key.StateVersion >= v.Key.StateVersion && o.Key.HasAllOf(v.Key))
+                )
                 .SelectMany(static v => v),
         ];
     }

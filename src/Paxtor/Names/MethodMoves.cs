@@ -40,19 +40,19 @@ internal sealed class MethodMoves(NameService service)
         if (!name.IsEnding)
         {
             if (Obstacle(name, request) is { } obstacle)
-                return Refuse(obstacle);
-            List<NameCandidate> targets = Targets(name, request.Method);
-            if (!TryMove((StatefulName)name, request.Method, targets, request.MovesTo))
-                // The actor may still be starting, or this node may not know the caller's choice yet.
                 return Refuse(
-                    targets.Count == 0 && service.Members.Find(request.MovesTo ?? "") is not null ? NoTarget(name) : ""
+                    $"{obstacle}. Retry when that node is updated, or drain it with 'paxtor names move {service.Node}'."
                 );
+            List<NameCandidate> targets = Targets(name, request.Method);
+            // This node may not have heard of the caller's choice yet.
+            if (targets.Count == 0 && request.MovesTo is { } chosen && service.Members.Find(chosen) is not null)
+                return Refuse(NoTarget(name));
+            if (!TryMove((StatefulName)name, request.Method, targets, request.MovesTo))
+                return Refuse("");
         }
 
         await name.WaitReleasedAsync().ConfigureAwait(false);
-        if (name.MovedTo is { } pid)
-            return new StartNameReply(StartNameOutcome.Running, pid, Names: Host.Count);
-        return Refuse("");
+        return name.MovedTo is { } pid ? new(StartNameOutcome.Running, pid, Names: Host.Count) : Refuse("");
     }
 
     /// <summary>Returns why an actor cannot move at all; null when it can.</summary>
@@ -69,7 +69,7 @@ internal sealed class MethodMoves(NameService service)
         string type = name.Request.Class;
         return service.HostedCounts.Candidates(type, [], m =>
             Versions.Of(m, type)?.Has(method) == true
-            && Versions.StateVersionOf(m, type) >= name.StateVersion
+            && Versions.Reads(m, type, name.StateVersion)
             && (!name.Request.HasMovedForMethod || Versions.HasOwnMethods(m, type))
         );
     }
@@ -81,9 +81,9 @@ internal sealed class MethodMoves(NameService service)
         NameCandidate[] sound = [.. targets.Where(t => !service.HostedCounts.IsFailing(t.Member.Name, type))];
         if (sound.Length == 0)
             return false;
-        string node = (
-            Array.Find(sound, t => t.Member.Name == chosen) ?? service.HostedCounts.Choose(sound, type)
-        ).Member.Name;
+        string node = (Array.Find(sound, t => t.Member.Name == chosen) ?? service.HostedCounts.Choose(sound, type))
+            .Member
+            .Name;
         if (!name.TryForceMoveTo(node))
             return false;
         name.Request = name.Request with { Method = method, HasMovedForMethod = true };
@@ -93,9 +93,11 @@ internal sealed class MethodMoves(NameService service)
     }
 
     private static string NoTarget(HostedName name) =>
-        name.Request.HasMovedForMethod
-            ? "it has already moved for another method, and no node has both this method and all of its present ones"
-            : $"no node that has the method is known to read version {name.StateVersion} of its state";
+        (
+            name.Request.HasMovedForMethod
+                ? "it has already moved for another method, and no node has this one and all of its present ones"
+                : $"no node that has the method is known to read version {name.StateVersion} of its state"
+        ) + ". Complete the update or the rollback, or deploy a version that has all methods which are called.";
 
     private StartNameReply Refuse(string reason) => new(StartNameOutcome.LacksMethod, Text: reason, Names: Host.Count);
 }

@@ -32,10 +32,7 @@ internal sealed class MethodProbes(NameService service)
     public async ValueTask<bool> MayHaveAsync(Member member, ContractMethod method, TimeSpan timeout)
     {
         uint number = ClassVersion.NumberOf(method.Id);
-        if (
-            method.Kind != MethodKind.Send
-            && replies.GetValueOrDefault(member.Public)?.ContainsKey(number) != true
-        )
+        if (method.Kind != MethodKind.Send && replies.GetValueOrDefault(member.Public)?.ContainsKey(number) != true)
         {
             bool has = await AskAsync(member, method, timeout).ConfigureAwait(false);
             if (!replies.TryGetValue(member.Public, out Dictionary<uint, bool>? known))

@@ -119,17 +119,14 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     /// <returns>Whether names are left that can move, or are moving.</returns>
     private bool TryMoveSome()
     {
-        Dictionary<string, int> readable = service.Runtime.Declarations.All.ToDictionary(
-            static d => d.Name,
-            d => StateVersionElsewhere(d.Name)
-        );
+        Dictionary<(string, uint, int), bool> known = [];
         foreach (HostedName name in moving)
             CancelIfLate(name);
         bool isLeft = false;
         foreach (HostedName name in service.Host.All)
         {
             // The other nodes have refused this name, or would. It would only come back.
-            if (name.Request.IsLastResort || readable.GetValueOrDefault(name.Request.Class, -1) < name.StateVersion)
+            if (name.Request.IsLastResort || !IsElsewhere(name, known))
                 continue;
             isLeft = true;
             if (name.IsEnding)
@@ -175,11 +172,21 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
             Moved++;
     }
 
-    /// <summary>Returns the newest state of a class that another node takes; -1 when none takes the class.</summary>
-    private int StateVersionElsewhere(string className) =>
-        service
-            .Members.All.Where(m => m.Name != service.Node && !m.KeepsOutNames && m.Declares(className))
-            .Select(m => service.Versions.StateVersionOf(m, className))
-            .DefaultIfEmpty(-1)
-            .Max();
+    /// <summary>Whether another node takes the class of a name, has its method and can read its state.</summary>
+    private bool IsElsewhere(HostedName name, Dictionary<(string, uint, int), bool> known)
+    {
+        var need = (name.Request.Class, name.Request.Method, name.StateVersion);
+        if (!known.TryGetValue(need, out bool isElsewhere))
+            known.Add(need, isElsewhere = IsElsewhere(need.Class, need.Method, need.StateVersion));
+        return isElsewhere;
+    }
+
+    private bool IsElsewhere(string className, uint method, int stateVersion) =>
+        service.Members.All.Any(m =>
+            m.Name != service.Node
+            && !m.KeepsOutNames
+            && m.Declares(className)
+            && !service.Versions.Lacks(m, className, method)
+            && service.Versions.Reads(m, className, stateVersion)
+        );
 }

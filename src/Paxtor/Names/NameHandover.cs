@@ -81,7 +81,11 @@ internal sealed class NameHandover(NameService service)
 
     private string? Choose(HostedName name, uint[] mail, HashSet<string> asked)
     {
-        if (name.MovesTo is { } node && !asked.Contains(node))
+        if (
+            name.MovesTo is { } node
+            && !asked.Contains(node)
+            && service.Versions.Reads(service.Members.Find(node), name.Request.Class, name.StateVersion)
+        )
             return node;
         List<NameCandidate> candidates = service.Versions.Successors(name.Request, name.StateVersion, mail, asked);
         return candidates.Count > 0 ? service.HostedCounts.Choose(candidates, name.Request.Class).Member.Name : null;

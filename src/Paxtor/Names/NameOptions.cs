@@ -24,8 +24,9 @@ public sealed record NameOptions
     public OnLost OnLost { get; set; } = OnLost.FailFast;
 
     /// <summary>
-    /// Chooses the node on which a use of the name starts the process. It gets the members that declare the class, and
-    /// returns one of them. It runs on the node that uses the name, on any thread, and possibly more than once.
+    /// Chooses the node on which a use of the name starts the process. It gets the members whose class has the
+    /// called method, and returns one of them. It runs on the node that uses the name, on any thread, and possibly more
+    /// than once.
     /// Restarts of permanent names do not call it. Default null: of two members that are chosen by chance, the one with
     /// fewer named processes as far as this node knows.
     /// </summary>
@@ -38,8 +39,12 @@ public sealed record NameOptions
     /// <summary>
     /// Whether a process stays on its node until it ends or the node leaves. Default false: idle processes with a
     /// <see cref="DurableState{T}"/> move to nodes that have fewer, for example to a new one. Processes of a class with
-    /// a <see cref="Placement"/> rule always stay.
+    /// a <see cref="Placement"/> rule are not rebalanced.
     /// </summary>
+    /// <remarks>
+    /// It also keeps a process from moving when its node runs a version of the class that lacks a called method. The
+    /// call fails instead.
+    /// </remarks>
     public bool Stays { get; set; }
 
     /// <summary>

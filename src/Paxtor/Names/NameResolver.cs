@@ -198,6 +198,8 @@ internal sealed class NameResolver(NameService service)
             case StartNameOutcome.LacksMethod when method is not null:
                 if (reply.Text.Length > 0)
                     resolution.Fail(method, VersionErrors.CannotMove(spec, method, node, reply.Text));
+                else
+                    resolution.SetProblem(VersionErrors.NotMoved(spec, method, node));
                 resolution.Tried.Clear();
                 return reply.Text.Length > 0;
             default:
@@ -269,7 +271,7 @@ internal sealed class NameResolver(NameService service)
 
         NamedProcessSpec spec = resolution.First.Spec;
         List<NameCandidate> candidates = service.HostedCounts.Candidates(spec.Class, resolution.Tried, m =>
-            !Lacks(m, spec, resolution.Method) && Versions.StateVersionOf(m, spec.Class) >= resolution.State.Version
+            !Lacks(m, spec, resolution.Method) && Versions.Reads(m, spec.Class, resolution.State.Version)
         );
         if (candidates.Count == 0)
         {

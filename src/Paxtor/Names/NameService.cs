@@ -119,7 +119,17 @@ internal sealed class NameService : IClusterNames
         NodeUnreachableException? unreachable,
         TimeSpan timeout,
         CancellationToken cancellationToken
-    ) => FindAsync(new NameLookup(spec) { Method = method, NotPid = notPid, Unreachable = unreachable }, timeout, cancellationToken);
+    ) =>
+        FindAsync(
+            new NameLookup(spec)
+            {
+                Method = method,
+                NotPid = notPid,
+                Unreachable = unreachable,
+            },
+            timeout,
+            cancellationToken
+        );
 
     /// <summary>
     /// Finds the process of a name, or has it started, for a caller without a time-out. It waits for as long as the

@@ -101,11 +101,7 @@ internal sealed class PermanentNameRestarter
         long next = long.MaxValue;
         foreach (PermanentName name in waiting)
         {
-            if (
-                name.IsStarting
-                || service.Versions.Rank(name.Key, name.Spec!.Class, name.FailedOn)
-                    is not { } rank
-            )
+            if (name.IsStarting || service.Versions.Rank(name.Key, name.Spec!.Class, 0, name.FailedOn) is not { } rank)
                 continue;
             long due = name.DueAt + (rank * Loop.Time.ToTimestamp(RankPause));
             if (due > now)

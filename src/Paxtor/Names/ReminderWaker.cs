@@ -4,6 +4,7 @@ using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.Processes;
+using Paxtor.Sessions;
 using Paxtor.State;
 using Paxtor.Store;
 
@@ -115,7 +116,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
             // A permanent name runs anyway. If it was removed, its reminders wait for its next use.
             if (
                 spec.Restart == NameRestart.Permanent
-                || service.Versions.Rank(spec.Key, spec.Class, []) is not { } rank
+                || service.Versions.Rank(spec.Key, spec.Class, ClassVersion.ReminderMethod, []) is not { } rank
                 || now < StateKeys.TimeOfWake(item.Key) + (rank * RankPauseMs)
             )
                 return null;

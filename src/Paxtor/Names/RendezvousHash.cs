@@ -66,7 +66,13 @@ internal static class RendezvousHash
         return isOpen && isKeptOut && !isFirstChoice ? before + HeadStart : before;
     }
 
-    private static bool IsBefore(LockKey key, Member first, Member second, IReadOnlyList<string> failedOn, IReadOnlySet<string>? lesser)
+    private static bool IsBefore(
+        LockKey key,
+        Member first,
+        Member second,
+        IReadOnlyList<string> failedOn,
+        IReadOnlySet<string>? lesser
+    )
     {
         int failure = IndexIn(failedOn, first.Name).CompareTo(IndexIn(failedOn, second.Name));
         if (failure != 0)

@@ -30,8 +30,13 @@ internal static class VersionErrors
     public static ContractException CannotMove(NamedProcessSpec spec, ContractMethod method, string node, string why) =>
         new(
             $"The actor {spec} cannot handle {method}: it is active on {node}, where the class '{spec.Class}' lacks "
-                + $"that method. It is not moved, because {why}. Retry when that node is updated, or drain it with "
-                + $"'paxtor names move {node}'."
+                + $"that method. It is not moved, because {why}"
+        );
+
+    public static ContractException NotMoved(NamedProcessSpec spec, ContractMethod method, string node) =>
+        new(
+            $"The actor {spec} did not move in time from {node}, where the class '{spec.Class}' lacks {method}. Look "
+                + "for failed activations in the logs of the nodes that have the method."
         );
 
     public static string List(string[] names) =>

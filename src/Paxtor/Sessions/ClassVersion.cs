@@ -22,7 +22,7 @@ internal sealed class ClassVersion(ulong id, int stateVersion, uint[] methods) :
     public const uint ReminderMethod = 1;
 
     /// <summary>The most bytes of a version without its methods.</summary>
-    private const int HeadBytes = 22;
+    private const int HeadBytes = 24;
 
     public ulong Id => id;
 
@@ -30,11 +30,11 @@ internal sealed class ClassVersion(ulong id, int stateVersion, uint[] methods) :
 
     public ReadOnlySpan<uint> Methods => methods;
 
-    /// <summary>What it counts against <see cref="MaxAdvertisedBytes"/>.</summary>
-    public int Bytes => HeadBytes + (methods.Length * sizeof(uint));
-
     /// <summary>The last contract of which it was found to have all methods. A cache, for any thread.</summary>
-    public object? KnownContract { get; set; }
+    public Type? WholeContract { get; set; }
+
+    /// <summary>The last contract of which it was found to lack a method.</summary>
+    public Type? PartialContract { get; set; }
 
     /// <summary>
     /// Shortens the id of a method to half its size. A collision only makes a node seem to have a method, and it then
@@ -43,14 +43,39 @@ internal sealed class ClassVersion(ulong id, int stateVersion, uint[] methods) :
     public static uint NumberOf(ulong methodId) =>
         Math.Max(unchecked((uint)(methodId ^ (methodId >> 32))), ReminderMethod + 1);
 
+    /// <summary>Returns as many versions as <see cref="MaxAdvertisedBytes"/> allows, the smallest first.</summary>
+    public static ClassVersion[] ThatFit(IEnumerable<ClassVersion> versions)
+    {
+        int bytes = 0;
+        return
+        [
+            .. versions
+                .OrderBy(static v => (v.Methods.Length, v.Id))
+                .TakeWhile(v => (bytes += HeadBytes + (v.Methods.Length * sizeof(uint))) <= MaxAdvertisedBytes),
+        ];
+    }
+
     public bool Has(uint method) => Methods.BinarySearch(method) >= 0;
 
     /// <summary>Whether it has all methods of another version.</summary>
-    public bool HasAllOf(ClassVersion other) =>
-        Methods.SequenceEqual(other.Methods) || other.Methods.ToArray().All(Has);
+    public bool HasAllOf(ClassVersion other)
+    {
+        if (Methods.SequenceEqual(other.Methods))
+            return true;
+        foreach (uint method in other.Methods)
+        {
+            if (!Has(method))
+                return false;
+        }
+
+        return true;
+    }
 
     public bool Equals(ClassVersion? other) =>
-        other is not null && id == other.Id && stateVersion == other.StateVersion && Methods.SequenceEqual(other.Methods);
+        other is not null
+        && id == other.Id
+        && stateVersion == other.StateVersion
+        && Methods.SequenceEqual(other.Methods);
 
     public override bool Equals(object? obj) => Equals(obj as ClassVersion);
 

@@ -123,6 +123,15 @@ public sealed class NewStateKiosk(DurableState<KioskState> state, ProcessContext
         IKioskAudit,
         IReminderHandler;
 
+[Process("kiosk")]
+public sealed class BrokenKiosk2(DurableState<KioskState> state, ProcessContext context)
+    : KioskCode(state, context),
+        IKiosk2,
+        IProcessStart
+{
+    public ValueTask OnStartAsync(CancellationToken cancellationToken) => throw new InvalidOperationException("broken");
+}
+
 /// <summary>The first version of a class whose data is lost with its activation.</summary>
 [Process("kiosk")]
 public sealed class MemoryKiosk1(ProcessContext context) : KioskCode(new(), context), IKiosk1;

@@ -1,3 +1,4 @@
+using Paxtor.Sessions;
 using Paxtor.Testing;
 
 namespace Paxtor.Tests.Names;
@@ -21,7 +22,23 @@ internal sealed class KioskCluster
 
     public SimulatedNode Add<TClass>(Action<NameOptions>? names = null)
         where TClass : class =>
-        Start(cluster.Nodes.First(static n => !n.IsRunning).Name, new ProcessOptions().Add<TClass>(names ?? (_ => { })));
+        Start(
+            cluster.Nodes.First(static n => !n.IsRunning).Name,
+            new ProcessOptions().Add<TClass>(names ?? (_ => { }))
+        );
+
+    /// <summary>Adds a node that advertises no versions, like those of older releases.</summary>
+    public SimulatedNode AddUnversioned<TClass>()
+        where TClass : class
+    {
+        SimulatedNode node = Add<TClass>();
+        SessionManager sessions = node.LockService!.Sessions;
+        node.Loop!.Post(static s => s.Record = s.Record with { Versions = [] }, sessions);
+        Until(() =>
+            cluster.Nodes.All(n => !n.IsRunning || n.NameService!.Members.Find(node.Name)!.Versions.Count == 0)
+        );
+        return node;
+    }
 
     public void Leave(SimulatedNode node)
     {

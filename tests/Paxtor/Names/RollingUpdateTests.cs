@@ -42,15 +42,13 @@ public sealed class RollingUpdateTests
         Assert.Equal([next.Name], cluster.NodesOf<IKiosk2>(2..3, FirstItemAsync, caller));
         cluster.Each<IKiosk2>(3..4, static k => k.PostAsync(2).AsTask(), caller);
         cluster.Each<IKiosk2>(3..4, static async k => Assert.Equal([1, 2], await k.ReadAsync()), caller);
-        cluster.Each<IKiosk2>(4..5, static k => Task.FromResult(Quit(k)), caller);
+        caller.Run(() =>
+        {
+            caller.Names.Get<IKiosk2>(4).Quit();
+            return Task.CompletedTask;
+        });
         cluster.Until(() => old.NameService!.Metrics.Moves == 5 && next.NameService!.Host.Count == 4);
         Assert.False(cluster.Log.Has("lost"), cluster.Log.ToString());
-
-        static bool Quit(IKiosk2 kiosk)
-        {
-            kiosk.Quit();
-            return true;
-        }
     }
 
     [Theory]
@@ -99,7 +97,7 @@ public sealed class RollingUpdateTests
         Assert.Contains("kiosk.PostAsync", cluster.ErrorOf<IKiosk2>(static k => k.PostAsync(2).AsTask()));
         cluster.Each<IKiosk2>(..1, static async k => Assert.Equal([1], await k.ReadAsync()));
 
-        Drain(old);
+        Assert.Null(Drain(old));
         Assert.Equal([next.Name], cluster.NodesOf<IKiosk2>(..1, static k => k.AddedAsync()));
     }
 
@@ -178,7 +176,7 @@ public sealed class RollingUpdateTests
         (int kept, int handed) = (old.NameService!.Host.Count, leaving.NameService!.Host.Count);
         SimulatedNode next = cluster.Add<MemoryKiosk2>();
         if (drains)
-            Drain(leaving);
+            Assert.Null(Drain(leaving));
         else
             cluster.Leave(leaving);
         Assert.Equal((kept, handed), (old.NameService.Host.Count, next.NameService!.Host.Count));
@@ -252,9 +250,7 @@ public sealed class RollingUpdateTests
         Assert.Equal(20, first.NameService!.Host.Count);
         Assert.False(cluster.Log.Has("did not start"), cluster.Log.ToString());
 
-        Task<int> drain = cluster.Caller.Loop!.RunOnLoopAsync(() => cluster.Caller.Commands!.MoveNamesAsync(first.Name));
-        cluster.Until(() => drain.IsCompleted);
-        Assert.Contains("20 actors remain", drain.Exception!.InnerException!.Message);
+        Assert.Contains("20 actors remain", Drain(first)?.Message);
 
         SimulatedNode second = cluster.Add<NewStateKiosk>();
         cluster.Leave(first);
@@ -284,12 +280,86 @@ public sealed class RollingUpdateTests
         Assert.Equal([3, 1], offers);
     }
 
+    [Fact]
+    public void Drain_KeepsActorsWhoseMethodNoOtherNodeHas_AndTakesThemBack()
+    {
+        SimulatedNode next = cluster.Add<Kiosk2>();
+        cluster.NodesOf<IKiosk2>(..2, static k => k.AddedAsync());
+        cluster.NodesOf<IKiosk2>(2..5, static k => k.SelfAsync());
+        SimulatedNode old = cluster.Add<Kiosk1>();
+        Assert.Contains("2 actors remain", Drain(next)?.Message);
+        Assert.Equal(3, old.NameService!.Host.Count);
+        Assert.Equal([next.Name], cluster.NodesOf<IKiosk2>(..6, static k => k.AddedAsync()));
+    }
+
+    [Fact]
+    public void MessagesThatAnActorLeaves_FollowItToANodeWithTheirMethod()
+    {
+        SimulatedNode leaving = cluster.Add<Kiosk2>();
+        Board board = new();
+        cluster.Each<IKiosk2>(..10, async k =>
+        {
+            await k.SelfAsync();
+            _ = k.PassAsync(board.Id).AsTask();
+            await k.PostAsync(7);
+        });
+        cluster.Add<Kiosk1>();
+        cluster.Add<Kiosk2>();
+        leaving.Leave();
+        cluster.Simulation.RunFor(TimeSpan.FromMilliseconds(100));
+        board.Open("gate");
+        cluster.Until(() => !leaving.IsRunning);
+        cluster.Each<IKiosk2>(..10, static async k => Assert.Equal([7], await k.ReadAsync()));
+    }
+
+    [Fact]
+    public void NewVersionThatCannotStart_FailsItsCallers_AndTheOldOneGoesOn()
+    {
+        SimulatedNode old = cluster.Add<Kiosk1>();
+        cluster.Each<IKiosk1>(..1, static k => k.AddAsync(1).AsTask());
+        cluster.Add<BrokenKiosk2>();
+        cluster.Each<IKiosk2>(..1, static async k =>
+        {
+            ProcessStartException error = await Assert.ThrowsAsync<ProcessStartException>(async () =>
+                await k.AddedAsync()
+            );
+            Assert.Contains("broken", error.Message);
+            Assert.Equal([1], await k.ReadAsync());
+        });
+        Assert.Equal(1, old.NameService!.Host.Count);
+    }
+
+    [Fact]
+    public void NodesWithoutVersions_GetActorsAsBefore_ButNoneForACallThatTheyWouldReject()
+    {
+        SimulatedNode old = cluster.AddUnversioned<Kiosk1>();
+        Assert.Contains(old.Name, cluster.ErrorOf<IKiosk2>(static k => k.AddedAsync().AsTask()));
+        string[] capable = [cluster.AddUnversioned<Kiosk2>().Name, cluster.Add<Kiosk2>().Name];
+        Assert.Equal(capable, cluster.NodesOf<IKiosk2>(..20, static k => k.AddedAsync()));
+        Assert.Equal(capable, cluster.NodesOf<IKiosk2>(20..40, FirstItemAsync));
+        cluster.Each<IKiosk2>(40..60, static k => k.RemindAsync(600).AsTask());
+        Assert.Equal(0, old.NameService!.Host.Count);
+        cluster.Each<IKiosk2>(60..80, static k => k.AddAsync(1).AsTask());
+        Assert.NotEqual(0, old.NameService.Host.Count);
+    }
+
+    [Fact]
+    public void ActorOnANodeWithoutVersions_StaysThere_AndTheErrorNamesTheNode()
+    {
+        SimulatedNode old = cluster.AddUnversioned<Kiosk1>();
+        cluster.Each<IKiosk1>(..1, static k => k.AddAsync(1).AsTask());
+        cluster.Add<Kiosk2>();
+        string error = cluster.ErrorOf<IKiosk2>(static k => k.AddedAsync().AsTask());
+        Assert.Contains($"{old.Name} does not know the method", error);
+        Assert.Equal([old.Name], cluster.NodesOf<IKiosk2>(..1, static k => k.SelfAsync()));
+    }
+
     private static ValueTask<Pid> FirstItemAsync(IKiosk2 kiosk) => kiosk.WatchAsync().FirstAsync();
 
-    private void Drain(SimulatedNode node)
+    private Exception? Drain(SimulatedNode node)
     {
         Task moved = cluster.Caller.Loop!.RunOnLoopAsync(() => cluster.Caller.Commands!.MoveNamesAsync(node.Name));
         cluster.Until(() => moved.IsCompleted);
-        Assert.True(moved.IsCompletedSuccessfully, moved.Exception?.ToString());
+        return moved.Exception?.InnerException;
     }
 }

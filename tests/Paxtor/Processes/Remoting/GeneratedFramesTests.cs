@@ -284,6 +284,25 @@ public sealed class GeneratedFramesTests
     }
 
     [Fact]
+    public void NameStartForAMethod_ReadsAsGeneratedAndBack()
+    {
+        Wired.NameStart start = Wired.NameStart.Parser.ParseFrom(Samples.NameStart().AsSpan(1));
+        (start.Method, start.MovesTo, start.Stays, start.MovedForMethod) = (uint.MaxValue, "b@h", true, true);
+        StartNameRequest read = StartNameFrame.Read(start.ToByteArray()).ToRequest();
+        Assert.Equal(
+            (uint.MaxValue, "b@h", true, true),
+            (read.Method, read.MovesTo, read.Stays, read.HasMovedForMethod)
+        );
+        Assert.Equal(
+            start,
+            Wired.NameStart.Parser.ParseFrom(Samples.Written(w => read.Write(w, Samples.Id)).AsSpan(1))
+        );
+        start.MovesTo = "no node";
+        Assert.Throws<WireFormatException>(() => StartNameFrame.Read(start.ToByteArray()));
+        Assert.Equal(7, StartNameReplyCodec.Read(new Wired.NameAnswer { StateVersion = 7 }.ToByteArray()).StateVersion);
+    }
+
+    [Fact]
     public void CountOfNames_ReadsAsGeneratedAndBack()
     {
         Wired.CountNames request = Wired.CountNames.Parser.ParseFrom(
