@@ -31,7 +31,7 @@ internal sealed class ClusterVersions
 
     public MethodProbes Probes { get; }
 
-    /// <summary>Whether a version of a class has a method, or is not known. Thread-safe, and allocates nothing.</summary>
+    /// <summary>Whether a version of a class has a method, or is not known. For warm calls, on any thread.</summary>
     /// <param name="version">The version.</param>
     /// <param name="method">The method.</param>
     /// <param name="hasContract">Set if the same holds for all methods of the contract.</param>

@@ -22,7 +22,6 @@ internal sealed class NameResolver(NameService service)
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<(LockKey Key, string Class, NameRestart? Restart), NameResolution> open = [];
-
     private readonly MissingVersions missing = new(service);
 
     private EventLoop Loop => service.Loop;
@@ -132,7 +131,7 @@ internal sealed class NameResolver(NameService service)
         TimeSpan timeout = ReplyTimeoutOf(request.StartTimeout);
         try
         {
-            // A node that has the name and turns out to lack the method may be about to release it.
+            // A pause follows if the node was asked because it has the name: the next one would only name it again.
             if (
                 !isKnown
                 && member is not null
@@ -364,7 +363,7 @@ internal sealed class NameResolver(NameService service)
         /// <summary>The method for which a node is being chosen: that of the oldest lookup.</summary>
         public ContractMethod? Method { get; set; }
 
-        /// <summary>The version of the state and the reply of a node for which it was too new, if there was one.</summary>
+        /// <summary>The version of the state, and the reply of the last node for which it was too new.</summary>
         public (int Version, string Problem) State { get; set; } = (0, "");
 
         /// <summary>The last node that was chosen among the capable ones.</summary>

@@ -57,8 +57,8 @@ internal sealed record StartNameRequest
     public int Mail { get; set; }
 
     /// <summary>
-    /// The number of the method for which the process is started or has moved (see <see cref="Sessions.ClassVersion"/>),
-    /// or 0. A node that lacks it starts nothing, and moves the process if it has it.
+    /// The number of the method for which the process is started or has moved, or 0; see
+    /// <see cref="Sessions.ClassVersion"/>. A node that lacks the method starts nothing, and moves a process it has.
     /// </summary>
     public uint Method { get; init; }
 

@@ -85,6 +85,49 @@ public sealed class RollingUpdateTests
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void UpdateUnderLoad_FailsNoCall_AndKeepsTheOrderOfEachSender(int seed)
+    {
+        const int Keys = 4;
+        const int Count = 30;
+        KioskCluster loaded = new(seed);
+        SimulatedNode[] old = [loaded.Add<Kiosk1>(), loaded.Add<Kiosk1>()];
+        loaded.NodesOf<IKiosk1>(..(Keys - 1), static k => k.SelfAsync());
+        SimulatedNode[] senders = [loaded.Caller, loaded.Add<Kiosk2>(), loaded.Add<Kiosk2>()];
+        Random random = new(seed);
+        Task[] work = [.. Enumerable.Range(0, Keys * 3).Select(i => senders[i % 3].Run(() => SendAsync(i % 3, i / 3)))];
+        loaded.Simulation.RunFor(TimeSpan.FromMilliseconds(random.Next(200)));
+        loaded.Leave(old[0]);
+        loaded.Run(_ => Task.WhenAll(work));
+        loaded.Each<IKiosk2>(..Keys, static async k =>
+            Assert.Equal(Enumerable.Range(0, 3 * Count), (await k.ReadAsync()).OrderBy(static i => i / Count))
+        );
+
+        async Task SendAsync(int sender, int key)
+        {
+            INames names = senders[sender].Names;
+            IKiosk2 held = names.Get<IKiosk2>(key);
+            for (int item = sender * Count; item < (sender + 1) * Count; item++)
+            {
+                IKiosk2 kiosk = key % 2 == 0 ? held : names.Get<IKiosk2>(key);
+                await senders[sender].Delay(TimeSpan.FromMilliseconds(random.Next(3) * random.Next(5)));
+                await (
+                    random.Next(12) switch
+                    {
+                        0 => kiosk.PostAsync(item),
+                        1 => kiosk.AddAsync(item),
+                        _ => kiosk.NoteAsync(item),
+                    }
+                );
+            }
+
+            await held.AddedAsync();
+        }
+    }
+
+    [Theory]
     [InlineData(false, "has no DurableState")]
     [InlineData(true, "NameOptions.Stays")]
     public void ActorThatCannotMove_KeepsRunning_AndTheErrorNamesNodeAndRemedy(bool stays, string reason)
