@@ -119,14 +119,14 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     /// <returns>Whether names are left that can move, or are moving.</returns>
     private bool TryMoveSome()
     {
-        HashSet<string> classes = [.. service.Runtime.Declarations.All.Select(static d => d.Name).Where(IsElsewhere)];
+        Dictionary<(string, uint, int), bool> known = [];
         foreach (HostedName name in moving)
             CancelIfLate(name);
         bool isLeft = false;
         foreach (HostedName name in service.Host.All)
         {
-            // The other nodes have refused this name. It would only come back.
-            if (name.Request.IsLastResort || !classes.Contains(name.Request.Class))
+            // The other nodes have refused this name, or would. It would only come back.
+            if (name.Request.IsLastResort || !IsElsewhere(name, known))
                 continue;
             isLeft = true;
             if (name.IsEnding)
@@ -172,7 +172,21 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
             Moved++;
     }
 
-    /// <summary>Whether another node takes names of a class.</summary>
-    private bool IsElsewhere(string className) =>
-        service.Members.All.Any(m => m.Name != service.Node && !m.KeepsOutNames && m.Declares(className));
+    /// <summary>Whether another node takes the class of a name, has its method and can read its state.</summary>
+    private bool IsElsewhere(HostedName name, Dictionary<(string, uint, int), bool> known)
+    {
+        var need = (name.Request.Class, name.Request.Method, name.StateVersion);
+        if (!known.TryGetValue(need, out bool isElsewhere))
+            known.Add(need, isElsewhere = IsElsewhere(need.Class, need.Method, need.StateVersion));
+        return isElsewhere;
+    }
+
+    private bool IsElsewhere(string className, uint method, int stateVersion) =>
+        service.Members.All.Any(m =>
+            m.Name != service.Node
+            && !m.KeepsOutNames
+            && m.Declares(className)
+            && !service.Versions.Lacks(m, className, method)
+            && service.Versions.Reads(m, className, stateVersion)
+        );
 }

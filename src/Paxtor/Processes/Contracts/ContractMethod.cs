@@ -15,6 +15,7 @@ public abstract class ContractMethod
         Contract = contract;
         Name = name;
         TakesToken = takesToken;
+        Kind = kind;
         Id = MethodId.Of(contract, name, kind);
     }
 
@@ -50,6 +51,8 @@ public abstract class ContractMethod
 
     /// <summary>The method of the interface, once <see cref="CallAttributes.InfoOf"/> has found it.</summary>
     internal MethodInfo? Info { get; set; }
+
+    internal MethodKind Kind { get; }
 
     /// <summary>Makes the code that serves this method to other nodes.</summary>
     internal abstract ServedMethod Serve(Remoting remoting);
