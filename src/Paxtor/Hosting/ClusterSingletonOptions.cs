@@ -17,7 +17,7 @@ public sealed class ClusterSingletonOptions
     /// <summary>
     /// How long this node pauses after the service has failed on it. Other nodes may run the service during that time.
     /// Each failure that follows soon doubles the pause, up to <see cref="MaxBackOff"/>. Chance shortens each pause, at
-    /// most by a quarter. Default 1 s.
+    /// most by a quarter. With a schedule, no node retries the run during the pause. Default 1 s.
     /// </summary>
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(1);
 
@@ -39,6 +39,20 @@ public sealed class ClusterSingletonOptions
     /// next due time has come. <see cref="LateRun.Skip"/>: at most one run begins for each due time.
     /// </summary>
     public LateRun WhenInterrupted { get; set; } = LateRun.Run;
+
+    /// <summary>
+    /// For a singleton with a schedule: how often a run is retried after its first attempt, on all nodes together. An
+    /// attempt counts if it throws or its node crashes or loses the ownership, but not if its node shuts down gracefully.
+    /// At the limit, the run is recorded as failed, and the next due time runs normally. Default null: no limit.
+    /// </summary>
+    public int? MaxRetries { get; set; }
+
+    /// <summary>
+    /// For a singleton with a schedule: whether it also runs once when the application starts. That is when a node
+    /// starts while no other has the singleton, or when the first node with another build of the service's assembly
+    /// takes over. Further replicas and failovers cause no run. Default false.
+    /// </summary>
+    public bool RunAtStart { get; set; }
 
     /// <summary>
     /// The version of the type in the service's <see cref="DurableState{T}"/>. Raise it when the type gets or
@@ -67,6 +81,12 @@ public sealed class ClusterSingletonOptions
                 );
         }
 
+        if (MaxRetries < 0)
+            throw new ArgumentOutOfRangeException(
+                null,
+                $"{nameof(ClusterSingletonOptions)}.{nameof(MaxRetries)} is {MaxRetries}; it must be zero or greater, "
+                    + "or null for no limit."
+            );
         if (BackOff <= TimeSpan.Zero)
             throw new ArgumentOutOfRangeException(
                 null,

@@ -174,6 +174,12 @@ public static class ClusterSingletonServiceCollectionExtensions
         ClusterSingletonOptions options = new();
         configure?.Invoke(options);
         options.Validate();
+        if (schedule is null && (options.MaxRetries is not null || options.RunAtStart))
+            throw new ArgumentException(
+                $"The singleton {key} has no schedule, but sets {nameof(options.MaxRetries)} or "
+                    + $"{nameof(options.RunAtStart)}. Pass a schedule to AddClusterSingleton, or remove the option.",
+                nameof(configure)
+            );
         SingletonRegistration registration = new(cluster, key, service, options, schedule);
         SingletonRules.CheckKeyIsFree(registration, services);
         bool isFirst = !services.Any(d =>

@@ -130,6 +130,7 @@ public static class PaxtorServiceCollectionExtensions
                 s.GetRequiredKeyedService<HostedNode>(key).ProcessesFor(ScopeProcess.Find(s))
             );
             services.AddKeyedSingleton(name, static (s, key) => s.GetRequiredKeyedService<HostedNode>(key).Names);
+            services.AddKeyedSingleton(name, static (s, key) => s.GetRequiredKeyedService<HostedNode>(key).Node.Jobs);
         }
         else
         {
@@ -141,6 +142,9 @@ public static class PaxtorServiceCollectionExtensions
                 s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).ProcessesFor(ScopeProcess.Find(s))
             );
             services.AddSingleton(static s => s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).Names);
+            services.AddSingleton(static s =>
+                s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).Node.Jobs
+            );
         }
 
         string check = named ? "paxtor." + name : "paxtor";

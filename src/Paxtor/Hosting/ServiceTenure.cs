@@ -207,8 +207,11 @@ internal sealed class ServiceTenure(
         activity?.SetTag("paxtor.singleton.key", registration.Key.ToString());
         activity?.SetTag("paxtor.singleton.service", registration.Service.FullName);
         activity?.SetTag("paxtor.singleton.token", tenure.Token);
-        if (tenure.Due != default)
-            activity?.SetTag("paxtor.singleton.due", tenure.Due.ToString("u", CultureInfo.InvariantCulture));
+        if (tenure.Due == default)
+            return;
+        activity?.SetTag("paxtor.singleton.due", tenure.Due.ToString("u", CultureInfo.InvariantCulture));
+        activity?.SetTag("paxtor.singleton.attempt", tenure.Attempt);
+        activity?.SetTag("paxtor.singleton.trigger", tenure.Trigger.ToString());
     }
 }
 

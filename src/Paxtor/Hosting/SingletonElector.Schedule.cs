@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Paxtor.Coordination;
 using Paxtor.Locks;
 using Paxtor.State;
@@ -10,7 +11,8 @@ namespace Paxtor.Hosting;
 /// </summary>
 /// <remarks>
 /// The record says when a run begins, and when it has returned. Both saves compare <see cref="LockHold.Fence"/>. So an
-/// earlier owner cannot change what the next one has read.
+/// earlier owner cannot change what the next one has read. The <see cref="JobRecord"/> is saved before the first and
+/// after the second, so a crash in between may count an attempt too many, but repeats no run that has returned.
 /// </remarks>
 internal sealed partial class SingletonElector
 {
@@ -22,97 +24,283 @@ internal sealed partial class SingletonElector
     /// <summary>The pause after a save that the store has refused.</summary>
     private static readonly TimeSpan SavePause = TimeSpan.FromSeconds(1);
 
+    private readonly JobJournal journal;
+    private readonly JobRules rules;
+
     /// <summary>Outlives a tenure, because a run that fails ends the tenure.</summary>
     private SingletonPlan? plan;
 
-    /// <summary>Runs the work at its due times until the ownership ends.</summary>
+    /// <summary>Set until this node has decided whether its start causes a run.</summary>
+    private JobStart? start;
+
+    /// <summary>Runs the work at its due times and on request, until the ownership ends.</summary>
     /// <returns>The pause before the next attempt.</returns>
-    /// <exception cref="ForeignValueException">The record cannot be read.</exception>
+    /// <exception cref="ForeignValueException">A record cannot be read.</exception>
     private async ValueTask<TimeSpan> RunOnScheduleAsync(LockHold hold, Schedule schedule, StateWriter writer)
     {
         using CancellationTokenRegistration lost = hold.Lost.UnsafeRegister(
             static k => ((SingletonElector)k!).WakeFromAnywhere(),
             this
         );
-        RunRecord? last = writer.Record.ReadRun(StateKeys.OfSingleton(registration.Key));
+        bool Owns() => !stopping && hold.IsHeld;
+        RunRecord? LastRun() => writer.Record.ReadRun(StateKeys.OfSingleton(registration.Key));
         plan ??= new SingletonPlan(schedule, registration.Options);
-        bool isOver = false;
-        while (!stopping && hold.IsHeld)
+        RunRecord? last = LastRun();
+        // A copy is saved even without a change. That the record exists tells operators that their orders are heeded.
+        if (
+            !await journal.RefreshAsync(Owns).ConfigureAwait(false)
+            || !await ChangeAsync(hold, j => journal.IsStored ? j.WithoutRunning(last) : j.WithoutRunning(last) with { })
+                .ConfigureAwait(false)
+        )
+            return TimeSpan.Zero;
+        (bool isOver, bool isPaused) = (false, false);
+        while (Owns() && await journal.RefreshAsync(Owns).ConfigureAwait(false))
         {
-            DateTimeOffset now = locks.Loop.Time.GetUtcNow();
-            (last, CountedFrom reason) = plan.Count(last, now);
-            if (reason != CountedFrom.Record)
+            DateTimeOffset now = JobRecord.Cut(locks.Loop.Time.GetUtcNow());
+            JobRecord job = journal.Record;
+            if (isPaused != job.IsPaused)
+                LogPause(isPaused = job.IsPaused);
+            if (PrepareAsync(hold, writer, ref last, now) is { } preparation)
             {
-                LogCount(reason, last.Due);
-                if (!await RecordAsync(hold, writer, last).ConfigureAwait(false))
-                    return TimeSpan.Zero;
+                if (!await preparation.ConfigureAwait(false))
+                    break;
+                last = LastRun();
                 continue;
             }
 
-            (DateTimeOffset Due, TimeSpan Wait)? next = plan.Next(last, now);
-            SingletonMetrics.DueAt(registration, next?.Due);
-            if (next is null && !isOver)
+            DateTimeOffset? due = plan.Next(last, now)?.Due;
+            SingletonMetrics.DueAt(registration, isPaused ? null : due);
+            if (due is null && !isOver)
                 LogOver(schedule, last);
-            isOver = next is null;
-            if (next is not { Wait.Ticks: <= 0 })
+            isOver = due is null;
+            (JobAttempt Attempt, DateTimeOffset At)? next = JobRules.Next(job, last, due, now);
+            if (next is not { } ready || ready.At > now)
             {
-                Publish(
-                    status with
-                    {
-                        Phase = SingletonPhase.Scheduled,
-                        Token = hold.Token,
-                        // Of a run that failed here, another node may have made a good one since.
-                        Faults = last.IsOpen ? backoff.Faults : 0,
-                        Due = next?.Due,
-                    }
-                );
-                await wake.WaitAsync(next?.Wait < LongestWait ? next.Value.Wait : LongestWait).ConfigureAwait(false);
+                await WaitAsync(hold, last, due, next, now).ConfigureAwait(false);
                 continue;
             }
 
-            last = last with { Due = next.Value.Due, Begun = now, Ended = null };
-            if (!await RecordAsync(hold, writer, last).ConfigureAwait(false))
-                return TimeSpan.Zero;
-            (TimeSpan? pause, last) = await RunDueAsync(hold, writer, last).ConfigureAwait(false);
-            if (pause is not null)
-                return pause.Value;
+            if (await RunAttemptAsync(hold, writer, last, ready.Attempt, now).ConfigureAwait(false) is { } pause)
+                return pause;
+            last = LastRun();
         }
 
         return TimeSpan.Zero;
     }
 
-    /// <summary>Runs the work for one due time, whose begin is recorded.</summary>
-    /// <returns>
-    /// The pause before the next attempt, or null when this node keeps the ownership. And the record of the run.
-    /// </returns>
-    private async ValueTask<(TimeSpan? Pause, RunRecord Run)> RunDueAsync(
+    /// <summary>Begins the next save that must precede the choice of a run. Null when the records are in order.</summary>
+    /// <returns>Completes with false when this node must give up the ownership.</returns>
+    private Task<bool>? PrepareAsync(
         LockHold hold,
         StateWriter writer,
-        RunRecord run
+        [NotNull] ref RunRecord? last,
+        DateTimeOffset now
     )
     {
-        long begin = locks.Loop.Time.GetTimestamp();
-        SingletonMetrics.Delayed(registration, run.Begun!.Value - run.Due);
-        TenureEnd? end = await RunWorkAsync(hold, writer, run.Due).ConfigureAwait(false);
-        TimeSpan took = locks.Loop.Time.GetElapsedTime(begin);
-        SingletonMetrics.Ran(registration, took, end?.Kind);
-        if (end is not { Kind: TenureEndKind.Completed })
+        JobRecord job = journal.Record;
+        RunRecord? stored = last;
+        (RunRecord counted, CountedFrom reason) = plan!.Count(last, now);
+        last = counted;
+        if (!ReferenceEquals(rules.Clamp(job, now), job))
+            return ChangeAsync(hold, j => rules.Clamp(j, now)).AsTask();
+        if (job.Extra is { } extra && !rules.IsRetried(extra))
+            return GiveUpAsync(hold, writer, extra, null);
+        if (job.AttemptOf(stored) is { } attempt && rules.IsExhausted(attempt))
+            return GiveUpAsync(hold, writer, attempt, stored! with { Ended = now });
+        if (reason == CountedFrom.Missed && job.IsPaused)
         {
-            bool isKept =
-                end is { Kind: TenureEndKind.Faulted } && registration.Options.WhenInterrupted == LateRun.Skip;
-            TimeSpan pause = NotCompleted(hold, end, isKept);
-            return (isKept ? null : pause, run);
+            last = stored!;
+        }
+        else if (reason != CountedFrom.Record)
+        {
+            LogCount(reason == CountedFrom.Missed && job.Skips(last.Schedule, last.Due) ? null : reason, last.Due);
+            return RecordAsync(hold, writer, last).AsTask();
         }
 
-        backoff.Reset();
-        SingletonLogMessages.Returned(log, registration.Key, registration.Service.Name, hold.Token, run.Due, took);
-        run = run with { Ended = locks.Loop.Time.GetUtcNow() };
-        if (!await RecordAsync(hold, writer, run).ConfigureAwait(false))
-            return (TimeSpan.Zero, run);
-        return (
-            registration.Options.WhenCompleted == SingletonCompletion.HandOver ? registration.Options.BackOff : null,
-            run
+        DateTimeOffset? due = plan.Next(last, now)?.Due;
+        if (due is { } passed && passed != last.Due && job.Skips(last.Schedule, passed))
+        {
+            LogCount(null, passed);
+            return RecordAsync(hold, writer, new RunRecord(last.Schedule, passed)).AsTask();
+        }
+
+        if (start is not { } first)
+            return null;
+        // A run that is due anyway serves as the one at the start.
+        bool isDue = due <= now;
+        return DecideStartAsync(hold, first, counted, isDue, now);
+    }
+
+    private async Task<bool> DecideStartAsync(
+        LockHold hold,
+        JobStart first,
+        RunRecord last,
+        bool isDue,
+        DateTimeOffset now
+    )
+    {
+        bool isSaved = await ChangeAsync(hold, job =>
+            {
+                if (!first.IsNew(job, hold.Pid.Node))
+                    return job;
+                job = job with { Starts = (job.Starts.Count + 1, first.Build) };
+                return isDue || job.IsPaused ? job : job.WithRequest(ScheduledJobTrigger.Startup, now, last);
+            })
+            .ConfigureAwait(false);
+        if (isSaved)
+            start = null;
+        return isSaved;
+    }
+
+    /// <summary>Records that a run is not retried.</summary>
+    /// <param name="hold">The ownership.</param>
+    /// <param name="writer">The record of the singleton.</param>
+    /// <param name="attempt">The last attempt.</param>
+    /// <param name="closed">For a scheduled run, its record with an end, so that older nodes leave it alone too.</param>
+    private async Task<bool> GiveUpAsync(LockHold hold, StateWriter writer, JobAttempt attempt, RunRecord? closed)
+    {
+        if (
+            !await ChangeAsync(hold, j => rules.GiveUp(j, attempt)).ConfigureAwait(false)
+            || (closed is not null && !await RecordAsync(hold, writer, closed).ConfigureAwait(false))
+        )
+            return false;
+        if (rules.IsExhausted(attempt))
+        {
+            int? limit = registration.Options.MaxRetries;
+            JobLogMessages.GaveUp(log, registration.Key, registration.Service.Name, attempt.Due, attempt.Number, limit);
+            SingletonMetrics.Exhausted(registration);
+        }
+
+        return true;
+    }
+
+    /// <summary>Publishes the state between runs, and waits until it may have changed.</summary>
+    private ValueTask WaitAsync(
+        LockHold hold,
+        RunRecord last,
+        DateTimeOffset? due,
+        (JobAttempt Attempt, DateTimeOffset At)? next,
+        DateTimeOffset now
+    )
+    {
+        plan!.DelayedSince = null;
+        ScheduledJobRun? failure = JobRules.Failure(journal.Record, last);
+        bool backsOff = failure is not null && next?.Attempt.Number > 1;
+        Publish(
+            status with
+            {
+                Phase = backsOff ? SingletonPhase.BackingOff : SingletonPhase.Scheduled,
+                Token = hold.Token,
+                // Of a run that failed here, another node may have made a good one since.
+                Faults = last.IsOpen || failure is not null ? backoff.Faults : 0,
+                Due = due,
+                IsPaused = journal.Record.IsPaused,
+                Failure = failure,
+            }
         );
+        // The next due time ends a back-off.
+        DateTimeOffset? until = last.Following > now && last.Following < next?.At ? last.Following : next?.At;
+        return wake.WaitAsync(until is { } time && time - now < LongestWait ? time - now : LongestWait);
+    }
+
+    /// <summary>Records the start of an attempt, runs the work, and records the end.</summary>
+    /// <returns>The pause before the next tenure, or null when this node keeps the ownership.</returns>
+    private async ValueTask<TimeSpan?> RunAttemptAsync(
+        LockHold hold,
+        StateWriter writer,
+        RunRecord last,
+        JobAttempt attempt,
+        DateTimeOffset now
+    )
+    {
+        // An operator's change, such as a pause, either precedes this save and is heeded, or follows the start.
+        JobRecord chosenFrom = journal.Record;
+        bool isBegun = false;
+        bool isSaved = await ChangeAsync(hold, j =>
+                (isBegun = ReferenceEquals(j, chosenFrom)) ? rules.Begin(j, attempt, hold.Pid.Node, now) : j
+            )
+            .ConfigureAwait(false);
+        if (!isSaved || !isBegun)
+            return isSaved ? null : TimeSpan.Zero;
+        bool isScheduled = attempt.Trigger == ScheduledJobTrigger.Schedule;
+        plan!.DelayedSince = isScheduled ? null : plan.DelayedSince ?? now;
+        RunRecord run = last with { Due = attempt.Due, Begun = now, Ended = null };
+        if (isScheduled && !await RecordAsync(hold, writer, run).ConfigureAwait(false))
+            return TimeSpan.Zero;
+
+        long begin = locks.Loop.Time.GetTimestamp();
+        SingletonMetrics.Delayed(registration, now - attempt.Due);
+        TenureEnd? end = await RunWorkAsync(hold, writer, attempt).ConfigureAwait(false);
+        TimeSpan took = locks.Loop.Time.GetElapsedTime(begin);
+        SingletonMetrics.Ran(registration, took, end?.Kind);
+        if (end is not { Kind: var kind, Error: var error })
+            return NotCompleted(hold, end);
+        now = JobRecord.Cut(locks.Loop.Time.GetUtcNow());
+        JobAttempt? after = rules.After(attempt, kind, stopping, now);
+        TimeSpan? pause = ReportEnd(hold, attempt, end.Value, after?.RetryAt - now, took);
+        if (
+            after is null
+            && isScheduled
+            && !await RecordAsync(hold, writer, run with { Ended = now }).ConfigureAwait(false)
+        )
+            return TimeSpan.Zero;
+        // Also while the node stops, or a requested run that has completed would be repeated.
+        isSaved = await journal
+            .ChangeAsync(hold, j => rules.End(j, attempt, after, took, error), () => hold.IsHeld)
+            .ConfigureAwait(false);
+        return isSaved ? pause : TimeSpan.Zero;
+    }
+
+    /// <summary>Logs and counts the end of an attempt.</summary>
+    /// <returns>The pause before the next tenure, or null when this node keeps the ownership.</returns>
+    private TimeSpan? ReportEnd(LockHold hold, JobAttempt attempt, TenureEnd end, TimeSpan? retryIn, TimeSpan took)
+    {
+        (LockKey key, string service) = (registration.Key, registration.Service.Name);
+        if (end.Kind == TenureEndKind.Completed)
+        {
+            backoff.Reset();
+            Publish(status with { Failure = null });
+            SingletonLogMessages.Returned(log, key, service, hold.Token, attempt.Due, took);
+            return registration.Options.WhenCompleted == SingletonCompletion.HandOver
+                ? registration.Options.BackOff
+                : null;
+        }
+
+        if (end.Kind != TenureEndKind.Faulted)
+            return NotCompleted(hold, end);
+        CountFault(end.Error);
+        if (retryIn is { } pause)
+        {
+            JobLogMessages.Retried(log, end.Error, key, service, hold.Token, attempt.Number, attempt.Due, pause);
+            // The record holds the back-off. This node queues again at once, behind the others.
+            return TimeSpan.Zero;
+        }
+
+        if (rules.IsExhausted(attempt))
+            JobLogMessages.Failed(log, end.Error, key, service, hold.Token, attempt.Number, attempt.Due);
+        else
+            SingletonLogMessages.NotRepeated(log, end.Error, key, service, hold.Token);
+        return null;
+    }
+
+    private ValueTask<bool> ChangeAsync(LockHold hold, Func<JobRecord, JobRecord> change) =>
+        journal.ChangeAsync(hold, change, () => !stopping && hold.IsHeld);
+
+    /// <summary>Reads what <see cref="ClusterSingletonOptions.RunAtStart"/> needs, before the first tenure.</summary>
+    private async ValueTask ReadStartAsync()
+    {
+        while (start is null && !stopping)
+        {
+            try
+            {
+                start = await JobStart.ReadAsync(locks.Store, registration, () => !stopping, wake).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is ForeignValueException or InvalidStoreRequestException)
+            {
+                SingletonLogMessages.NotAsked(log, e, registration.Key, registration.Service.Name);
+                await PauseAsync(registration.Options.MaxBackOff).ConfigureAwait(false);
+            }
+        }
     }
 
     /// <summary>
@@ -179,16 +367,27 @@ internal sealed partial class SingletonElector
 
     private void LogOver(Schedule schedule, RunRecord last)
     {
-        if (last.Due == schedule.Once && last.Ended is { } ended)
+        if (last.Due == schedule.Once && last.Ended is { } ended && JobRules.Failure(journal.Record, last) is null)
             SingletonLogMessages.RanOnce(log, registration.Key, registration.Service.Name, schedule, ended);
         else
             SingletonLogMessages.NeverDue(log, registration.Key, registration.Service.Name, schedule);
     }
 
-    private void LogCount(CountedFrom reason, DateTimeOffset from)
+    private void LogPause(bool isPaused)
+    {
+        if (isPaused)
+            JobLogMessages.Paused(log, registration.Key, registration.Service.Name);
+        else
+            JobLogMessages.Resumed(log, registration.Key, registration.Service.Name);
+    }
+
+    /// <summary>Logs why due times are counted from another time. A null reason is the end of a pause.</summary>
+    private void LogCount(CountedFrom? reason, DateTimeOffset from)
     {
         string service = registration.Service.Name;
-        if (reason == CountedFrom.FirstSeen)
+        if (reason is null)
+            JobLogMessages.Skipped(log, registration.Key, service, from);
+        else if (reason == CountedFrom.FirstSeen)
             SingletonLogMessages.NewSchedule(log, registration.Key, service, registration.Schedule!);
         else if (reason == CountedFrom.Missed)
             SingletonLogMessages.Missed(log, registration.Key, service, from);

@@ -41,6 +41,8 @@ internal sealed partial class SingletonElector
         wake = new LoopAutoResetEvent(locks.Loop);
         backoff = new FailureBackoff(registration.Options, locks.Loop.Time, locks.Loop.Random);
         asks = new LockOptions { OnLost = registration.Options.OnLost, IsStandby = true };
+        journal = new JobJournal(locks.Store, registration, wake, log);
+        rules = new JobRules(registration.Options, locks.Loop.Random);
     }
 
     public EventLoop Loop => locks.Loop;
@@ -53,12 +55,16 @@ internal sealed partial class SingletonElector
     /// </summary>
     public async ValueTask RunAsync()
     {
+        if (registration.Options.RunAtStart)
+            await ReadStartAsync().ConfigureAwait(false);
         while (!stopping && await AcquireAsync().ConfigureAwait(false) is { } hold)
         {
             TimeSpan pause = TimeSpan.Zero;
             if (!stopping)
                 pause = await RunTenureAsync(hold).ConfigureAwait(false);
             SingletonMetrics.DueAt(registration, null);
+            journal.Close();
+            Publish(status with { Failure = null, IsPaused = false });
             hold.WaiveFailFast();
             if (abandoned && hold.IsHeld)
                 await hold.SignalLostAsync().ConfigureAwait(false);
@@ -137,7 +143,7 @@ internal sealed partial class SingletonElector
             }
         }
 
-        TenureEnd? end = await RunWorkAsync(hold, writer, default).ConfigureAwait(false);
+        TenureEnd? end = await RunWorkAsync(hold, writer, null).ConfigureAwait(false);
         if (end is not { Kind: TenureEndKind.Completed })
             return NotCompleted(hold, end);
         backoff.Reset();
@@ -147,9 +153,9 @@ internal sealed partial class SingletonElector
     /// <summary>Runs the work once.</summary>
     /// <param name="hold">The ownership.</param>
     /// <param name="writer">The record of the singleton; null when it needs none.</param>
-    /// <param name="due">The due time; the default value without a schedule.</param>
+    /// <param name="attempt">The attempt of a scheduled job; null without a schedule.</param>
     /// <returns>Null when it was abandoned and may still run.</returns>
-    private async ValueTask<TenureEnd?> RunWorkAsync(LockHold hold, StateWriter? writer, DateTimeOffset due)
+    private async ValueTask<TenureEnd?> RunWorkAsync(LockHold hold, StateWriter? writer, JobAttempt? attempt)
     {
         // First the demand, then the look at the clock. In the other order, a loss in between would not end the node.
         hold.DemandFailFast(registration.Options.OnLost);
@@ -157,6 +163,7 @@ internal sealed partial class SingletonElector
             return new TenureEnd(TenureEndKind.Stopped);
         ended = null;
         Report(SingletonPhase.Running, hold.Token);
+        DateTimeOffset due = attempt?.Due ?? default;
         if (due == default)
             SingletonLogMessages.Begins(log, registration.Key, registration.Service.Name, hold.Token);
         else
@@ -167,6 +174,8 @@ internal sealed partial class SingletonElector
         SingletonTenure tenure = new(hold)
         {
             Due = due,
+            Attempt = attempt?.Number ?? 1,
+            Trigger = attempt?.Trigger ?? ScheduledJobTrigger.Schedule,
             State = registration.State is null ? null : new SingletonState(registration, locks, hold, writer!),
         };
         work.Begin(tenure, end => WorkEnded(hold, end));
@@ -179,36 +188,13 @@ internal sealed partial class SingletonElector
     /// <summary>Reports that the work has ended before it was done.</summary>
     /// <param name="hold">The ownership.</param>
     /// <param name="end">The end; null when it was abandoned.</param>
-    /// <param name="isKept">Whether this node keeps the ownership after a failure.</param>
     /// <returns>The pause before the next attempt.</returns>
-    private TimeSpan NotCompleted(LockHold hold, TenureEnd? end, bool isKept = false)
+    private TimeSpan NotCompleted(LockHold hold, TenureEnd? end)
     {
         switch (end)
         {
             case { Kind: TenureEndKind.Faulted, Error: var error }:
-                TimeSpan pause = backoff.Fault();
-                Publish(
-                    new SingletonStatus(
-                        SingletonPhase.BackingOff,
-                        0,
-                        backoff.Faults,
-                        locks.Loop.Time.GetTimestamp(),
-                        error
-                    )
-                );
-                SingletonMetrics.Faulted(registration);
-                if (isKept)
-                {
-                    SingletonLogMessages.NotRepeated(
-                        log,
-                        error,
-                        registration.Key,
-                        registration.Service.Name,
-                        hold.Token
-                    );
-                    return TimeSpan.Zero;
-                }
-
+                TimeSpan pause = CountFault(error);
                 SingletonLogMessages.Faulted(
                     log,
                     error,
@@ -229,6 +215,18 @@ internal sealed partial class SingletonElector
                     SingletonLogMessages.Lost(log, registration.Key, registration.Service.Name, hold.Token);
                 return TimeSpan.Zero;
         }
+    }
+
+    /// <summary>Counts a failure on this node.</summary>
+    /// <returns>This node's back-off.</returns>
+    private TimeSpan CountFault(Exception? error)
+    {
+        TimeSpan pause = backoff.Fault();
+        Publish(
+            new SingletonStatus(SingletonPhase.BackingOff, 0, backoff.Faults, locks.Loop.Time.GetTimestamp(), error)
+        );
+        SingletonMetrics.Faulted(registration);
+        return pause;
     }
 
     private async ValueTask<TimeSpan> CompletedAsync(LockHold hold)
@@ -302,7 +300,13 @@ internal sealed class FailureBackoff(ClusterSingletonOptions options, TimeProvid
             Faults = 0;
         Faults++;
         lastAt = time.GetTimestamp();
-        double pause = Math.Min(options.BackOff.Ticks * Math.Pow(2, Faults - 1), options.MaxBackOff.Ticks);
+        return Pause(options, Faults, random);
+    }
+
+    /// <summary>Returns the pause after a number of failures in a row.</summary>
+    public static TimeSpan Pause(ClusterSingletonOptions options, int faults, Random random)
+    {
+        double pause = Math.Min(options.BackOff.Ticks * Math.Pow(2, faults - 1), options.MaxBackOff.Ticks);
         return TimeSpan.FromTicks((long)(pause * (0.75 + (random.NextDouble() / 4))));
     }
 

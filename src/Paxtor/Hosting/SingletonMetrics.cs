@@ -27,6 +27,12 @@ internal static class SingletonMetrics
         "Cluster singletons that threw an exception on this node."
     );
 
+    private static readonly Counter<long> GivenUp = Meter.CreateCounter<long>(
+        "paxtor.singleton.retries.exhausted",
+        "{run}",
+        "Runs of scheduled jobs that were given up at MaxRetries."
+    );
+
     /// <summary>Boundaries from a second to a day.</summary>
     private static readonly InstrumentAdvice<double> Runs = new()
     {
@@ -97,6 +103,8 @@ internal static class SingletonMetrics
     public static void Ended(SingletonRegistration registration) => Running.Add(-1, Tag(registration));
 
     public static void Faulted(SingletonRegistration registration) => Faults.Add(1, Tag(registration));
+
+    public static void Exhausted(SingletonRegistration registration) => GivenUp.Add(1, Tag(registration));
 
     private static KeyValuePair<string, object?> Tag(SingletonRegistration registration) =>
         new("paxtor.singleton.key", registration.Key.ToString());

@@ -22,6 +22,9 @@ internal sealed class SingletonPlan(Schedule schedule, ClusterSingletonOptions o
     /// <summary>When this node found an interrupted run of another schedule, which it has to repeat first.</summary>
     private DateTimeOffset? changedAt;
 
+    /// <summary>The start of the requested runs that hold up the schedule. What they delay is not missed.</summary>
+    public DateTimeOffset? DelayedSince { get; set; }
+
     /// <summary>Returns the record from which due times are counted, and why it is another one than the last.</summary>
     public (RunRecord Record, CountedFrom Reason) Count(RunRecord? last, DateTimeOffset now)
     {
@@ -74,7 +77,7 @@ internal sealed class SingletonPlan(Schedule schedule, ClusterSingletonOptions o
     private bool Repeats(RunRecord last) => last.IsOpen && options.WhenInterrupted == LateRun.Run;
 
     private bool IsMissed(DateTimeOffset? due, DateTimeOffset now) =>
-        options.WhenMissed == LateRun.Skip && due < now - Grace;
+        options.WhenMissed == LateRun.Skip && due < (DelayedSince ?? now) - Grace;
 
     /// <summary>Returns the latest due time after that of the last run, if one has passed.</summary>
     private static DateTimeOffset? Passed(RunRecord last, DateTimeOffset now) =>

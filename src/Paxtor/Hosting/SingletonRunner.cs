@@ -41,6 +41,8 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         // The node is made before this object, so that the container disposes it later.
         Node = services.GetKeyedService<HostedNode>(registration.Cluster)?.Node
             ?? throw SingletonRules.NoNode(registration);
+        if (registration.Schedule is { } schedule)
+            Node.Admin.Jobs.Register(registration.Key, schedule);
     }
 
     public SingletonRegistration Registration => registration;

@@ -40,7 +40,14 @@ internal sealed record SingletonStatus(
     long FaultedAt = 0,
     Exception? Error = null,
     DateTimeOffset? Due = null
-);
+)
+{
+    /// <summary>Whether this node owns a scheduled job that is paused.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>The last failure, on any node, of a scheduled job that this node owns, until a run completes.</summary>
+    public ScheduledJobRun? Failure { get; init; }
+}
 
 /// <summary>Degraded while a singleton fails repeatedly on this node.</summary>
 internal sealed class SingletonCheck(string cluster, IServiceProvider services, TimeProvider time) : IHealthCheck
@@ -63,6 +70,16 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             SingletonStatus status = runner.Status;
             SingletonRegistration singleton = runner.Registration;
             data[singleton.Key.ToString()] = Describe(status);
+            if (status.Failure is { } run && (run.RetriesExhausted || status.Faults == 0))
+            {
+                error ??= status.Faults > 0 ? status.Error : null;
+                failing.Add(
+                    $"{singleton} has failed on {run.Node} in attempt {run.Attempt} of its run for {run.Due:u}"
+                        + $"{(run.RetriesExhausted ? ", with no retry left" : "")}: {run.Error}"
+                );
+                continue;
+            }
+
             bool fails =
                 status.Phase == SingletonPhase.BackingOff
                 || (
@@ -93,6 +110,8 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
         {
             SingletonPhase.Running => $"runs here, token {status.Token}",
             SingletonPhase.Resting => $"has returned here, token {status.Token}",
+            SingletonPhase.Scheduled when status.IsPaused => $"is paused, token {status.Token}",
+            SingletonPhase.BackingOff when status.Token != 0 => $"waits here for a retry, token {status.Token}",
             SingletonPhase.Scheduled when status.Due is { } due => $"runs here at {due:u}, token {status.Token}",
             SingletonPhase.Scheduled => $"has no further due time, token {status.Token}",
             SingletonPhase.BackingOff => "failed here; pauses",

@@ -21,9 +21,17 @@ public sealed class SingletonTenure(LockHandle ownership)
 
     /// <summary>
     /// The time at which this run was due, in UTC. It may begin later. The default value for a singleton without a
-    /// schedule.
+    /// schedule. For a run that was requested, or caused by the start, it is the time of that request.
     /// </summary>
     public DateTimeOffset Due { get; init; }
+
+    /// <summary>
+    /// The number of this attempt for <see cref="Due"/>, from 1, counted across all nodes. Always 1 without a schedule.
+    /// </summary>
+    public int Attempt { get; init; } = 1;
+
+    /// <summary>Why a singleton with a schedule runs.</summary>
+    public ScheduledJobTrigger Trigger { get; init; }
 
     /// <summary>The owner of the service's durable state. Null when the service has none.</summary>
     internal SingletonState? State { get; init; }

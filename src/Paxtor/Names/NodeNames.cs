@@ -26,6 +26,9 @@ internal sealed class NodeNames : INames
 
     public PermanentRegistry Permanent { get; }
 
+    /// <summary>Completes when the node has started, and fails when it did not.</summary>
+    public Task WhenStarted => start.Task;
+
     /// <summary>Serves the calls, because the node has started.</summary>
     public void Begin(NameService service)
     {

@@ -58,6 +58,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// </summary>
     public INames Names => Runtime?.Names.Public ?? deferredNames;
 
+    /// <summary>The cluster's scheduled jobs. Requests wait until the node has started.</summary>
+    public IScheduledJobs Jobs => Admin.Jobs;
+
     /// <summary>The members of the embedded quorum. A node that votes can change them.</summary>
     public PaxtorQuorum Quorum { get; }
 
@@ -270,6 +273,15 @@ public sealed class PaxtorNode : IAsyncDisposable
             // closes what it has opened.
             return starting ??= Task.Run(() => RunAsync(cancellationToken), CancellationToken.None);
         }
+    }
+
+    /// <summary>Waits until the node has started. Throws if it could not, or was stopped.</summary>
+    internal Task WhenStartedAsync(CancellationToken cancellationToken)
+    {
+        lock (gate)
+            ObjectDisposedException.ThrowIf(disposed, this);
+        cancellationToken.ThrowIfCancellationRequested();
+        return deferredNames.WhenStarted.WaitAsync(cancellationToken);
     }
 
     /// <summary>Ends the node as a crash would. For tests.</summary>

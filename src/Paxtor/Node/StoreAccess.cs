@@ -132,6 +132,10 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
 
         if (key.StartsWith(WellKnownKeys.Locks.Span))
             return RefuseEntry(access, peer, operation, state);
+        if (key.StartsWith(JobKeys.Records.Span) || key.StartsWith(JobKeys.Signals.Span))
+            return JobKeys.Read(StoreKey.Copy(key)) is { } job
+                ? KeyAccess.Refuse(access, peer, job)
+                : OperatorOnly(peer, "write an unknown key among the jobs");
         if (key.StartsWith(StateKeys.All.Span) || key.StartsWith(StateKeys.Wakes.Span))
             return OwnerOf(StoreKey.Copy(key)) is { } owner
                 ? KeyAccess.Refuse(access, peer, owner)

@@ -11,6 +11,8 @@ namespace Paxtor;
 /// </summary>
 public sealed record Schedule
 {
+    private const int MaxDueTimes = 10_000;
+
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(36_525);
 
@@ -75,6 +77,26 @@ public sealed record Schedule
     /// <exception cref="ArgumentOutOfRangeException">It is longer.</exception>
     public static Schedule In(TimeSpan span) =>
         new() { delay = span < Shortest ? Cut(span < TimeSpan.Zero ? TimeSpan.Zero : span) : Check(span) };
+
+    /// <summary>Returns the next due times after a moment, in UTC. They are fewer if the schedule has no more.</summary>
+    /// <param name="after">
+    /// The moment, which is not included. <see cref="Every"/> and <see cref="In"/> count from it, so for a running job
+    /// pass its <see cref="ScheduledJobInfo.NextDue"/>.
+    /// </param>
+    /// <param name="count">How many, from 0 to 10,000.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The count is less or greater.</exception>
+    public IReadOnlyList<DateTimeOffset> GetNextDueTimes(DateTimeOffset after, int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, MaxDueTimes);
+        after = after.ToUniversalTime();
+        if (delay is { } span)
+            return count > 0 && after <= DateTimeOffset.MaxValue - span ? [after + span] : [];
+        List<DateTimeOffset> times = [];
+        while (times.Count < count && Next(after) is { } next)
+            times.Add(after = next.ToUniversalTime());
+        return times;
+    }
 
     /// <summary>The time of a schedule that <see cref="At"/> has made; null for others.</summary>
     internal DateTimeOffset? Once => time;

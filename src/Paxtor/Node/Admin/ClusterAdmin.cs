@@ -100,6 +100,9 @@ internal sealed class ClusterAdmin(
     public Task RecordAsync(string change, CancellationToken cancellationToken) =>
         node.OnStoreAsync(store => reporter.RecordAsync(store, runtime().History, change)).WaitAsync(cancellationToken);
 
+    /// <summary>The scheduled jobs. Their changes record themselves, for the user of <c>As</c>.</summary>
+    public ScheduledJobs Jobs { get; } = new(node);
+
     /// <summary>The states and reminders that the cluster stores.</summary>
     public StoredStates States => new(node);
 

@@ -133,13 +133,22 @@ internal sealed class StoredStates(PaxtorNode node)
         {
             if (found is null)
                 return [];
-            StoreKey? wake = address.IsSingleton
-                ? null
-                : await FindWakeAsync(store, address.Key, found).ConfigureAwait(false);
+            if (address.IsSingleton)
+                return [Operation.Delete(found.Key), .. await DeleteJobAsync(store, address.Key).ConfigureAwait(false)];
+            StoreKey? wake = await FindWakeAsync(store, address.Key, found).ConfigureAwait(false);
             return wake is { } key
                 ? [Operation.Delete(found.Key), Operation.Delete(key)]
                 : [Operation.Delete(found.Key)];
         });
+
+    /// <summary>Returns deletes for the keys of a job that exist. Older voters deny even the others to members.</summary>
+    private static async ValueTask<Operation[]> DeleteJobAsync(ICoordinationStore store, LockKey job)
+    {
+        TransactionResult read = await store
+            .CommitAsync(Transaction.Of(Operation.Get(JobKeys.Record(job)), Operation.Get(JobKeys.Signal(job))))
+            .ConfigureAwait(false);
+        return [.. read.Results.SelectMany(static r => r.Items).Select(static i => Operation.Delete(i.Key))];
+    }
 
     /// <summary>Returns the key that wakes a name for the reminders in its record; null for none.</summary>
     private static async ValueTask<StoreKey?> FindWakeAsync(ICoordinationStore store, LockKey name, KeyValue record)

@@ -1,0 +1,74 @@
+using Microsoft.Extensions.Logging;
+
+namespace Paxtor.Hosting;
+
+internal static partial class JobLogMessages
+{
+    [LoggerMessage(
+        660,
+        LogLevel.Error,
+        "The singleton {Key} ({Service}, token {Token}) failed on this node in attempt {Attempt} of its run for "
+            + "{Due:u}, and was released. The next owner retries it in {Pause}, unless the next due time comes first."
+    )]
+    public static partial void Retried(
+        ILogger log,
+        Exception? error,
+        LockKey key,
+        string service,
+        long token,
+        int attempt,
+        DateTimeOffset due,
+        TimeSpan pause
+    );
+
+    [LoggerMessage(
+        661,
+        LogLevel.Error,
+        "The singleton {Key} ({Service}, token {Token}) failed on this node in attempt {Attempt} of its run for {Due:u}."
+    )]
+    public static partial void Failed(
+        ILogger log,
+        Exception? error,
+        LockKey key,
+        string service,
+        long token,
+        int attempt,
+        DateTimeOffset due
+    );
+
+    [LoggerMessage(
+        662,
+        LogLevel.Error,
+        "The singleton {Key} ({Service}) gave up its run for {Due:u} after {Attempts} attempt(s), because MaxRetries is "
+            + "{MaxRetries}. The next due time runs normally. To run it sooner: paxtor jobs run"
+    )]
+    public static partial void GaveUp(
+        ILogger log,
+        LockKey key,
+        string service,
+        DateTimeOffset due,
+        int attempts,
+        int? maxRetries
+    );
+
+    [LoggerMessage(
+        663,
+        LogLevel.Warning,
+        "The history of the singleton {Key} ({Service}) cannot be saved: {Problem} The singleton still runs, but each "
+            + "node counts its own retries. Upgrade the voters if they run an older release, or free space in the store."
+    )]
+    public static partial void NoRecord(ILogger log, LockKey key, string service, string problem);
+
+    [LoggerMessage(664, LogLevel.Information, "The singleton {Key} ({Service}) is paused. To resume it: paxtor jobs resume")]
+    public static partial void Paused(ILogger log, LockKey key, string service);
+
+    [LoggerMessage(665, LogLevel.Information, "The singleton {Key} ({Service}) was resumed.")]
+    public static partial void Resumed(ILogger log, LockKey key, string service);
+
+    [LoggerMessage(
+        666,
+        LogLevel.Information,
+        "The singleton {Key} ({Service}) skips the due times within its pause, up to {Due:u}."
+    )]
+    public static partial void Skipped(ILogger log, LockKey key, string service, DateTimeOffset due);
+}

@@ -1,0 +1,185 @@
+using System.Text;
+using Paxtor.State;
+
+namespace Paxtor.Hosting;
+
+/// <summary>
+/// Decides which attempt of a job is next, and what its start and its end change in the <see cref="JobRecord"/>.
+/// <see cref="SingletonPlan"/> supplies the due times.
+/// </summary>
+internal sealed class JobRules(ClusterSingletonOptions options, Random random)
+{
+    public const int MaxErrorChars = 300;
+
+    private const string InterruptedError = "Its node crashed or lost the leadership during the run.";
+
+    /// <summary>Whether an attempt that has not completed was the last that <c>MaxRetries</c> allows.</summary>
+    public bool IsExhausted(JobAttempt attempt) => Retries && attempt.Counted > options.MaxRetries;
+
+    /// <summary>Whether another attempt follows one that has not completed.</summary>
+    public bool IsRetried(JobAttempt attempt) => Retries && !IsExhausted(attempt);
+
+    private bool Retries => options.WhenInterrupted == LateRun.Run;
+
+    /// <summary>Returns the attempt that is ready first, and when. Null when there is none.</summary>
+    /// <param name="job">The record of the job.</param>
+    /// <param name="last">The last scheduled run.</param>
+    /// <param name="due">The due time of the next scheduled run, if there is one.</param>
+    /// <param name="now">The present time.</param>
+    /// <remarks>What has been ready longest goes first, so neither requests nor a job that overruns starve the other.</remarks>
+    public static (JobAttempt Attempt, DateTimeOffset At)? Next(
+        JobRecord job,
+        RunRecord last,
+        DateTimeOffset? due,
+        DateTimeOffset now
+    )
+    {
+        (JobAttempt Attempt, DateTimeOffset At)? scheduled = null;
+        if (due is { } time && !job.IsPaused)
+        {
+            JobAttempt first = new(time, ScheduledJobTrigger.Schedule);
+            JobAttempt before = job.AttemptOf(last) ?? first;
+            scheduled =
+                last.IsOpen && time == last.Due
+                    ? (before.Next(), before.RetryAt ?? now)
+                    : (first, last.Following < time ? last.Following.Value : time);
+        }
+
+        (JobAttempt Attempt, DateTimeOffset At)? extra = job switch
+        {
+            { Request: { } by, RequestedAt: { } at } => (new JobAttempt(at, by), at < now ? at : now),
+            { Extra: { } before } => (before.Next(), before.RetryAt ?? before.Due),
+            _ => null,
+        };
+        // An operator may run a paused job, but a pause must stop a run that keeps failing.
+        if (job.IsPaused && extra?.Attempt is not { Trigger: ScheduledJobTrigger.Manual, Counted: 1 })
+            return null;
+        return scheduled is null || extra?.At < scheduled.Value.At ? extra : scheduled;
+    }
+
+    /// <summary>Pulls back times that a clock ahead of this one has written, since they would hold the job up.</summary>
+    public JobRecord Clamp(JobRecord job, DateTimeOffset now)
+    {
+        DateTimeOffset latest = now + options.MaxBackOff;
+        if (job.ResumedAt > now)
+            job = job with { ResumedAt = now };
+        if (job.Scheduled?.RetryAt > latest)
+            job = job with { Scheduled = job.Scheduled with { RetryAt = JobRecord.Cut(latest) } };
+        if (job.Extra?.RetryAt > latest)
+            job = job with { Extra = job.Extra with { RetryAt = JobRecord.Cut(latest) } };
+        return job;
+    }
+
+    /// <summary>Records the start of an attempt, with the back-off that applies if its node crashes.</summary>
+    public JobRecord Begin(JobRecord job, JobAttempt attempt, string node, DateTimeOffset now)
+    {
+        ScheduledJobRun run = new()
+        {
+            Due = attempt.Due,
+            Started = now,
+            Outcome = ScheduledJobOutcome.Running,
+            Trigger = attempt.Trigger,
+            Attempt = attempt.Number,
+            Node = node,
+        };
+        job = With(job, attempt with { RetryAt = RetryTime(attempt, now) }) with
+        {
+            Runs = [run, .. job.Runs.Take(JobRecord.MaxRuns - 1)],
+        };
+        if (attempt.Trigger != ScheduledJobTrigger.Schedule)
+            return job with { Request = null };
+        // A run that throws is retried only until the next due time.
+        return attempt.Number == 1 && job.Extra is { Threw: true } ? job with { Extra = null } : job;
+    }
+
+    /// <summary>Returns an attempt as it is after its end. Null if it has completed.</summary>
+    /// <param name="attempt">The attempt.</param>
+    /// <param name="end">How it ended.</param>
+    /// <param name="isShutdown">Whether its node shuts down gracefully, which is no fault of the job.</param>
+    /// <param name="now">The present time.</param>
+    public JobAttempt? After(JobAttempt attempt, TenureEndKind end, bool isShutdown, DateTimeOffset now) =>
+        end == TenureEndKind.Completed ? null
+        : end == TenureEndKind.Stopped && isShutdown ? attempt with { Counted = attempt.Counted - 1, RetryAt = now }
+        : attempt with { Threw = end == TenureEndKind.Faulted, RetryAt = RetryTime(attempt, now) };
+
+    /// <summary>Records the end of an attempt.</summary>
+    /// <param name="job">The record of the job.</param>
+    /// <param name="attempt">The attempt.</param>
+    /// <param name="after">The result of <see cref="After"/>.</param>
+    /// <param name="took">How long it ran.</param>
+    /// <param name="error">What it threw.</param>
+    public JobRecord End(JobRecord job, JobAttempt attempt, JobAttempt? after, TimeSpan took, Exception? error)
+    {
+        job = job.WithRun(attempt, run =>
+            run with
+            {
+                Duration = took,
+                Outcome =
+                    after is null ? ScheduledJobOutcome.Succeeded
+                    : after.Threw ? ScheduledJobOutcome.Failed
+                    : ScheduledJobOutcome.Interrupted,
+                Error = error is null ? null : Describe(error),
+                RetriesExhausted = after is { Threw: true } && IsExhausted(after),
+            }
+        );
+        return after is not null ? With(job, after)
+            : attempt.Trigger == ScheduledJobTrigger.Schedule ? With(job, attempt)
+            : job with { Extra = null };
+    }
+
+    /// <summary>Records that no attempt follows one that has not completed.</summary>
+    public JobRecord GiveUp(JobRecord job, JobAttempt attempt)
+    {
+        if (IsExhausted(attempt) && !attempt.Threw)
+            job = job.WithRun(attempt, static run =>
+                run with
+                {
+                    Outcome = ScheduledJobOutcome.Failed,
+                    Error = InterruptedError,
+                    RetriesExhausted = true,
+                }
+            );
+        return attempt.Trigger == ScheduledJobTrigger.Schedule ? job : job with { Extra = null };
+    }
+
+    /// <summary>Returns the latest failure, unless the job has completed since, perhaps on an older node.</summary>
+    public static ScheduledJobRun? Failure(JobRecord job, RunRecord last) =>
+        job.Runs.FirstOrDefault(static r => r.Outcome is ScheduledJobOutcome.Succeeded or ScheduledJobOutcome.Failed)
+            is { Outcome: ScheduledJobOutcome.Failed } failed
+        && !(last.Ended is not null && last.Begun > failed.Started)
+            ? failed
+            : null;
+
+    private static JobRecord With(JobRecord job, JobAttempt attempt) =>
+        attempt.Trigger == ScheduledJobTrigger.Schedule ? job with { Scheduled = attempt } : job with { Extra = attempt };
+
+    private DateTimeOffset? RetryTime(JobAttempt attempt, DateTimeOffset now) =>
+        IsRetried(attempt) ? JobRecord.Cut(now + FailureBackoff.Pause(options, attempt.Counted, random)) : null;
+
+    /// <summary>Returns the type and message of an exception as one line of valid Unicode, within the limit.</summary>
+    private static string Describe(Exception error)
+    {
+        string message;
+        try
+        {
+            message = error.Message ?? "";
+        }
+#pragma warning disable CA1031 // The property is the application's code, and this runs on the node's loop.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            message = $"(its Message threw {e.GetType().Name})";
+        }
+
+        StringBuilder text = new();
+        string whole = $"{error.GetType().Name}: {message.AsSpan(0, Math.Min(message.Length, MaxErrorChars))}";
+        foreach (Rune rune in whole.EnumerateRunes())
+        {
+            if (text.Length + rune.Utf16SequenceLength >= MaxErrorChars)
+                return text.Append('…').ToString();
+            text.Append(Rune.IsControl(rune) ? " " : rune.ToString());
+        }
+
+        return text.ToString();
+    }
+}

@@ -1,0 +1,56 @@
+namespace Paxtor;
+
+/// <summary>
+/// Inspects and controls the scheduled jobs of a cluster: the singletons that <c>AddClusterSingleton</c> has added with
+/// a <see cref="Schedule"/>. Inject it, or use <see cref="PaxtorNode.Jobs"/>. It works on every node, also on one that
+/// registers no job. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A viewer may read. Changes need the role of a member whose key prefixes cover the job, and are written to the audit
+/// log first. Nodes of a release without this interface ignore pauses and leave requests waiting.
+/// </remarks>
+public interface IScheduledJobs
+{
+    /// <summary>Lists the jobs with their histories, ordered by key. An unreadable one is logged and left out.</summary>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    Task<IReadOnlyList<ScheduledJobInfo>> ListAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Reads one job with its history.</summary>
+    /// <param name="key">The key that was given to <c>AddClusterSingleton</c>.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <exception cref="ScheduledJobNotFoundException">There is no such job.</exception>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    Task<ScheduledJobInfo> GetAsync(LockKey key, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Requests an extra run, and returns once the request is durable. The job's leader starts it as soon as no run is
+    /// in progress, even while the job is paused. Requests that wait at the same time share one run. The due times of
+    /// the schedule stay as they are.
+    /// </summary>
+    /// <param name="key">The key that was given to <c>AddClusterSingleton</c>.</param>
+    /// <param name="cancellationToken">Ends the wait. The change may be made nevertheless.</param>
+    /// <returns>The <see cref="ScheduledJobRun.Due"/> of that run, which is the time of the request.</returns>
+    /// <exception cref="ScheduledJobNotFoundException">There is no such job.</exception>
+    /// <exception cref="AccessDeniedException">The node's credential does not allow it.</exception>
+    /// <exception cref="ContractException">Only nodes of an older release have run the job.</exception>
+    /// <exception cref="LimitReachedException">The store is full.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// There is no quorum. If it was lost during the call, the change may have been made.
+    /// </exception>
+    Task<DateTimeOffset> RunNowAsync(LockKey key, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Pauses a job until <see cref="ResumeAsync"/>, across restarts. A run in progress continues, but no scheduled run
+    /// or retry starts. Does nothing if the job is paused.
+    /// </summary>
+    /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
+    Task PauseAsync(LockKey key, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Resumes a paused job. Due times within the pause are skipped, except that of <see cref="Schedule.At"/>. Does
+    /// nothing if the job is not paused.
+    /// </summary>
+    /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
+    Task ResumeAsync(LockKey key, CancellationToken cancellationToken = default);
+}

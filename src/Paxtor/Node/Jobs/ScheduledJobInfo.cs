@@ -1,0 +1,67 @@
+using Paxtor.State;
+
+namespace Paxtor;
+
+/// <summary>A scheduled job, as <see cref="IScheduledJobs"/> has read it.</summary>
+public sealed record ScheduledJobInfo
+{
+    /// <summary>The key that was given to <c>AddClusterSingleton</c>.</summary>
+    public required LockKey Key { get; init; }
+
+    /// <summary>The schedule, as the job's last leader has recorded it.</summary>
+    public required Schedule Schedule { get; init; }
+
+    /// <summary>Whether the job is paused.</summary>
+    public bool IsPaused { get; init; }
+
+    /// <summary>
+    /// The first due time whose run has not begun. It is in the past if that run is overdue. Null if the job is paused,
+    /// has no further due time, or has not had a leader yet.
+    /// </summary>
+    public DateTimeOffset? NextDue { get; init; }
+
+    /// <summary>The earliest time of the retry of a failed run. Null if none is waiting, or the job is paused.</summary>
+    public DateTimeOffset? NextRetry { get; init; }
+
+    /// <summary>Whether a requested run is waiting to start.</summary>
+    public bool IsRunRequested { get; init; }
+
+    /// <summary>The node that owns the job and starts its runs. Null if no node that registers it is running.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>The node on which a run is in progress. Null between runs.</summary>
+    public string? RunningOn { get; init; }
+
+    /// <summary>The last 20 attempts, newest first, including one in progress.</summary>
+    public IReadOnlyList<ScheduledJobRun> Runs { get; init; } = [];
+
+    /// <summary>Describes a job by its records.</summary>
+    /// <param name="key">The key of the job.</param>
+    /// <param name="schedule">Its schedule.</param>
+    /// <param name="run">Its last scheduled run; null before its first leader.</param>
+    /// <param name="job">Its record.</param>
+    /// <param name="leader">The node that owns it.</param>
+    internal static ScheduledJobInfo Of(LockKey key, Schedule schedule, RunRecord? run, JobRecord job, string? leader)
+    {
+        bool isRunning = job.Runs is [{ Outcome: ScheduledJobOutcome.Running } open, ..] && open.Node == leader;
+        if (!isRunning)
+            job = job.WithoutRunning(run);
+        DateTimeOffset? next = job.IsPaused ? null : run?.Following;
+        if (next is { } due && job.Skips(schedule, due))
+            next = schedule.Next(schedule.Latest(due, job.ResumedAt!.Value));
+        DateTimeOffset? retry = new[] { job.AttemptOf(run)?.RetryAt, job.Extra?.RetryAt }.Min();
+        return new ScheduledJobInfo
+        {
+            Key = key,
+            Schedule = schedule,
+            IsPaused = job.IsPaused,
+            NextDue = next,
+            NextRetry = job.IsPaused || isRunning || retry >= next ? null : retry,
+            IsRunRequested = job.Request is not null,
+            Leader = leader,
+            // Nodes of older releases keep no history.
+            RunningOn = isRunning || (run is { IsOpen: true } && job.AttemptOf(run) is null) ? leader : null,
+            Runs = job.Runs,
+        };
+    }
+}
