@@ -5,13 +5,20 @@ using Paxtor;
 // itself; see docs/cluster.md for three. A night may be as short as you like:
 //
 //   dotnet run --project samples/NightlyJob -- --Every 00:00:05
+//
+// `paxtor jobs` shows the job's history, and runs, pauses and resumes it. In code, inject IScheduledJobs.
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
 builder.AddPaxtor();
 Schedule nights = builder.Configuration.GetValue<TimeSpan?>("Every") is { } span
     ? Schedule.Every(span)
     : Schedule.Cron("0 2 * * *", "Europe/Berlin");
-builder.Services.AddClusterSingleton<NightlyJob>("nightly job", nights);
+builder.Services.AddClusterSingleton<NightlyJob>("nightly job", nights, static options =>
+{
+    // A night that keeps failing is given up after four attempts, on whichever nodes they ran.
+    options.MaxRetries = 3;
+    options.BackOff = TimeSpan.FromSeconds(10);
+});
 await builder.Build().RunAsync();
 
 /// <summary>An ordinary background service. Each night has its own instance.</summary>

@@ -57,5 +57,10 @@ type HostingTests() =
             Assert.True(token > 0L)
             let! due = host.Services.GetRequiredService<Due>().Task
             Assert.Equal(0, due.Millisecond)
+            let jobs = host.Services.GetRequiredService<IScheduledJobs>()
+            do! jobs.PauseAsync(Key.from "on time")
+            let! job = jobs.GetAsync(Key.from "on time")
+            Assert.True(job.IsPaused)
+            Assert.Contains(job.Runs, fun run -> run.Due = due && run.Trigger = ScheduledJobTrigger.Schedule)
             do! host.StopAsync()
         }

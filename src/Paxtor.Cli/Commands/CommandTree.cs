@@ -27,6 +27,7 @@ internal static class CommandTree
             NamesCommand.Create(),
             NamesCommand.CreateWhereIs(),
             StateCommand.Create(),
+            JobsCommand.Create(),
             BackupCommand.Create(),
             RestoreCommand.Create(),
             QuorumCommand.Create(),

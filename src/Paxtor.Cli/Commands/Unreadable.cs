@@ -2,6 +2,7 @@ using Paxtor.Coordination;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Node;
+using Paxtor.State;
 
 namespace Paxtor.Cli.Commands;
 
@@ -29,6 +30,12 @@ internal static class Unreadable
                     $"the state of {state.Key}",
                     $"{Newer} To delete it: paxtor state delete "
                         + $"{(state.IsSingleton ? "--singleton " : "")}{KeyArgument.Exactly(state.Key)}"
+                )
+            : JobKeys.Read(key) is { } job
+                ? (
+                    $"the history of the job {job}",
+                    $"{Newer} To delete it, with the job's state: paxtor state delete --singleton "
+                        + KeyArgument.Exactly(job)
                 )
             : LockQueueKeys.LockOf(key) is { } locked
                 ? ($"the queue of the lock {locked} ({key})", $"{Newer} {Foreign}")

@@ -42,8 +42,9 @@ public sealed class ClusterSingletonOptions
 
     /// <summary>
     /// For a singleton with a schedule: how often a run is retried after its first attempt, on all nodes together. An
-    /// attempt counts if it throws or its node crashes or loses the ownership, but not if its node shuts down gracefully.
-    /// At the limit, the run is recorded as failed, and the next due time runs normally. Default null: no limit.
+    /// attempt counts if it throws or its node crashes or loses the ownership, but not if its node shuts down
+    /// gracefully. At the limit, the run is recorded as failed, and the next due time runs normally. Default null: no
+    /// limit.
     /// </summary>
     public int? MaxRetries { get; set; }
 

@@ -24,7 +24,8 @@ internal static partial class JobLogMessages
     [LoggerMessage(
         661,
         LogLevel.Error,
-        "The singleton {Key} ({Service}, token {Token}) failed on this node in attempt {Attempt} of its run for {Due:u}."
+        "The singleton {Key} ({Service}, token {Token}) failed on this node in attempt {Attempt} of its run for "
+            + "{Due:u}."
     )]
     public static partial void Failed(
         ILogger log,
@@ -39,8 +40,8 @@ internal static partial class JobLogMessages
     [LoggerMessage(
         662,
         LogLevel.Error,
-        "The singleton {Key} ({Service}) gave up its run for {Due:u} after {Attempts} attempt(s), because MaxRetries is "
-            + "{MaxRetries}. The next due time runs normally. To run it sooner: paxtor jobs run"
+        "The singleton {Key} ({Service}) gave up its run for {Due:u} after {Attempts} attempt(s), because MaxRetries "
+            + "is {MaxRetries}. The next due time runs normally. To run it sooner: paxtor jobs run"
     )]
     public static partial void GaveUp(
         ILogger log,
@@ -55,11 +56,16 @@ internal static partial class JobLogMessages
         663,
         LogLevel.Warning,
         "The history of the singleton {Key} ({Service}) cannot be saved: {Problem} The singleton still runs, but each "
-            + "node counts its own retries. Upgrade the voters if they run an older release, or free space in the store."
+            + "node counts its own retries. Upgrade the voters if they run an older release, or free space in the "
+            + "store."
     )]
     public static partial void NoRecord(ILogger log, LockKey key, string service, string problem);
 
-    [LoggerMessage(664, LogLevel.Information, "The singleton {Key} ({Service}) is paused. To resume it: paxtor jobs resume")]
+    [LoggerMessage(
+        664,
+        LogLevel.Information,
+        "The singleton {Key} ({Service}) is paused. To resume it: paxtor jobs resume"
+    )]
     public static partial void Paused(ILogger log, LockKey key, string service);
 
     [LoggerMessage(665, LogLevel.Information, "The singleton {Key} ({Service}) was resumed.")]

@@ -26,7 +26,9 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <param name="last">The last scheduled run.</param>
     /// <param name="due">The due time of the next scheduled run, if there is one.</param>
     /// <param name="now">The present time.</param>
-    /// <remarks>What has been ready longest goes first, so neither requests nor a job that overruns starve the other.</remarks>
+    /// <remarks>
+    /// What has been ready longest goes first, so neither requests nor a job that overruns starve the other.
+    /// </remarks>
     public static (JobAttempt Attempt, DateTimeOffset At)? Next(
         JobRecord job,
         RunRecord last,
@@ -57,7 +59,9 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
         return scheduled is null || extra?.At < scheduled.Value.At ? extra : scheduled;
     }
 
-    /// <summary>Pulls back times that a clock ahead of this one has written, since they would hold the job up.</summary>
+    /// <summary>
+    /// Pulls back times that a clock ahead of this one has written, since they would hold the job up.
+    /// </summary>
     public JobRecord Clamp(JobRecord job, DateTimeOffset now)
     {
         DateTimeOffset latest = now + options.MaxBackOff;
@@ -110,18 +114,19 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <param name="error">What it threw.</param>
     public JobRecord End(JobRecord job, JobAttempt attempt, JobAttempt? after, TimeSpan took, Exception? error)
     {
-        job = job.WithRun(attempt, run =>
+        ScheduledJobOutcome outcome =
+            after is null ? ScheduledJobOutcome.Succeeded
+            : after.Threw ? ScheduledJobOutcome.Failed
+            : ScheduledJobOutcome.Interrupted;
+        ScheduledJobRun Ended(ScheduledJobRun run) =>
             run with
             {
                 Duration = took,
-                Outcome =
-                    after is null ? ScheduledJobOutcome.Succeeded
-                    : after.Threw ? ScheduledJobOutcome.Failed
-                    : ScheduledJobOutcome.Interrupted,
+                Outcome = outcome,
                 Error = error is null ? null : Describe(error),
                 RetriesExhausted = after is { Threw: true } && IsExhausted(after),
-            }
-        );
+            };
+        job = job.WithRun(attempt, Ended);
         return after is not null ? With(job, after)
             : attempt.Trigger == ScheduledJobTrigger.Schedule ? With(job, attempt)
             : job with { Extra = null };
@@ -151,7 +156,15 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             : null;
 
     private static JobRecord With(JobRecord job, JobAttempt attempt) =>
-        attempt.Trigger == ScheduledJobTrigger.Schedule ? job with { Scheduled = attempt } : job with { Extra = attempt };
+        attempt.Trigger == ScheduledJobTrigger.Schedule
+            ? job with
+            {
+                Scheduled = attempt,
+            }
+            : job with
+            {
+                Extra = attempt,
+            };
 
     private DateTimeOffset? RetryTime(JobAttempt attempt, DateTimeOffset now) =>
         IsRetried(attempt) ? JobRecord.Cut(now + FailureBackoff.Pause(options, attempt.Counted, random)) : null;

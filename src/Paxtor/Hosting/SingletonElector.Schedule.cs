@@ -49,7 +49,9 @@ internal sealed partial class SingletonElector
         // A copy is saved even without a change. That the record exists tells operators that their orders are heeded.
         if (
             !await journal.RefreshAsync(Owns).ConfigureAwait(false)
-            || !await ChangeAsync(hold, j => journal.IsStored ? j.WithoutRunning(last) : j.WithoutRunning(last) with { })
+            || !await ChangeAsync(hold, j =>
+                    journal.IsStored ? j.WithoutRunning(last) : j.WithoutRunning(last) with { }
+                )
                 .ConfigureAwait(false)
         )
             return TimeSpan.Zero;
@@ -88,7 +90,9 @@ internal sealed partial class SingletonElector
         return TimeSpan.Zero;
     }
 
-    /// <summary>Begins the next save that must precede the choice of a run. Null when the records are in order.</summary>
+    /// <summary>
+    /// Begins the next save that must precede the choice of a run. Null when the records are in order.
+    /// </summary>
     /// <returns>Completes with false when this node must give up the ownership.</returns>
     private Task<bool>? PrepareAsync(
         LockHold hold,
@@ -156,7 +160,7 @@ internal sealed partial class SingletonElector
     /// <param name="hold">The ownership.</param>
     /// <param name="writer">The record of the singleton.</param>
     /// <param name="attempt">The last attempt.</param>
-    /// <param name="closed">For a scheduled run, its record with an end, so that older nodes leave it alone too.</param>
+    /// <param name="closed">The record of a scheduled run with an end, which stops older nodes too.</param>
     private async Task<bool> GiveUpAsync(LockHold hold, StateWriter writer, JobAttempt attempt, RunRecord? closed)
     {
         if (
@@ -293,7 +297,9 @@ internal sealed partial class SingletonElector
         {
             try
             {
-                start = await JobStart.ReadAsync(locks.Store, registration, () => !stopping, wake).ConfigureAwait(false);
+                start = await JobStart
+                    .ReadAsync(locks.Store, registration, () => !stopping, wake)
+                    .ConfigureAwait(false);
             }
             catch (Exception e) when (e is ForeignValueException or InvalidStoreRequestException)
             {

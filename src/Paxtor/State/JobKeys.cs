@@ -2,7 +2,9 @@ using Paxtor.Coordination;
 
 namespace Paxtor.State;
 
-/// <summary>The keys of scheduled jobs. None has a lease. Each ends with the canonical bytes of the job's key.</summary>
+/// <summary>
+/// The keys of scheduled jobs. None has a lease. Each ends with the canonical bytes of the job's key.
+/// </summary>
 internal static class JobKeys
 {
     /// <summary>

@@ -54,8 +54,11 @@ internal sealed record JobRecord
     public bool Skips(Schedule schedule, DateTimeOffset due) =>
         schedule.Once is null && due >= PausedAt && due <= ResumedAt;
 
-    /// <summary>The last attempt of the run in a record; null if that run is not open, or an older node began it.</summary>
-    public JobAttempt? AttemptOf(RunRecord? run) => run is { IsOpen: true } && Scheduled?.Due == run.Due ? Scheduled : null;
+    /// <summary>
+    /// The last attempt of the run in a record; null if that run is not open, or an older node began it.
+    /// </summary>
+    public JobAttempt? AttemptOf(RunRecord? run) =>
+        run is { IsOpen: true } && Scheduled?.Due == run.Due ? Scheduled : null;
 
     /// <summary>Requests an extra run. A request that still waits serves this one too.</summary>
     /// <param name="trigger">Who requests it.</param>

@@ -82,7 +82,10 @@ internal static class JobRecordFormat
                 8 => job with { Starts = (job.Starts.Count, (long)reader.Fixed64()) },
                 9 => job with { Scheduled = ReadAttempt(reader.Bytes()) },
                 10 => job with { Extra = ReadAttempt(reader.Bytes()) },
-                11 when job.Runs.Length < JobRecord.MaxRuns => job with { Runs = job.Runs.Add(ReadRun(reader.Bytes())) },
+                11 when job.Runs.Length < JobRecord.MaxRuns => job with
+                {
+                    Runs = job.Runs.Add(ReadRun(reader.Bytes())),
+                },
                 _ => Skip(ref reader, job),
             };
         }

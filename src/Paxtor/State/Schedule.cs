@@ -78,7 +78,9 @@ public sealed record Schedule
     public static Schedule In(TimeSpan span) =>
         new() { delay = span < Shortest ? Cut(span < TimeSpan.Zero ? TimeSpan.Zero : span) : Check(span) };
 
-    /// <summary>Returns the next due times after a moment, in UTC. They are fewer if the schedule has no more.</summary>
+    /// <summary>
+    /// Returns the next due times after a moment, in UTC. They are fewer if the schedule has no more.
+    /// </summary>
     /// <param name="after">
     /// The moment, which is not included. <see cref="Every"/> and <see cref="In"/> count from it, so for a running job
     /// pass its <see cref="ScheduledJobInfo.NextDue"/>.

@@ -141,6 +141,12 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
             return completion.Task;
         }
 
+        if (fault == Fault.Full)
+        {
+            simulation.After(Delay(), () => Answer(completion, new InvalidStoreRequestException("The store is full.")));
+            return completion.Task;
+        }
+
         // Every request is answered in time, if only by saying that nothing is known.
         simulation.After(RequestTimeout, () =>
             Answer(completion, safe ? new NoQuorumException("no answer") : new OutcomeUnknownException("no answer"))

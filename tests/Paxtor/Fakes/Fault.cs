@@ -19,4 +19,7 @@ internal enum Fault
 
     /// <summary>No answer, and it happens long after the caller was told so.</summary>
     Late,
+
+    /// <summary>The store has no room for it: nothing happens.</summary>
+    Full,
 }

@@ -9,6 +9,7 @@ using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Sessions;
+using Paxtor.State;
 using Paxtor.Transport;
 
 namespace Paxtor.Tests.Node;
@@ -59,6 +60,33 @@ public sealed class AccessTests
         );
         await Assert.ThrowsAnyAsync<PaxtorException>(() => PidAsync(viewer, named));
         Assert.True(await member.Names.IsAliveAsync("writer"));
+    }
+
+    [Fact]
+    public async Task A_job_is_read_by_a_viewer_and_changed_by_a_member_whose_prefix_covers_it()
+    {
+        await using LoopbackCluster cluster = await StartAsync();
+        PaxtorNode member = await cluster.ClientAsync(Of(AccessRole.Member, "orders/"));
+        PaxtorNode other = await cluster.ClientAsync(Of(AccessRole.Member, "invoices/"));
+        PaxtorNode viewer = await cluster.ClientAsync(Of(AccessRole.Viewer));
+        LockKey job = "orders/report";
+        RunRecord run = new(Schedule.Cron("@daily"), DateTimeOffset.UnixEpoch);
+        Operation put = Operation.Put(StateKeys.OfSingleton(job), new StateRecord { Run = run.Encode() }.Encode());
+        await OnStoreAsync(member, s => Commit(s, put));
+
+        await member.Jobs.PauseAsync(job);
+        foreach (PaxtorNode denied in (PaxtorNode[])[other, viewer])
+        {
+            await Assert.ThrowsAsync<AccessDeniedException>(() => denied.Jobs.ResumeAsync(job));
+            // The voters refuse it too.
+            await Assert.ThrowsAsync<AccessDeniedException>(() =>
+                denied.OnStoreAsync(s => JobOrders.ResumeAsync(s, job))
+            );
+        }
+
+        Assert.True(Assert.Single(await viewer.Jobs.ListAsync()).IsPaused);
+        await cluster.Log.UntilAsync("reports: The application pauses the job \"orders/report\".");
+        Assert.False(cluster.Log.Has("resumes the job"));
     }
 
     /// <summary>The requests are written by hand, as a node would that does not check itself.</summary>

@@ -17,6 +17,28 @@ public sealed class ScheduleTests
         Assert.Equal(Utc("2026-03-30 05:00"), mondays.Next(Utc("2026-03-23 06:00")));
     }
 
+    [Fact]
+    public void NextDueTimes_AreInUtc_AndEndWithTheSchedule()
+    {
+        DateTimeOffset local = Begin.ToOffset(TimeSpan.FromHours(9));
+        TimeSpan hour = TimeSpan.FromHours(1);
+        Assert.Equal(
+            [Utc("2026-03-23 06:00"), Utc("2026-03-30 05:00")],
+            Schedule.Cron("0 7 * * MON", "Europe/Berlin").GetNextDueTimes(local.AddDays(14), 2)
+        );
+        Assert.Equal([Begin + hour, Begin + (2 * hour)], Schedule.Every(hour).GetNextDueTimes(local, 2));
+        Assert.Equal(TimeSpan.Zero, Schedule.Every(hour).GetNextDueTimes(local, 1)[0].Offset);
+        Assert.Equal([Begin + hour], Schedule.In(hour).GetNextDueTimes(local, 5));
+        Assert.Equal([Begin + hour], Schedule.At(Begin + hour).GetNextDueTimes(local, 5));
+        Assert.All([Schedule.Cron("@daily"), Schedule.Every(hour), Schedule.In(hour), Schedule.At(Begin)], s =>
+        {
+            Assert.Empty(s.GetNextDueTimes(DateTimeOffset.MaxValue, 5));
+            Assert.Empty(s.GetNextDueTimes(DateTimeOffset.MinValue, 0));
+            Assert.Throws<ArgumentOutOfRangeException>(() => s.GetNextDueTimes(Begin, -1));
+            Assert.Throws<ArgumentOutOfRangeException>(() => s.GetNextDueTimes(Begin, 10_001));
+        });
+    }
+
     [Theory]
     // Summer time begins in Berlin on 29 March 2026 at 2:00, which is then 3:00.
     [InlineData("30 2 * * *", "2026-03-28 12:00", "2026-03-29 01:00", "2026-03-30 00:30")]

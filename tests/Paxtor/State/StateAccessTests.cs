@@ -20,6 +20,8 @@ public sealed class StateAccessTests
                 [
                     StateKeys.OfName(Name),
                     StateKeys.OfSingleton("orders report"),
+                    JobKeys.Record("orders report"),
+                    JobKeys.Signal("orders report"),
                     StateKeys.Wake(1_000, Name),
                     StateKeys.StoreOf("orders.v1"),
                 ]

@@ -120,6 +120,22 @@ public abstract class SingletonConformance : IAsyncDisposable
     }
 
     [Fact]
+    public async Task PausedJob_StaysPausedOnTheNextHost_AndRunsOnRequest()
+    {
+        Schedule yearly = Schedule.Every(TimeSpan.FromDays(365));
+        stage.Play = static (_, _) => Task.CompletedTask;
+        IHost first = await StartAsync("a", yearly);
+        IScheduledJobs jobs = (await StartAsync("b", yearly)).Services.GetRequiredService<IScheduledJobs>();
+        await Wait.RetryAsync(() => jobs.PauseAsync("stage"), static e => e is QuorumUnavailableException);
+        await first.StopAsync();
+        DateTimeOffset due = await jobs.RunNowAsync("stage");
+        await Wait.UntilAsync(async () => (await jobs.GetAsync("stage")).Runs is [{ Duration: not null }]);
+        ScheduledJobInfo job = Assert.Single(await jobs.ListAsync());
+        Assert.Equal((true, ScheduledJobOutcome.Succeeded), (job.IsPaused, job.Runs[0].Outcome));
+        Assert.Equal((due, job.Leader), stage.Acts.Select(static a => (a.Tenure.Due, (string?)a.Node)).Single());
+    }
+
+    [Fact]
     public async Task State_IsThereWhenTheNextHostRunsTheService_WithAndWithoutASchedule()
     {
         foreach (Schedule? schedule in (Schedule?[])[null, Schedule.Every(TimeSpan.FromSeconds(1))])

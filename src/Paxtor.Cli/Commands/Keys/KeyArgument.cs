@@ -8,12 +8,13 @@ namespace Paxtor.Cli.Commands;
 /// it is shown.
 /// </summary>
 /// <param name="last">The name in the help for a last word that does not belong to the key; null for none.</param>
-internal sealed class KeyArgument(string? last = null)
+/// <param name="about">What the help says of the key; null for the text about actors.</param>
+internal sealed class KeyArgument(string? last = null, string? about = null)
 {
     private readonly Argument<string[]> texts = new("key")
     {
         Description =
-            "The key. For an actor that is addressed by class and key, give both: cart.v1 ada."
+            (about ?? "The key. For an actor that is addressed by class and key, give both: cart.v1 ada.")
             + (last is null ? "" : $" Then {last}."),
         HelpName = last is null ? "KEY" : $"KEY {last}",
         Arity = ArgumentArity.ZeroOrMore,

@@ -45,7 +45,8 @@ internal static class SingleStateCommands
     private const string DeleteDescription = """
         Deletes the state and reminders of an actor that is not running.
 
-        With --stop, a running actor is terminated first. Unreadable records can also be deleted.
+        With --stop, a running actor is terminated first. Unreadable records can also be deleted. For a scheduled job,
+        this also deletes its history, its pause and a requested run.
 
         Exit codes: 0 deleted; 64 usage error; 66 no such state; 69 no quorum; 75 the actor is running; 77 access denied
         for this credential; 78 invalid configuration.

@@ -42,6 +42,17 @@ internal static class StateExportCommand
 
             foreach ((string className, string store) in await node.Admin.States.GetStoresAsync().ConfigureAwait(false))
                 Output.Warn($"the states of {className} are not in the cluster, but in {store}. Copy them from there.");
+            // An unreadable history takes nothing from the export.
+            foreach (
+                ScheduledJobInfo job in await node
+                    .Admin.Jobs.ListAsync(new SkippedRecords(), cancellationToken)
+                    .ConfigureAwait(false)
+            )
+            {
+                if (job.IsPaused)
+                    Output.Warn($"the job {job.Key} is paused, which an export omits. Pause it after the import.");
+            }
+
             return Unreadable.Report(skipped);
         });
         return command;

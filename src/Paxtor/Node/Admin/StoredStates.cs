@@ -141,7 +141,7 @@ internal sealed class StoredStates(PaxtorNode node)
                 : [Operation.Delete(found.Key)];
         });
 
-    /// <summary>Returns deletes for the keys of a job that exist. Older voters deny even the others to members.</summary>
+    /// <summary>Deletes only the keys of a job that exist, since older voters deny these keys to members.</summary>
     private static async ValueTask<Operation[]> DeleteJobAsync(ICoordinationStore store, LockKey job)
     {
         TransactionResult read = await store

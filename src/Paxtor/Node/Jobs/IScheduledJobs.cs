@@ -11,7 +11,9 @@ namespace Paxtor;
 /// </remarks>
 public interface IScheduledJobs
 {
-    /// <summary>Lists the jobs with their histories, ordered by key. An unreadable one is logged and left out.</summary>
+    /// <summary>
+    /// Lists the jobs with their histories, ordered by key. An unreadable one is logged and left out.
+    /// </summary>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<IReadOnlyList<ScheduledJobInfo>> ListAsync(CancellationToken cancellationToken = default);

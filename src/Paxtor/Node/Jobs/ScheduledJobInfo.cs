@@ -20,7 +20,9 @@ public sealed record ScheduledJobInfo
     /// </summary>
     public DateTimeOffset? NextDue { get; init; }
 
-    /// <summary>The earliest time of the retry of a failed run. Null if none is waiting, or the job is paused.</summary>
+    /// <summary>
+    /// The earliest time of the retry of a failed run. Null if none is waiting, or the job is paused.
+    /// </summary>
     public DateTimeOffset? NextRetry { get; init; }
 
     /// <summary>Whether a requested run is waiting to start.</summary>

@@ -13,7 +13,9 @@ internal sealed class ScheduledJobs : IScheduledJobs
     private readonly PaxtorNode node;
     private readonly string user;
 
-    /// <summary>The jobs that this node registers. They exist for it even before their first leader records them.</summary>
+    /// <summary>
+    /// The jobs that this node registers. They exist for it even before their first leader records them.
+    /// </summary>
     private readonly ConcurrentDictionary<LockKey, Schedule> registered;
 
     public ScheduledJobs(PaxtorNode node)

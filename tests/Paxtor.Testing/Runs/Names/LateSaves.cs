@@ -125,7 +125,11 @@ internal sealed class LateSaves(SimulatedCluster cluster, RunCounts counts)
             StoreKey key = operation.Range.Start;
             if (
                 operation.Kind == OperationKind.Put
-                && (key.Span.StartsWith(StateKeys.Names.Span) || key.Span.StartsWith(StateKeys.Singletons.Span))
+                && (
+                    key.Span.StartsWith(StateKeys.Names.Span)
+                    || key.Span.StartsWith(StateKeys.Singletons.Span)
+                    || key.Span.StartsWith(JobKeys.Records.Span)
+                )
             )
                 return key;
         }

@@ -11,7 +11,7 @@ namespace Paxtor.Testing.Tests.Runs.Schedules;
 
 /// <summary>
 /// One simulated run: three clients share a singleton that is due every 10 s, while nodes fail and saves arrive late.
-/// Each version of its record is compared with what the work has done.
+/// An operator requests runs and pauses it. Each version of its record is compared with what the work has done.
 /// </summary>
 internal sealed class ScheduleRun
 {
@@ -20,15 +20,8 @@ internal sealed class ScheduleRun
     private static readonly string[] Clients = ["c1@sim", "c2@sim", "c3@sim"];
     private static readonly StoreKey Record = StateKeys.OfSingleton("job");
 
-    /// <summary>With a fence, a node that was paused beyond its session does not end.</summary>
-    private static readonly SingletonRegistration Job = new(
-        "",
-        "job",
-        typeof(BackgroundService),
-        new ClusterSingletonOptions { OnLost = OnLost.Fence, MaxBackOff = TimeSpan.FromSeconds(4) },
-        Schedule.Every(TimeSpan.FromSeconds(10))
-    );
-
+    private readonly SingletonRegistration job;
+    private readonly JobOperator orders;
     private readonly Random random;
     private readonly SimulatedCluster cluster;
     private readonly RunCounts counts = new();
@@ -56,6 +49,15 @@ internal sealed class ScheduleRun
                 Network = new NetworkConditions { SlowProbability = 0.01, BreakProbability = 0.0005 },
             }
         );
+        // With a fence, a node that was paused beyond its session does not end.
+        ClusterSingletonOptions options = new()
+        {
+            OnLost = OnLost.Fence,
+            MaxBackOff = TimeSpan.FromSeconds(4),
+            MaxRetries = seed % 3 == 2 ? null : seed % 3,
+        };
+        job = new("", "job", typeof(BackgroundService), options, Schedule.Every(TimeSpan.FromSeconds(10)));
+        orders = new JobOperator(cluster, job.Key, options.MaxRetries, counts);
         saves = new LateSaves(cluster, counts);
         faults = new NameFaults(cluster, random, Clients, counts) { OnStarted = Begin, OnEnded = static (_, _) => { } };
         cluster.OnNodeFailed = faults.OnNodeFailed;
@@ -89,21 +91,33 @@ internal sealed class ScheduleRun
         TimeSpan end = cluster.Simulation.Now + Safety;
         while (cluster.Simulation.Now < end)
         {
-            cluster.Simulation.RunFor(TimeSpan.FromMilliseconds(random.Next(1_000, 12_000)));
+            TimeSpan step = TimeSpan.FromMilliseconds(random.Next(1_000, 12_000));
+            cluster.Simulation.After(step * random.NextDouble(), orders.Act);
+            cluster.Simulation.RunFor(step);
             faults.Act();
         }
 
         saves.IsOver = true;
         faults.End();
+        // A pause may still arrive late.
+        for (int i = 0; i < 8 || (orders.IsPaused && i < 20); i++)
+        {
+            if (orders.IsPaused)
+                orders.Resume();
+            cluster.Simulation.RunFor(TimeSpan.FromSeconds(5));
+        }
+
         // The work fails by chance, which says nothing about the schedule.
         int before = returned.Count + failed;
         if (!cluster.Simulation.RunUntil(() => returned.Count + failed >= before + 3, Liveness))
             throw new SimulationException($"All faults were over {Liveness} ago, and the singleton does not run.");
+        if (!cluster.Simulation.RunUntil(() => orders.AreAllServed, Liveness))
+            throw new SimulationException("An acknowledged request is lost: it has had no run.");
     }
 
     private void Begin(SimulatedNode node) =>
         node.Run(() =>
-            new SingletonElector(node.LockService!, Job, new Work(this, node), NullLogger.Instance).RunAsync().AsTask()
+            new SingletonElector(node.LockService!, job, new Work(this, node), NullLogger.Instance).RunAsync().AsTask()
         );
 
     /// <summary>Looks at the record, after a voter has applied an entry.</summary>
@@ -112,6 +126,7 @@ internal sealed class ScheduleRun
         if (index <= applied)
             return;
         applied = index;
+        machine.ForEach(KeyRange.Single(JobKeys.Record(job.Key)), orders.Look);
         machine.ForEach(KeyRange.Single(Record), Look);
     }
 
@@ -122,7 +137,7 @@ internal sealed class ScheduleRun
         revision = stored.ModRevision;
         StateRecord record = StateRecord.Decode(stored.Value.ToArray());
         RunRecord run = record.ReadRun(Record)!;
-        if (run.Ended is not null && !returned.Contains((run.Due, record.Token)))
+        if (run.Ended is not null && !returned.Contains((run.Due, record.Token)) && !orders.HasGivenUp(run.Due))
             Fail($"The run for {run.Due:u} is recorded as returned, but it has not returned.");
         if (last is { } before)
         {
@@ -144,10 +159,15 @@ internal sealed class ScheduleRun
 
         public void Begin(SingletonTenure tenure, Action<TenureEnd> ended)
         {
-            if (run.last is not { } record || record.Run.Due != tenure.Due || record.Token < tenure.Token)
+            run.orders.Began(tenure);
+            if (
+                tenure.Trigger == ScheduledJobTrigger.Schedule
+                && (run.last is not { } record || record.Run.Due != tenure.Due || record.Token < tenure.Token)
+            )
                 run.Fail($"The run for {tenure.Due:u} begins without a record.");
             run.counts.Add("runs begun");
             run.saves.ReleaseRecord(Record);
+            run.saves.ReleaseRecord(JobKeys.Record(tenure.Key));
             LoopTasks.Run(node.Loop!, new ValueTask(RunAsync(tenure, ended)));
         }
 
@@ -167,8 +187,12 @@ internal sealed class ScheduleRun
             {
                 run.counts.Add("runs interrupted");
                 ended(new TenureEnd(TenureEndKind.Stopped));
+                return;
             }
-            else if (own.Next(5) == 0)
+
+            if (tenure.Trigger == ScheduledJobTrigger.Manual)
+                run.orders.Serve(tenure.Due);
+            if (own.Next(5) == 0)
             {
                 run.counts.Add("runs failed");
                 run.failed++;

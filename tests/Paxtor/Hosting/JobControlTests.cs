@@ -1,0 +1,389 @@
+using Paxtor.Coordination;
+using Paxtor.Hosting;
+using Paxtor.Node;
+using Paxtor.State;
+using Paxtor.Tests.Fakes;
+using static Paxtor.ScheduledJobOutcome;
+
+namespace Paxtor.Tests.Hosting;
+
+/// <summary>Retries, requested runs, pauses and the history of a scheduled job, in virtual time.</summary>
+public sealed class JobControlTests
+{
+    private const double Minute = 60;
+    private static readonly TimeSpan Ten = TimeSpan.FromMinutes(10);
+    private static readonly Schedule EveryTen = Schedule.Every(Ten);
+
+    private readonly FakeWorld world = new FakeWorld(nodes: 3).Ready();
+    private readonly TestLog log = new();
+
+    /// <summary>The node of the operator, which runs no job.</summary>
+    private FakeNode Operator => world.Nodes[2];
+
+    [Fact]
+    public void MaxRetries_AndTheBackOff_HoldAcrossNodes_AndTheNextDueTimeRuns()
+    {
+        ClusterSingletonOptions options = new() { MaxRetries = 3, BackOff = TimeSpan.FromSeconds(4) };
+        FakeWork[] works = [Start(world.A, options), Start(world.B, options)];
+        works[0].Fails = works[1].Fails = new IOException("The disk is full.");
+        world.Run(19 * Minute);
+        (SingletonTenure Tenure, TimeSpan At)[] runs =
+        [
+            .. works.SelectMany(static w => w.Began).OrderBy(static b => b.At),
+        ];
+        Assert.Equal([1, 2, 3, 4], runs.Select(static r => r.Tenure.Attempt));
+        Assert.All(works, static w => Assert.Equal(2, w.Began.Count));
+        for (int i = 0; i < 3; i++)
+            Assert.InRange((runs[i + 1].At - runs[i].At).TotalSeconds, 3 << i, (4 << i) + 1);
+        ScheduledJobRun last = Info().Runs[0];
+        Assert.Equal(
+            (Failed, true, "IOException: The disk is full."),
+            (last.Outcome, last.RetriesExhausted, last.Error)
+        );
+        Assert.Equal(1, log.CountOf("gave up its run"));
+        Assert.Single(works, w => w.Elector.Status.Failure == last);
+        // What a node of an older release reads.
+        Assert.False(Read().Run!.IsOpen);
+
+        works[0].Fails = works[1].Fails = null;
+        world.Run(2 * Minute);
+        Assert.Equal((last.Due + Ten, 1, Succeeded), Summary(Info().Runs[0]));
+        Assert.All(works, static w => Assert.Null(w.Elector.Status.Failure));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void LastAttempt_ThatKillsItsNode_IsAFailure_ButAShutdownDoesNotCount(bool crashes)
+    {
+        ClusterSingletonOptions options = new() { MaxRetries = 0 };
+        FakeWork a = Start(world.A, options);
+        a.Returns = false;
+        world.Until(() => a.IsRunning, 11 * Minute);
+        FakeWork b = Start(world.B, options);
+        if (crashes)
+            Crash(world.A);
+        else
+            a.StopElector();
+        world.Run(Minute);
+        Assert.Equal(crashes ? [] : [2], b.Began.Select(static r => r.Tenure.Attempt));
+        Assert.Equal(crashes ? [Failed] : [Succeeded, Interrupted], Info().Runs.Select(static r => r.Outcome));
+    }
+
+    [Fact]
+    public void BackOff_YieldsToTheNextDueTime_AndToARequest()
+    {
+        FakeWork a = Start(world.A, new() { BackOff = TimeSpan.FromHours(1), MaxBackOff = TimeSpan.FromHours(1) });
+        a.Fails = new IOException();
+        world.Until(() => a.Began.Count == 1, 11 * Minute);
+        a.Fails = null;
+        DateTimeOffset requested = RunNow();
+        world.Run(10 * Minute + 1);
+        Assert.Equal([a.Due.First(), requested, a.Due.First() + Ten], a.Due);
+    }
+
+    [Fact]
+    public void RunNow_StartsAtOnce_AndRequestsDuringARunShareTheNext()
+    {
+        FakeWork a = Waiting(world.A);
+        DateTimeOffset? due = Info().NextDue;
+        a.Returns = false;
+        DateTimeOffset first = RunNow();
+        world.Until(() => a.IsRunning, 1);
+        Assert.Equal(a.Began[0].Tenure.Pid.Node, Info().RunningOn);
+        DateTimeOffset second = RunNow();
+        Assert.Equal(second, RunNow());
+        Assert.True(Info().IsRunRequested);
+        a.Returns = true;
+        a.Complete();
+        world.Run(Minute);
+        Assert.Equal([first, second], a.Due);
+        Assert.All(a.Began, static b => Assert.Equal(ScheduledJobTrigger.Manual, b.Tenure.Trigger));
+        Assert.Equal((due, null, false), (Info().NextDue, Info().RunningOn, Info().IsRunRequested));
+    }
+
+    [Fact]
+    public void RequestedRun_IsRepeatedIfItsNodeDies()
+    {
+        FakeWork a = Waiting(world.A);
+        a.Returns = false;
+        DateTimeOffset due = RunNow();
+        world.Until(() => a.IsRunning);
+        Crash(world.A);
+        Assert.Equal((Interrupted, null), (Info().Runs[0].Outcome, Info().RunningOn));
+        Start(world.B);
+        world.Run(Minute);
+        Assert.Equal([(due, 2, Succeeded), (due, 1, Interrupted)], Info().Runs.Select(Summary));
+    }
+
+    [Fact]
+    public void RequestedRun_ThatThrows_IsRetriedOnlyUntilTheNextDueTime()
+    {
+        FakeWork a = Waiting(world.A);
+        a.Fails = new IOException();
+        RunNow();
+        world.Until(() => a.Began is [.., { Tenure.Trigger: ScheduledJobTrigger.Schedule }], 11 * Minute);
+        int runs = a.Began.Count;
+        Assert.True(runs > 10);
+        a.Fails = null;
+        world.Run(5 * Minute);
+        Assert.Equal(runs + 1, a.Began.Count);
+    }
+
+    [Fact]
+    public void LongRequestedRun_DelaysADueTime_ButDoesNotMakeItMissed()
+    {
+        FakeWork a = Waiting(world.A, new() { WhenMissed = LateRun.Skip });
+        DateTimeOffset due = Info().NextDue!.Value;
+        a.Returns = false;
+        DateTimeOffset requested = RunNow();
+        world.Run(15 * Minute);
+        a.Complete();
+        world.Run(1);
+        Assert.Equal([requested, due], a.Due);
+    }
+
+    [Fact]
+    public void Request_IsNotStarved_ByAJobThatAlwaysOverruns()
+    {
+        FakeWork a = Start(world.A, schedule: Schedule.Every(TimeSpan.FromSeconds(1)));
+        a.Returns = false;
+        world.Until(() => a.IsRunning);
+        DateTimeOffset requested = RunNow();
+        for (int i = 0; i < 2; i++)
+        {
+            world.Run(5);
+            a.Complete();
+        }
+
+        world.Run(1);
+        Assert.Contains(requested, a.Due);
+    }
+
+    [Theory]
+    [InlineData((int)Fault.AnswerLost)]
+    [InlineData((int)Fault.Dropped)]
+    [InlineData((int)Fault.Late)]
+    public void Request_WithoutAResponse_RunsOnce(int fault)
+    {
+        FakeWork a = Waiting(world.A);
+        int writes = 0;
+        Operator.Store.Faults = t => t?.Compares.Length > 0 && writes++ == 0 ? (Fault)fault : Fault.None;
+        DateTimeOffset due = RunNow();
+        world.Run(Minute);
+        Assert.Equal([due], a.Due);
+    }
+
+    [Theory]
+    [InlineData(LateRun.Run)]
+    [InlineData(LateRun.Skip)]
+    public void Pause_SurvivesAFailover_AllowsRunNow_AndItsDueTimesAreSkipped(LateRun whenMissed)
+    {
+        ClusterSingletonOptions options = new() { WhenMissed = whenMissed };
+        FakeWork a = Start(world.A, options);
+        a.Returns = false;
+        world.Until(() => a.IsRunning, 11 * Minute);
+        Pause();
+        world.Run(1);
+        a.Complete();
+        world.Run(1);
+        Crash(world.A);
+        FakeWork b = Start(world.B, options);
+        world.Run(25 * Minute);
+        DateTimeOffset requested = RunNow();
+        world.Run(1);
+        Assert.Equal((true, null), (Info().IsPaused, Info().NextDue));
+        Resume();
+        DateTimeOffset next = a.Due.Single() + (3 * Ten);
+        Assert.Equal(next, Info().NextDue);
+        world.Run(6 * Minute);
+        Assert.Equal([requested, next], b.Due);
+        Assert.False(log.Has("Warning"), log.ToString());
+    }
+
+    [Fact]
+    public void Pause_HoldsRetries_AndTheOnlyTimeOfASchedule()
+    {
+        FakeWork a = Waiting(world.A, schedule: Schedule.At(world.A.Loop.Time.GetUtcNow() + Ten));
+        a.Fails = new IOException();
+        Pause();
+        DateTimeOffset requested = RunNow();
+        world.Run(15 * Minute);
+        Assert.Equal([requested], a.Due);
+        a.Fails = null;
+        Resume();
+        world.Run(Minute);
+        Assert.Equal(
+            [(Info().Schedule.Once!.Value, 1, Succeeded), (requested, 2, Succeeded)],
+            Info().Runs.Take(2).Select(Summary)
+        );
+    }
+
+    [Fact]
+    public void Orders_AreHeeded_EvenWithoutAWatch()
+    {
+        FakeWork a = Waiting(world.A);
+        world.Run(9.5 * Minute);
+        WriteWithoutSignal(job => job with { PausedAt = Info().NextDue });
+        world.Run(2 * Minute);
+        Assert.Empty(a.Began);
+        WriteWithoutSignal(job => job.WithRequest(ScheduledJobTrigger.Manual, job.PausedAt!.Value, null));
+        world.Until(() => a.Began.Count == 1, 2 * Minute);
+    }
+
+    [Fact]
+    public void Resume_ByAClockFarAhead_SkipsNoLaterDueTime()
+    {
+        FakeWork a = Waiting(world.A);
+        Pause();
+        Operator.Loop.Clock.SetWallClock(TimeSpan.FromDays(1));
+        Resume();
+        world.Run(11 * Minute);
+        Assert.Single(a.Began);
+    }
+
+    [Fact]
+    public void RunAtStart_RunsOnceForNodesThatStartTogether_AndAgainOnceAllHaveStopped()
+    {
+        ClusterSingletonOptions options = new() { RunAtStart = true };
+        FakeWork[] works = [Start(world.A, options), Start(world.B, options)];
+        world.Run(5);
+        works = [.. works, Start(Operator, options)];
+        world.Run(5);
+        while (works.FirstOrDefault(static w => w.Phase == SingletonPhase.Scheduled) is { } owner)
+        {
+            owner.StopElector();
+            world.Run(5);
+        }
+
+        Assert.Equal(ScheduledJobTrigger.Startup, works.SelectMany(static w => w.Began).Single().Tenure.Trigger);
+        Assert.Single(Waiting(world.A, options).Began);
+    }
+
+    [Fact]
+    public void RunAtStart_RunsWhenANewBuildTakesOver()
+    {
+        ClusterSingletonOptions options = new() { RunAtStart = true };
+        FakeWork old = Waiting(world.A, options);
+        // A class of another assembly stands for the new build.
+        FakeWork next = new(world.B, options, EveryTen, typeof(JobControlTests)) { Returns = true };
+        world.Run(5);
+        old.StopElector();
+        world.Run(5);
+        Assert.Equal((1, 1), (old.Began.Count, next.Began.Count));
+    }
+
+    [Fact]
+    public void RunAtStart_AddsNoRun_ToOneThatIsDue_OrToAPausedJob()
+    {
+        ClusterSingletonOptions options = new() { RunAtStart = true };
+        Waiting(world.A).StopElector();
+        world.Run(11 * Minute);
+        FakeWork late = Waiting(world.A, options);
+        Assert.Equal(ScheduledJobTrigger.Schedule, late.Began.Single().Tenure.Trigger);
+        Pause();
+        late.StopElector();
+        world.Run(5);
+        FakeWork paused = Waiting(world.A, options);
+        Resume();
+        world.Run(5);
+        Assert.Empty(paused.Began);
+    }
+
+    [Fact]
+    public void History_KeepsTheLast20_WithShortErrorsOfOneLine()
+    {
+        FakeWork a = Start(world.A);
+        a.Fails = new IOException("one\ntwo\ud800" + string.Concat(Enumerable.Repeat("😀", 100_000)));
+        world.Until(() => a.Began.Count == 22, 30 * Minute);
+        world.Run(1);
+        ScheduledJobInfo job = Info();
+        Assert.Equal(Enumerable.Range(3, 20).Reverse(), job.Runs.Select(static r => r.Attempt));
+        Assert.Matches("^IOException: one two\ufffd(😀){139}…$", job.Runs[0].Error);
+        Assert.InRange(job.NextRetry!.Value - job.Runs[0].Started, TimeSpan.FromSeconds(22), TimeSpan.FromSeconds(31));
+    }
+
+    /// <summary>As voters of an older release do to a member.</summary>
+    [Fact]
+    public void StoreThatDeniesTheHistory_StillRunsTheJob_WithItsLimit()
+    {
+        world.A.Store.Faults = static t =>
+            t?.Then.Any(static o => o.Kind == OperationKind.Put && JobKeys.Read(o.Range.Start) is not null) == true
+                ? Fault.Denied
+                : Fault.None;
+        FakeWork a = Start(world.A, new() { MaxRetries = 2 });
+        a.Fails = new IOException();
+        world.Run(25 * Minute);
+        Assert.Equal([1, 2, 3, 1, 2, 3], a.Began.Select(static b => b.Tenure.Attempt));
+        Assert.Equal(1, log.CountOf("cannot be saved"));
+    }
+
+    [Fact]
+    public void FullStore_ShortensTheHistory_ButTakesOrders()
+    {
+        FakeWork a = Start(world.A);
+        world.Run(31 * Minute);
+        int bytes = Read().Item!.Value.Length;
+        // As the voters do: only a record that does not grow passes.
+        Func<Transaction?, Fault> full = t =>
+            t?.Then.Any(o =>
+                o.Kind == OperationKind.Put
+                && JobKeys.Read(o.Range.Start) is not null
+                && (o.Range.Start == JobKeys.Signal("k") || o.Value.Length > bytes)
+            ) == true
+                ? Fault.Full
+                : Fault.None;
+        world.A.Store.Faults = Operator.Store.Faults = full;
+        DateTimeOffset due = RunNow();
+        world.Run(3 * Minute);
+        Assert.Equal((due, 1, Succeeded), Summary(Info().Runs[0]));
+        Assert.Equal((4, 3), (a.Began.Count, Info().Runs.Count));
+    }
+
+    [Fact]
+    public void UnreadableHistory_IsAFailure_AndIsNotReplaced()
+    {
+        world.Data.Commit(Transaction.Of(Operation.Put(JobKeys.Record("k"), new byte[] { 1 })));
+        FakeWork a = Start(world.A);
+        world.Until(() => a.Phase == SingletonPhase.BackingOff);
+        Assert.IsType<ForeignValueException>(a.Elector.Status.Error);
+        Assert.Equal([1], world.Data.In(KeyRange.Single(JobKeys.Record("k"))).Single().Value.ToArray());
+    }
+
+    private static (DateTimeOffset, int, ScheduledJobOutcome) Summary(ScheduledJobRun run) =>
+        (run.Due, run.Attempt, run.Outcome);
+
+    private FakeWork Start(FakeNode node, ClusterSingletonOptions? options = null, Schedule? schedule = null) =>
+        new(node, options, schedule ?? EveryTen, log: log) { Returns = true };
+
+    private FakeWork Waiting(FakeNode node, ClusterSingletonOptions? options = null, Schedule? schedule = null)
+    {
+        FakeWork work = Start(node, options, schedule);
+        world.Until(() => work.Phase == SingletonPhase.Scheduled);
+        return work;
+    }
+
+    private StoredJob Read() => Operator.Run(() => JobOrders.ReadAsync(Operator.Store, "k"));
+
+    private ScheduledJobInfo Info()
+    {
+        StoredJob stored = Read();
+        return ScheduledJobInfo.Of("k", stored.Run!.Schedule, stored.Run, stored.Job, stored.Leader);
+    }
+
+    private DateTimeOffset RunNow() => Operator.Run(() => JobOrders.RunNowAsync(Operator.Store, "k"));
+
+    private void Pause() => Operator.Run(() => JobOrders.PauseAsync(Operator.Store, "k"));
+
+    private void Resume() => Operator.Run(() => JobOrders.ResumeAsync(Operator.Store, "k"));
+
+    private void WriteWithoutSignal(Func<JobRecord, JobRecord> change) =>
+        world.Data.Commit(Transaction.Of(Operation.Put(JobKeys.Record("k"), change(Read().Job).Encode())));
+
+    private void Crash(FakeNode node)
+    {
+        LeaseId lease = node.Sessions.Valid!.Lease;
+        node.Loop.Crash();
+        Operator.Run(() => Operator.Store.RevokeLeaseAsync(lease));
+    }
+}
