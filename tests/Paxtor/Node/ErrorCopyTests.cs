@@ -24,6 +24,7 @@ public sealed class ErrorCopyTests
         new ProcessStartException("message", ExitReason.Shutdown, Cause),
         new QuorumChangeException("message"),
         new QuorumUnavailableException("message", Cause),
+        new ScheduledJobNotFoundException("message"),
         new StaleTokenException("message", 7, Cause),
         new StateStoreException("message", Cause),
     ];
