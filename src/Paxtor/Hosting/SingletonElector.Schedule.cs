@@ -62,7 +62,7 @@ internal sealed partial class SingletonElector
             JobRecord job = journal.Record;
             if (isPaused != job.IsPaused)
                 LogPause(isPaused = job.IsPaused);
-            if (PrepareAsync(hold, writer, ref last, now) is { } preparation)
+            if (TryPrepare(hold, writer, ref last, now, out ValueTask<bool> preparation))
             {
                 if (!await preparation.ConfigureAwait(false))
                     break;
@@ -90,52 +90,64 @@ internal sealed partial class SingletonElector
         return TimeSpan.Zero;
     }
 
-    /// <summary>
-    /// Begins the next save that must precede the choice of a run. Null when the records are in order.
-    /// </summary>
-    /// <returns>Completes with false when this node must give up the ownership.</returns>
-    private Task<bool>? PrepareAsync(
+    /// <summary>Begins the next save that must precede the choice of a run.</summary>
+    /// <param name="hold">The ownership.</param>
+    /// <param name="writer">The record of the singleton.</param>
+    /// <param name="last">The stored run. It is replaced by the one from which due times are counted.</param>
+    /// <param name="now">The present time.</param>
+    /// <param name="save">The save. It completes with false when this node must give up the ownership.</param>
+    /// <returns>False when the records are in order.</returns>
+    private bool TryPrepare(
         LockHold hold,
         StateWriter writer,
         [NotNull] ref RunRecord? last,
-        DateTimeOffset now
+        DateTimeOffset now,
+        out ValueTask<bool> save
     )
     {
         JobRecord job = journal.Record;
         RunRecord? stored = last;
-        (RunRecord counted, CountedFrom reason) = plan!.Count(last, now);
-        last = counted;
-        if (!ReferenceEquals(rules.Clamp(job, now), job))
-            return ChangeAsync(hold, j => rules.Clamp(j, now)).AsTask();
-        if (job.Extra is { } extra && !rules.IsRetried(extra))
-            return GiveUpAsync(hold, writer, extra, null);
-        if (job.AttemptOf(stored) is { } attempt && rules.IsExhausted(attempt))
-            return GiveUpAsync(hold, writer, attempt, stored! with { Ended = now });
+        (last, CountedFrom reason) = plan!.Count(last, now);
         if (reason == CountedFrom.Missed && job.IsPaused)
+            (last, reason) = (stored!, CountedFrom.Record);
+        DateTimeOffset? due = plan.Next(last, now)?.Due;
+        if (!ReferenceEquals(rules.Clamp(job, now), job))
         {
-            last = stored!;
+            save = ChangeAsync(hold, j => rules.Clamp(j, now));
+        }
+        else if (job.Extra is { } extra && !rules.IsRetried(extra))
+        {
+            save = GiveUpAsync(hold, writer, extra, null);
+        }
+        else if (job.AttemptOf(stored) is { } attempt && rules.IsExhausted(attempt))
+        {
+            save = GiveUpAsync(hold, writer, attempt, stored! with { Ended = now });
         }
         else if (reason != CountedFrom.Record)
         {
             LogCount(reason == CountedFrom.Missed && job.Skips(last.Schedule, last.Due) ? null : reason, last.Due);
-            return RecordAsync(hold, writer, last).AsTask();
+            save = RecordAsync(hold, writer, last);
         }
-
-        DateTimeOffset? due = plan.Next(last, now)?.Due;
-        if (due is { } passed && passed != last.Due && job.Skips(last.Schedule, passed))
+        else if (due is { } passed && passed != last.Due && job.Skips(last.Schedule, passed))
         {
             LogCount(null, passed);
-            return RecordAsync(hold, writer, new RunRecord(last.Schedule, passed)).AsTask();
+            save = RecordAsync(hold, writer, new RunRecord(last.Schedule, passed));
+        }
+        else if (start is { } first)
+        {
+            // A run that is due anyway serves as the one at the start.
+            save = DecideStartAsync(hold, first, last, isDue: due <= now, now);
+        }
+        else
+        {
+            save = default;
+            return false;
         }
 
-        if (start is not { } first)
-            return null;
-        // A run that is due anyway serves as the one at the start.
-        bool isDue = due <= now;
-        return DecideStartAsync(hold, first, counted, isDue, now);
+        return true;
     }
 
-    private async Task<bool> DecideStartAsync(
+    private async ValueTask<bool> DecideStartAsync(
         LockHold hold,
         JobStart first,
         RunRecord last,
@@ -161,7 +173,7 @@ internal sealed partial class SingletonElector
     /// <param name="writer">The record of the singleton.</param>
     /// <param name="attempt">The last attempt.</param>
     /// <param name="closed">The record of a scheduled run with an end, which stops older nodes too.</param>
-    private async Task<bool> GiveUpAsync(LockHold hold, StateWriter writer, JobAttempt attempt, RunRecord? closed)
+    private async ValueTask<bool> GiveUpAsync(LockHold hold, StateWriter writer, JobAttempt attempt, RunRecord? closed)
     {
         if (
             !await ChangeAsync(hold, j => rules.GiveUp(j, attempt)).ConfigureAwait(false)

@@ -18,7 +18,7 @@ internal static class JobRecordFormat
         WriteTime(writer, 3, job.PausedAt);
         WriteTime(writer, 4, job.ResumedAt);
         WriteTime(writer, 5, job.RequestedAt);
-        writer.UInt64Always(6, (ulong)(job.Request ?? 0));
+        writer.UInt64Always(6, (ulong?)job.Request ?? 0);
         writer.Fixed64Always(7, (ulong)job.Starts.Count);
         writer.Fixed64Always(8, (ulong)job.Starts.Build);
         WriteAttempt(writer, 9, job.Scheduled);
@@ -99,7 +99,7 @@ internal static class JobRecordFormat
     {
         int mark = writer.BeginMessage(field);
         writer.Fixed64Always(1, (ulong)(attempt?.Due.ToUnixTimeMilliseconds() ?? 0));
-        writer.UInt64Always(2, (ulong)(attempt?.Trigger ?? 0));
+        writer.UInt64Always(2, (ulong?)attempt?.Trigger ?? 0);
         writer.Fixed64Always(3, (ulong)(attempt?.Number ?? 0));
         writer.Fixed64Always(4, (ulong)(attempt?.Counted ?? 0));
         WriteTime(writer, 5, attempt?.RetryAt);
