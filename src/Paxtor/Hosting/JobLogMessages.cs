@@ -4,8 +4,9 @@ namespace Paxtor.Hosting;
 
 internal static partial class JobLogMessages
 {
+    // The id of any singleton's failure, on which users have alerts.
     [LoggerMessage(
-        660,
+        263,
         LogLevel.Error,
         "The singleton {Key} ({Service}, token {Token}) failed on this node in attempt {Attempt} of its run for "
             + "{Due:u}, and was released. The next owner retries it in {Pause}, unless the next due time comes first."
