@@ -65,6 +65,12 @@ public readonly record struct Operation
     /// <summary>Get: return only keys created at this revision or earlier; 0 for all.</summary>
     public long MaxCreateRevision { get; private init; }
 
+    /// <summary>
+    /// Get: longer values may be returned empty; 0 for all values. Only in a transaction that writes nothing. An engine
+    /// may ignore it, and a voter of an older version rejects it.
+    /// </summary>
+    internal int OmitValuesOver { get; init; }
+
     /// <summary>Reads a range.</summary>
     /// <param name="range">The keys.</param>
     /// <param name="sortBy">The property by which the keys are sorted. The order of equal ones is undefined.</param>

@@ -88,6 +88,31 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
     public ValueTask<bool> SaveAsync(LockKey name, long token, long number, ReadOnlyMemory<byte> state) =>
         RunAsync(sql.Save, static r => r.GetBoolean(0), name.ToString(), token, number, state);
 
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<LockKey>> ListNamesAsync(
+        string prefix,
+        string? after,
+        int limit,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentException.ThrowIfNullOrEmpty(prefix);
+        ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
+        string end = prefix[..^1] + (char)(prefix[^1] + 1);
+        string[]? names = await RunAsync(
+                sql.List,
+                static r => r.GetFieldValue<string[]>(0),
+                prefix,
+                end,
+                after ?? "",
+                limit
+            )
+            .AsTask()
+            .WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
+        return [.. names!.Where(static n => n != Statements.IdRow).Select(LockKey.Parse)];
+    }
+
     /// <summary>Closes the connections, if they are its own.</summary>
     public void Dispose()
     {

@@ -45,6 +45,12 @@ internal sealed class Statements
               WHERE name = $1 AND token = $2 AND number IN ($3 - 1, $3)
               RETURNING true
             """;
+        List = $"""
+            SELECT ARRAY(
+              SELECT name FROM {quoted}
+                WHERE name >= $1 AND name < $2 AND name > $3 AND octet_length(record) > 0
+                ORDER BY name LIMIT $4)
+            """;
     }
 
     /// <summary>Quotes the name of a table, and that of its schema.</summary>
@@ -76,4 +82,7 @@ internal sealed class Statements
     /// and not read, because only a write waits for the replicas.
     /// </summary>
     public string Save { get; }
+
+    /// <summary>Lists names by the primary key. The length of a record is known without reading it.</summary>
+    public string List { get; }
 }

@@ -37,6 +37,7 @@ internal static class DatabaseCalls
         caller.Call("IStateStore.GetIdAsync", states.GetIdAsync);
         caller.Call("IStateStore.OpenAsync", () => states.OpenAsync("name", 1));
         caller.Call("IStateStore.SaveAsync", () => states.SaveAsync("name", 1, 1, new byte[9]));
+        caller.Call("IStateStore.ListNamesAsync", () => states.ListNamesAsync("(", null, 1));
         caller.Call("LockHandle.DisposeAsync", held.DisposeAsync);
     }
 

@@ -73,6 +73,8 @@ internal static class ProcessCalls
         caller.Call("INames.IsAliveAsync", () => names.IsAliveAsync(name));
         caller.Call("INames.IsAliveAsync", () => names.IsAliveAsync<IAccount>(key));
         caller.Read("INames.ListAsync", () => names.ListAsync());
+        caller.Call("INames.ListKeysAsync", () => names.ListKeysAsync<IAccount>());
+        caller.Call("INames.GetRemindersAsync", () => names.GetRemindersAsync<IAccount>(key));
         caller.Call("NameRegistry.LookupAsync", () => names.Temporary.LookupAsync(key));
         caller.Call("NameRegistry.IsAliveAsync", () => names.Temporary.IsAliveAsync(key));
         caller.Call("IProcessRegistry.WhereIsAsync", () => names.Temporary.WhereIsAsync((object)from.Name));
@@ -163,6 +165,9 @@ public sealed class Account(DurableState<int> state, ProcessContext context) : I
     {
         Caller.Call("DurableState.SaveAsync", () => state.SaveAsync(1));
         Caller.Call("ProcessContext.RemindAsync", () => context.RemindAsync("r", Schedule.In(TimeSpan.FromDays(1))));
+        Caller.Call("DurableState.SaveWithRemindersAsync", () =>
+            state.SaveWithRemindersAsync(2, ReminderChange.Forget("s"))
+        );
         Caller.Call("ProcessContext.ForgetAsync", () => context.ForgetAsync("r"));
         Caller.Call("DurableState.DeleteAsync", state.DeleteAsync);
         Caller.Call("ILocks.AcquireAsync", () => context.Locks.AcquireAsync("of a process"));

@@ -62,7 +62,42 @@ type Shelf(state: DurableState<Everything>) =
 
         member _.Spoil() = state.SaveAsync({ state.Value with Twice = Some None }).AsTask()
 
+[<ProcessContract("fsharp.tests.plan")>]
+type IPlan =
+    abstract Subscribe: unit -> Task<string list>
+
+[<Process("fsharp.tests.plan")>]
+type Plan(state: DurableState<int>, context: ProcessContext) =
+    interface IPlan with
+        member _.Subscribe() =
+            task {
+                let bill = ReminderChange.Set("bill", Schedule.Every(System.TimeSpan.FromDays 30.0))
+                do! state.SaveWithRemindersAsync(1, bill, ReminderChange.Forget "trial")
+                return [ for reminder in context.GetReminders() -> reminder.Name ]
+            }
+
+    interface IReminderHandler with
+        member _.OnReminderAsync reminder = state.SaveAsync(state.Value + 1, reminder)
+
 type StateTests() =
+    [<Fact>]
+    member _.StateAndReminder_AreSavedTogether_AndListed() : Task =
+        task {
+            use! node =
+                Paxtor.node (fun options ->
+                    Nodes.settings options
+                    options.Processes.Add<Plan>(fun names -> names.MaxReminderRetries <- 3) |> ignore)
+
+            do! Nodes.ready node.Names node.Processes
+            let! set = node.Names.Get<IPlan>("ada", CallOptions(Timeout = Paxtor.Tests.Wait.Limit)).Subscribe()
+            Assert.Equal<string list>([ "bill" ], set)
+            let! page = node.Names.ListKeysAsync<IPlan>()
+            let key = Assert.Single page.Keys
+            Assert.Equal("ada", key.As<string>())
+            let! reminders = node.Names.GetRemindersAsync<IPlan> key
+            Assert.Equal("bill", (Assert.Single reminders).Name)
+        }
+
     [<Fact>]
     member _.TypesOfFSharp_PassTheVerification_UnlessTheyComeBackChanged() : Task =
         task {

@@ -35,7 +35,7 @@ internal sealed class RangeReader
         {
             int hits = keys.ByCreateRevision(get.Range, get.Descending, maxCreate, best.AsSpan(0, wanted));
             for (int i = 0; i < hits; i++)
-                bounded.Item(best[i]);
+                bounded.Item(best[i], get.OmitValuesOver);
             Array.Clear(best, 0, hits);
         }
         else
@@ -57,7 +57,7 @@ internal sealed class RangeReader
         {
             if (cursor.Current.CreateRevision > maxCreate)
                 continue;
-            bounded.Item(cursor.Current);
+            bounded.Item(cursor.Current, get.OmitValuesOver);
             wanted--;
         }
     }
@@ -79,7 +79,7 @@ internal sealed class RangeReader
 
         found.Sort(new RecordOrder(get.SortBy, get.Descending));
         for (int i = 0; i < Math.Min(wanted, found.Count) && !bounded.IsPassed; i++)
-            bounded.Item(found[i]);
+            bounded.Item(found[i], get.OmitValuesOver);
         found.Clear();
     }
 

@@ -161,11 +161,14 @@ internal ref struct BoundedResponse
     public bool IsPassed { get; private set; }
 
     /// <summary>Adds an item to the result of the current operation.</summary>
-    public void Item(StoreRecord record)
+    /// <param name="record">The item.</param>
+    /// <param name="omitValuesOver">A longer value is left out; 0 for no limit.</param>
+    public void Item(StoreRecord record, int omitValuesOver = 0)
     {
         if (IsPassed)
             return;
-        StoreCodec.WriteKeyValue(Writer!, StoreFields.OperationResultItem, record);
+        bool omitsValue = omitValuesOver > 0 && record.Value.Length > omitValuesOver;
+        StoreCodec.WriteKeyValue(Writer!, StoreFields.OperationResultItem, record, omitsValue);
         IsPassed = Writer!.Length - start > bytesMax;
     }
 

@@ -16,6 +16,7 @@ internal ref struct OperationView
     public int Limit;
     public bool CountOnly;
     public long MaxCreateRevision;
+    public int OmitValuesOver;
 
     /// <summary>The number of an unknown field, or 0.</summary>
     public int UnknownField;
@@ -65,6 +66,9 @@ internal ref struct OperationView
                 case 11:
                     view.MaxCreateRevision = reader.Int64();
                     break;
+                case 12:
+                    view.OmitValuesOver = reader.Int32();
+                    break;
                 default:
                     view.UnknownField = field;
                     reader.Skip();
@@ -91,6 +95,7 @@ internal ref struct OperationView
         writer.Int64(9, operation.Limit);
         writer.Bool(10, operation.CountOnly);
         writer.Int64(11, operation.MaxCreateRevision);
+        writer.Int64(12, operation.OmitValuesOver);
         writer.EndMessage(mark);
     }
 }

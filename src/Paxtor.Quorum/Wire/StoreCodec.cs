@@ -260,11 +260,11 @@ internal static partial class StoreCodec
     }
 
     /// <summary>Writes a record as a <c>KeyValue</c> message.</summary>
-    internal static void WriteKeyValue(ProtoWriter writer, int field, StoreRecord record)
+    internal static void WriteKeyValue(ProtoWriter writer, int field, StoreRecord record, bool omitsValue = false)
     {
         int mark = writer.BeginMessage(field);
         writer.Bytes(1, record.Key);
-        writer.Bytes(2, record.Value);
+        writer.Bytes(2, omitsValue ? default : record.Value);
         writer.Int64(3, record.CreateRevision);
         writer.Int64(4, record.ModRevision);
         writer.Int64(5, record.Version);

@@ -13,6 +13,7 @@ internal ref struct StoreRequestChecker
     private readonly StoreLimits? limits;
     private ReadOnlySpan<byte> request;
     private bool writes;
+    private bool omitsValues;
 
     /// <summary>Makes a checker. Without limits it checks only the form.</summary>
     public StoreRequestChecker(StoreLimits? limits) => this.limits = limits;
@@ -161,6 +162,9 @@ internal ref struct StoreRequestChecker
                 );
         }
 
+        // Such a command would be in the log, where a voter of an older version exits at it.
+        if (writes && omitsValues)
+            return Unsupported("omitting values in a transaction that writes");
         return !writes
             || (
                 CheckBranch(bytes, StoreFields.TransactionThen, thenWrites)
@@ -188,6 +192,7 @@ internal ref struct StoreRequestChecker
         OperationView view = OperationView.Read(bytes);
         if (view.UnknownField != 0)
             return Unsupported($"field {view.UnknownField} of an operation");
+        omitsValues |= view.OmitValuesOver != 0;
         if (view.Kind is < OperationKind.Get or > OperationKind.Delete)
             return Unsupported($"operation {(int)view.Kind}");
         if (RefuseRange(view.Range, limits?.MaxKeyBytes ?? int.MaxValue) is { } refusal)

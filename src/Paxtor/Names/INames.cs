@@ -218,6 +218,58 @@ public interface INames
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     IAsyncEnumerable<NameInfo> ListAsync(CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Lists a page of the keys for which the class of a contract has a state or reminders, whether their actors are
+    /// active or not. Activates none.
+    /// </summary>
+    /// <remarks>
+    /// <para>The order is stable, but not alphabetical. A key that is stored during the whole listing is listed once;
+    /// one that is added or deleted meanwhile may or may not be. Only the last page can be short.</para>
+    /// <para>With a <see cref="NameOptions.StateStore"/>, keys with reminders but no state are not listed, and a state
+    /// that is moving to that store may be listed twice.</para>
+    /// </remarks>
+    /// <typeparam name="TContract">The contract, as for <see cref="Get"/>.</typeparam>
+    /// <param name="pageSize">The most keys of the page, from 1 to 1,000.</param>
+    /// <param name="continuationToken">The token of the previous page; null or empty for the first page.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <exception cref="ArgumentException">The size is out of range, or the token is not one of this class.</exception>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    /// <exception cref="ContractException">The class has a state store that this node lacks.</exception>
+    /// <exception cref="StateStoreException">The state store has failed.</exception>
+    /// <exception cref="NotSupportedException">The state store does not implement listing.</exception>
+    Task<StoredKeyPage> ListKeysAsync<TContract>(
+        int pageSize = 100,
+        string? continuationToken = null,
+        CancellationToken cancellationToken = default
+    )
+        where TContract : class => throw DefaultMember.NotSupported(this, "ListKeysAsync<TContract>");
+
+    /// <summary>
+    /// Reads the reminders of the actor that <see cref="Get"/> calls, the earliest first. Never activates it.
+    /// </summary>
+    /// <typeparam name="TContract">The contract.</typeparam>
+    /// <param name="key">The key among the processes of the class.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <returns>An empty list if it has none, or was never used.</returns>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync<TContract>(
+        LockKey key,
+        CancellationToken cancellationToken = default
+    )
+        where TContract : class =>
+        GetRemindersAsync(KeyOf(Name<TContract>(key), "GetRemindersAsync<TContract>"), cancellationToken);
+
+    /// <summary>Reads the reminders of the process of a key, the earliest first. Never activates it.</summary>
+    /// <remarks>
+    /// The key is the whole name. For an actor that <c>Get</c> calls, use the overload that takes the contract.
+    /// </remarks>
+    /// <param name="key">The key.</param>
+    /// <param name="cancellationToken">Ends the call.</param>
+    /// <returns>An empty list if it has none, or was never used.</returns>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync(LockKey key, CancellationToken cancellationToken = default) =>
+        throw DefaultMember.NotSupported(this, "GetRemindersAsync");
+
     private LockKey KeyOf(ProcessRef process, string member)
     {
         ArgumentNullException.ThrowIfNull(process);

@@ -84,6 +84,35 @@ internal static partial class NameLogMessages
     );
 
     [LoggerMessage(
+        EventId = 680,
+        Level = LogLevel.Error,
+        Message = "The reminder '{Reminder}' of {Key} failed in its last allowed attempt, so its actor exits."
+    )]
+    public static partial void ReminderFailedLast(ILogger log, Exception error, LockKey key, string reminder);
+
+    [LoggerMessage(
+        EventId = 681,
+        Level = LogLevel.Error,
+        Message = "The reminder '{Reminder}' of {Key} is given up for its due time {Due:u}, because it failed "
+            + "{Attempts} times and MaxReminderRetries allows no further retry. Later due times are not affected."
+    )]
+    public static partial void ReminderAbandoned(
+        ILogger log,
+        LockKey key,
+        string reminder,
+        DateTimeOffset due,
+        long attempts
+    );
+
+    [LoggerMessage(
+        EventId = 682,
+        Level = LogLevel.Warning,
+        Message = "The failure of the reminder '{Reminder}' of {Key} could not be recorded, so it may be retried "
+            + "earlier and more often than its options allow: {Reason}"
+    )]
+    public static partial void FailureNotCounted(ILogger log, LockKey key, string reminder, string reason);
+
+    [LoggerMessage(
         EventId = 641,
         Level = LogLevel.Error,
         Message = "The reminder '{Reminder}' of {Key} is kept, but not delivered on this node, which cannot compute "

@@ -24,6 +24,7 @@ internal sealed class NameMetrics
     private long moved;
     private long conflicts;
     private long reminderFailures;
+    private long remindersAbandoned;
 
     static NameMetrics()
     {
@@ -64,6 +65,12 @@ internal sealed class NameMetrics
             "Reminders whose handler threw an exception on this node, including retries.",
             static m => m.reminderFailures
         );
+        Counter(
+            "paxtor.name.reminder.retries.exhausted",
+            "{reminder}",
+            "Due times of reminders that this node gave up after MaxReminderRetries.",
+            static m => m.remindersAbandoned
+        );
     }
 
     /// <summary>The number of names that are claimed for processes of this node.</summary>
@@ -94,6 +101,8 @@ internal sealed class NameMetrics
     public void Conflicted() => Interlocked.Increment(ref conflicts);
 
     public void ReminderFailed() => Interlocked.Increment(ref reminderFailures);
+
+    public void ReminderAbandoned() => Interlocked.Increment(ref remindersAbandoned);
 
     private static void Counter(string name, string unit, string description, Func<NameMetrics, long> read) =>
         Meter.CreateObservableCounter(name, () => Measure(n => read(n.Metrics)), unit, description);

@@ -1,3 +1,5 @@
+using Paxtor.Names;
+
 namespace Paxtor;
 
 /// <summary>
@@ -10,6 +12,8 @@ public sealed record NameOptions
     internal static readonly NameOptions Default = new();
 
     private int? maxStateBytes;
+    private TimeSpan? reminderBackOff;
+    private TimeSpan? maxReminderBackOff;
 
     /// <summary>
     /// The kind of restart. Default <see cref="NameRestart.Temporary"/>: the next use of the name starts the process
@@ -69,8 +73,45 @@ public sealed record NameOptions
         set => maxStateBytes = value;
     }
 
+    /// <summary>
+    /// How often a reminder whose handler throws is retried. After that its due time is given up, which is logged as an
+    /// error, and the next due time runs normally. Default null: no limit. Set it where the class is declared.
+    /// </summary>
+    /// <remarks>
+    /// The count is stored with the reminder, so it survives exits and moves. A failed activation, a crash of the node
+    /// and a handler that a shutdown or a move cancels do not count.
+    /// </remarks>
+    public int? MaxReminderRetries { get; set; }
+
+    /// <summary>
+    /// The pause before the first retry of a reminder. Each further failure doubles it, up to
+    /// <see cref="MaxReminderBackOff"/>. Default 1 s.
+    /// </summary>
+    public TimeSpan ReminderBackOff
+    {
+        get => reminderBackOff ?? TimeSpan.FromSeconds(1);
+        set => reminderBackOff = value;
+    }
+
+    /// <summary>
+    /// The longest pause before a retry of a reminder, up to 365 days. Default 30 s, or <see cref="ReminderBackOff"/>
+    /// if that is longer.
+    /// </summary>
+    public TimeSpan MaxReminderBackOff
+    {
+        get => maxReminderBackOff ?? TimeSpan.FromTicks(Math.Max(30 * TimeSpan.TicksPerSecond, ReminderBackOff.Ticks));
+        set => maxReminderBackOff = value;
+    }
+
+    /// <summary>The retry policy of reminders; null if none of its options is set.</summary>
+    internal ReminderRetries? ReminderRetries =>
+        MaxReminderRetries is null && reminderBackOff is null && maxReminderBackOff is null
+            ? null
+            : new ReminderRetries(MaxReminderRetries, ReminderBackOff, MaxReminderBackOff);
+
     internal void Validate()
     {
+        ReminderRetries?.Validate();
         if (MaxStateBytes < 1 || (StateStore is null && MaxStateBytes > 1_000_000))
             throw new ArgumentOutOfRangeException(
                 null,

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Loop;
 using Paxtor.Processes;
+using Paxtor.State;
 using Paxtor.Store;
 
 namespace Paxtor.Names;
@@ -177,6 +178,51 @@ internal sealed class NodeNames : INames
         }
     }
 
+    public async Task<StoredKeyPage> ListKeysAsync<TContract>(
+        int pageSize = 100,
+        string? continuationToken = null,
+        CancellationToken cancellationToken = default
+    )
+        where TContract : class
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(pageSize, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(pageSize, StoredKeyListing.MaxPageSize);
+        (string name, NameOptions options) = declarations.FindByContract(typeof(TContract));
+        KeyListPosition? after = continuationToken is null or ""
+            ? null
+            : KeyListPosition.Parse(continuationToken, name);
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+        return await new StoredKeyListing(service, name, options.StateStore, pageSize)
+            .ReadAsync(after, cancellationToken)
+            .ConfigureAwait(OwnContext.IsCurrent);
+    }
+
+    public Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync<TContract>(
+        LockKey key,
+        CancellationToken cancellationToken = default
+    )
+        where TContract : class =>
+        GetRemindersAsync(((NamedProcessSpec)Name<TContract>(key).Key!).Key, cancellationToken);
+
+    public async Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync(
+        LockKey key,
+        CancellationToken cancellationToken = default
+    )
+    {
+        key.ThrowIfDefault();
+        NameService service = await StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+        StoreKey record = StateKeys.OfName(key);
+        if (record.Length > service.Store.Limits.MaxKeyBytes)
+            return [];
+        TransactionResult read = await OnStoreAsync(
+                service,
+                () => service.Store.CommitAsync(Transaction.Of(Operation.Get(record))),
+                cancellationToken
+            )
+            .ConfigureAwait(OwnContext.IsCurrent);
+        return read.Results[0].First is { } found ? StateRecord.Decode(found).ListReminders() : [];
+    }
+
     /// <summary>Finds the process of a name, and starts it if none runs.</summary>
     public async ValueTask<Pid> StartAsync(NamedProcessSpec spec, CancellationToken cancellationToken)
     {
@@ -243,7 +289,8 @@ internal sealed class NodeNames : INames
         }
     }
 
-    private static async ValueTask<T> OnStoreAsync<T>(
+    /// <summary>Runs requests to the store on the loop, and throws their errors as applications see them.</summary>
+    internal static async ValueTask<T> OnStoreAsync<T>(
         NameService service,
         Func<ValueTask<T>> ask,
         CancellationToken cancellationToken

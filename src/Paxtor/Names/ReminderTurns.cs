@@ -7,19 +7,23 @@ namespace Paxtor.Names;
 /// process in <see cref="RestingReminders"/>. Times are milliseconds since 1970. On the loop.
 /// </summary>
 /// <remarks>
-/// Failures are not stored: the stored due time is what the handler gets again, and what <c>Every</c> is counted from.
-/// So each node learns of a failure by one attempt of its own.
+/// A failure does not move the stored due time, which the handler gets again and <c>Every</c> is counted from. Unless
+/// the class has <see cref="ReminderRetries"/>, it is not stored, so each node learns of it by one attempt of its own.
 /// </remarks>
 internal sealed class ReminderTurns
 {
     private const long ShortestPauseMs = 1_000;
     private const long LongestPauseMs = 30_000;
 
+    /// <summary>The time in which reminders that are handled share one save.</summary>
+    private const long SharedMarkMs = 1_000;
+
     /// <summary>The reminders that must wait beyond their due time. An entry ends when its reminder changes.</summary>
-    private readonly List<(ReminderRecord Reminder, long UntilMs)> paused = [];
+    private readonly Dictionary<string, (ReminderRecord Reminder, long UntilMs)> paused = [];
 
     /// <summary>The last reminder that has failed, with its first due time. Setting it again resets no pause.</summary>
     private volatile ReminderRecord? failing;
+    private long markByMs;
 
     /// <summary>
     /// Whether the next process gets a due reminder before any call; null if this node has not had one. A call and a
@@ -55,8 +59,8 @@ internal sealed class ReminderTurns
     /// <returns>False if it was held back before.</returns>
     public bool Pause(ReminderRecord reminder, long untilMs)
     {
-        bool isNew = paused.RemoveAll(p => p.Reminder == reminder) == 0;
-        paused.Add((reminder, untilMs));
+        bool isNew = PausedUntil(reminder) is null;
+        paused[reminder.Name] = (reminder, untilMs);
         return isNew;
     }
 
@@ -64,12 +68,12 @@ internal sealed class ReminderTurns
     public (ReminderRecord Reminder, long AtMs)? Next(StateRecord record, long nowMs)
     {
         if (HasPaused)
-            paused.RemoveAll(p => !record.Reminders.Contains(p.Reminder));
+            DropChanged(record);
         (ReminderRecord, long)? next = null;
         (long, long) best = (long.MaxValue, 0);
         foreach (ReminderRecord reminder in record.Reminders)
         {
-            long? until = PausedUntil(reminder);
+            long? until = PausedUntil(reminder) ?? (reminder.RetryMs > 0 ? reminder.RetryMs : null);
             if (until == long.MaxValue)
                 continue;
             // Schedule.At cuts off less than a millisecond, and the handler must not find that its time has not come.
@@ -83,17 +87,38 @@ internal sealed class ReminderTurns
         return next;
     }
 
+    /// <summary>
+    /// Whether to save that a reminder is handled together with the next one. Each save writes all reminders, so one
+    /// for each of 20,000 would write gigabytes.
+    /// </summary>
+    /// <param name="record">The record in which it is marked.</param>
+    /// <param name="isFirst">Whether all earlier marks are saved.</param>
+    /// <param name="nowMs">The present time.</param>
+    public bool DefersMark(StateRecord record, bool isFirst, long nowMs)
+    {
+        if (isFirst)
+            markByMs = nowMs + SharedMarkMs;
+        return record.Reminders.Length > ReminderEdits.FewReminders
+            && nowMs < markByMs
+            && Next(record, nowMs)?.AtMs < markByMs;
+    }
+
     private long LateSince(ReminderRecord reminder) =>
         failing is { } last && last.Name == reminder.Name ? Math.Min(last.DueMs, reminder.DueMs) : reminder.DueMs;
 
-    private long? PausedUntil(ReminderRecord reminder)
-    {
-        foreach ((ReminderRecord held, long untilMs) in paused)
-        {
-            if (held == reminder)
-                return untilMs;
-        }
+    private long? PausedUntil(ReminderRecord reminder) =>
+        paused.TryGetValue(reminder.Name, out (ReminderRecord Reminder, long UntilMs) held) && held.Reminder == reminder
+            ? held.UntilMs
+            : null;
 
-        return null;
+    /// <summary>Ends the pauses of reminders that the record no longer has.</summary>
+    private void DropChanged(StateRecord record)
+    {
+        HashSet<string> held = [.. record.Reminders.Where(r => PausedUntil(r) is not null).Select(static r => r.Name)];
+        foreach (string name in paused.Keys)
+        {
+            if (!held.Contains(name))
+                paused.Remove(name);
+        }
     }
 }

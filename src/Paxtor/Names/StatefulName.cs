@@ -35,7 +35,9 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
     /// <summary>The last reminder whose handler was called.</summary>
     private volatile ReminderRecord? begun;
-    private volatile bool hasThrown;
+
+    /// <summary>The call of the handler that has thrown, and so ends the process.</summary>
+    private volatile Failure? thrown;
 
     /// <summary>Whether the first message of the process is a reminder, and that is not handled yet.</summary>
     private bool startsWithReminder;
@@ -181,13 +183,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <inheritdoc/>
     public async ValueTask SaveAsync(ReadOnlyMemory<byte>? value, Reminder? handled)
     {
-        if (SynchronizationContext.Current is TurnContext)
-            throw new InvalidOperationException(
-                "A streaming method cannot save: other messages are handled while it waits, and it would overwrite "
-                    + "their saves. Call another method of the actor to save."
-            );
-        if (value is { Length: var size } && size > MaxBytes)
-            throw TooLarge($"{size:N0}");
+        CheckSave(value);
         if (external is not null)
         {
             try
@@ -210,60 +206,102 @@ internal sealed class StatefulName : HostedName, IStateOwner
             return;
         }
 
-        await ChangeAsync(record =>
-                value is null
-                    ? Empty(record)
-                    : WithHandled(
-                        record with
-                        {
-                            Class = declaration.Name,
-                            Version = declaration.Info.StateVersion,
-                            Value = value,
-                        },
-                        handled
-                    )
-            )
+        await ChangeAsync(record => value is null ? Empty(record) : WithHandled(WithValue(record, value), handled))
             .ConfigureAwait(OwnContext.IsCurrent);
     }
+
+    /// <inheritdoc/>
+    public ValueTask SaveWithRemindersAsync(ReadOnlyMemory<byte> value, ReminderChange[] changes)
+    {
+        CheckSave(value);
+        if (!typeof(IReminderHandler).IsAssignableFrom(declaration.Type))
+            throw new InvalidOperationException(
+                $"{declaration.Name} cannot receive reminders: implement IReminderHandler."
+            );
+        return external is not null
+            ? SaveInStepsAsync(value, changes)
+            : ChangeAsync(record =>
+                WithChanges(
+                    changes.Aggregate(WithValue(record, value), (r, c) => WithHandled(r, c.HandledReminder)),
+                    changes
+                )
+            );
+    }
+
+    /// <summary>
+    /// Sets reminders, saves to the state store, and then removes reminders. In this order a crash can leave a reminder
+    /// that the state does not expect, but never a new state without its reminder.
+    /// </summary>
+    private async ValueTask SaveInStepsAsync(ReadOnlyMemory<byte> value, ReminderChange[] changes)
+    {
+        (ReminderChange[] sets, ReminderChange[] removals) = ReminderEdits.Split(changes);
+        Dictionary<string, ReminderRecord?> before = [];
+        await ChangeAsync(record =>
+            {
+                before = ReminderEdits.Find(record, sets);
+                return WithChanges(record, sets);
+            })
+            .ConfigureAwait(OwnContext.IsCurrent);
+        try
+        {
+            SetSaving(true);
+            await SaveAsync(value, null).ConfigureAwait(OwnContext.IsCurrent);
+        }
+        catch (StateStoreException)
+        {
+            // This exception says that nothing has changed.
+            await ChangeAsync(r => ReminderEdits.Put(r, before), isHalf: true).ConfigureAwait(OwnContext.IsCurrent);
+            throw;
+        }
+
+        await ChangeAsync(r => WithChanges(r, removals), isHalf: true).ConfigureAwait(OwnContext.IsCurrent);
+    }
+
+    private void CheckSave(ReadOnlyMemory<byte>? value)
+    {
+        if (SynchronizationContext.Current is TurnContext)
+            throw new InvalidOperationException(
+                "A streaming method cannot save: other messages are handled while it waits, and it would overwrite "
+                    + "their saves. Call another method of the actor to save."
+            );
+        if (value is { Length: var size } && size > MaxBytes)
+            throw TooLarge($"{size:N0}");
+    }
+
+    private StateRecord WithValue(StateRecord record, ReadOnlyMemory<byte>? value) =>
+        record with
+        {
+            Class = declaration.Name,
+            Version = declaration.Info.StateVersion,
+            Value = value,
+        };
 
     private StateRecord Empty(StateRecord record) =>
         record.IsEmpty ? record : new StateRecord { Class = declaration.Name };
 
     /// <inheritdoc/>
     public ValueTask RemindAsync(string name, Schedule schedule) =>
-        ChangeAsync(record =>
-        {
-            ReminderRecord? old = record.Reminders.FirstOrDefault(r => r.Name == name);
-            DateTimeOffset now = Host.Loop.Time.GetUtcNow();
-            Schedule fixedInTime = schedule.From(now);
-            if (old?.Schedule == fixedInTime)
-                return old.Schedule.ToString() == fixedInTime.ToString()
-                    ? record
-                    : Replace(record, old, old with { Schedule = fixedInTime });
-            if (old is null && record.Reminders.Length >= StateRecord.MaxReminders)
-                throw new LimitReachedException(
-                    $"{Key} has {StateRecord.MaxReminders} reminders, which is the limit. Remove one with ForgetAsync, "
-                        + "or set one reminder for the earliest of several times."
-                );
-            // The keys that wake names have no times before 1970.
-            return (fixedInTime.Once ?? fixedInTime.Next(now)) is { } due
-                ? Replace(
-                    record with
-                    {
-                        Class = declaration.Name,
-                        Start = EncodeStart(),
-                    },
-                    old,
-                    new ReminderRecord(name, fixedInTime, Math.Max(0, due.ToUnixTimeMilliseconds()))
-                )
-                : throw new ArgumentException($"{schedule} has no due time after {now:u}.", nameof(schedule));
-        });
+        ChangeAsync(record => WithChanges(record, [ReminderChange.Set(name, schedule)]));
 
     /// <inheritdoc/>
     public ValueTask ForgetAsync(string name) =>
-        ChangeAsync(record =>
-            record.Reminders.FirstOrDefault(r => r.Name == name) is { } old ? Replace(record, old, null) : record
-        );
+        ChangeAsync(record => WithChanges(record, [ReminderChange.Forget(name)]));
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ReminderInfo> GetReminders() => writer!.Record.ListReminders();
+
+    /// <summary>Sets and removes reminders.</summary>
+    /// <exception cref="LimitReachedException">There would be more of them than fit.</exception>
+    private StateRecord WithChanges(StateRecord record, ReminderChange[] changes)
+    {
+        StateRecord next = ReminderEdits.Apply(record, changes, Host.Loop.Time.GetUtcNow());
+        if (ReferenceEquals(next, record) || next.Reminders.IsEmpty || changes.All(static c => c.Schedule is null))
+            return next;
+        next = next with { Class = declaration.Name, Start = EncodeStart() };
+        int stateBytesMax = external is null && declaration.Info.StateType is not null ? MaxBytes : 0;
+        ReminderEdits.CheckRoom(record, next, Key, writer!.Store.Limits.MaxValueBytes, stateBytesMax);
+        return next;
+    }
 
     /// <summary>Gives the process its next reminder, if that is due. On the loop.</summary>
     public void RemindIfDue(long nowMs)
@@ -297,12 +335,19 @@ internal sealed class StatefulName : HostedName, IStateOwner
         return true;
     }
 
-    private void OnFailed(Exception error)
+    private void OnFailed(Reminder reminder, Exception error)
     {
-        hasThrown = true;
+        thrown = new Failure(reminder, error is OperationCanceledException);
         Host.Metrics.ReminderFailed();
-        TimeSpan pause = TimeSpan.FromMilliseconds(turns!.PauseAfter(begun!, NowMs));
-        NameLogMessages.ReminderFailed(Host.Log, error, Key, begun!.Name, pause);
+        ReminderRecord failed = begun!;
+        TimeSpan? next =
+            declaration.Names.ReminderRetries is { } retries && IsSet(failed)
+                ? retries.PauseAfter(failed.Failures)
+                : TimeSpan.FromMilliseconds(turns!.PauseAfter(failed, NowMs));
+        if (next is { } pause)
+            NameLogMessages.ReminderFailed(Host.Log, error, Key, failed.Name, pause);
+        else
+            NameLogMessages.ReminderFailedLast(Host.Log, error, Key, failed.Name);
     }
 
     private void OnHandled(Reminder reminder) =>
@@ -317,7 +362,9 @@ internal sealed class StatefulName : HostedName, IStateOwner
         LoopAutoResetEvent? timer = null;
         while (true)
         {
-            SaveResult result = await writer!.SaveAsync(r => WithHandled(r, reminder)).ConfigureAwait(false);
+            SaveResult result = await writer!
+                .SaveAsync(r => WithHandled(r, reminder), r => Turns.DefersMark(r, !writer.HasDeferred, NowMs))
+                .ConfigureAwait(false);
             if (result.Outcome is SaveOutcome.Saved)
                 break;
             if (result.Outcome is SaveOutcome.Lost or SaveOutcome.Unknown)
@@ -348,24 +395,63 @@ internal sealed class StatefulName : HostedName, IStateOwner
         TimeNextReminder();
         if (writer is null || Session!.IsLost)
             return false;
+        bool isCounted = await CountFailureAsync().ConfigureAwait(false);
         bool isLeftEmpty = await writer.CloseAsync().ConfigureAwait(false);
         if (!MovesAtEnd && writer.Record.WakeAt is { } due)
-            Rest(due, NowMs);
+            Rest(due, NowMs, isCounted);
         return isLeftEmpty;
+    }
+
+    /// <summary>Stores the handler's failure, or gives up its due time, if the class has a retry policy.</summary>
+    /// <returns>Whether that is stored.</returns>
+    private async ValueTask<bool> CountFailureAsync()
+    {
+        if (
+            thrown is not { } failure
+            || declaration.Names.ReminderRetries is not { } retries
+            || !IsSet(begun!)
+            // With few retries, a deployment would otherwise give up the reminders that it interrupts.
+            || (failure.IsCancellation && (MovesAtEnd || Host.IsLeaving))
+        )
+            return false;
+        ReminderRecord failed = begun!;
+        TimeSpan? pause = retries.PauseAfter(failed.Failures);
+        SaveResult result = await writer!
+            .SaveAsync(record =>
+                !record.Reminders.Contains(failed) ? record
+                : pause is { } span ? Replace(record, failed, failed.Failed(NowMs, span))
+                : WithHandled(record, failure.Reminder)
+            )
+            .ConfigureAwait(false);
+        if (result.Outcome != SaveOutcome.Saved)
+        {
+            NameLogMessages.FailureNotCounted(Host.Log, Key, failed.Name, result.Problem ?? "the actor is lost");
+            return false;
+        }
+
+        if (pause is null)
+        {
+            Host.Metrics.ReminderAbandoned();
+            NameLogMessages.ReminderAbandoned(Host.Log, Key, failed.Name, failure.Reminder.Due, failed.Failures + 1L);
+        }
+
+        return true;
     }
 
     /// <summary>Leaves what the next process on this node must know about the reminders.</summary>
     /// <param name="dueMs">The earliest due time.</param>
     /// <param name="nowMs">The present time.</param>
-    private void Rest(long dueMs, long nowMs)
+    /// <param name="isCounted">Whether the record has the failure of the last reminder.</param>
+    private void Rest(long dueMs, long nowMs, bool isCounted)
     {
         if (dueMs > nowMs && turns is not { HasPaused: true })
             return;
         // It has thrown, or could not be marked as handled.
         if (
-            begun is { } failed
+            !isCounted
+            && begun is { } failed
             && writer!.Record.Reminders.FirstOrDefault(r => r.Name == failed.Name && r.DueMs <= nowMs) is { } due
-            && (hasThrown || due == failed)
+            && (thrown is not null || due == failed)
         )
             Turns.Fail(failed, due, nowMs);
         (ReminderRecord Reminder, long AtMs)? next = Turns.Next(writer!.Record, nowMs);
@@ -426,7 +512,7 @@ internal sealed class StatefulName : HostedName, IStateOwner
         )
             return record;
         DateTimeOffset? next = old.Schedule.Next(handled.Due);
-        return Replace(record, old, next is { } due ? old with { DueMs = due.ToUnixTimeMilliseconds() } : null);
+        return Replace(record, old, next is { } due ? new(old.Name, old.Schedule, due.ToUnixTimeMilliseconds()) : null);
     }
 
     /// <summary>Replaces a reminder.</summary>
@@ -459,8 +545,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
     }
 
     /// <summary>Saves a change of the record in the coordination store.</summary>
-    /// <param name="change">See <see cref="StateWriter.SaveAsync(Func{StateRecord, StateRecord})"/>.</param>
-    /// <param name="isHalf">Whether the state store has already deleted its part.</param>
+    /// <param name="change">Makes the next record from the present one, or returns that to save nothing.</param>
+    /// <param name="isHalf">Whether another step is already stored, so that the process must end if this fails.</param>
     private async ValueTask ChangeAsync(Func<StateRecord, StateRecord> change, bool isHalf = false)
     {
         SaveResult result;
@@ -535,4 +621,6 @@ internal sealed class StatefulName : HostedName, IStateOwner
     private string TooOld(int version) =>
         $"The state of {Key} has version {version}, but {declaration.Name} on {Host.Runtime.Node} has StateVersion "
         + $"{declaration.Info.StateVersion}: only nodes with the newer application version can start it.";
+
+    private sealed record Failure(Reminder Reminder, bool IsCancellation);
 }

@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>
@@ -118,7 +120,7 @@ public abstract class ProcessContext
     /// <exception cref="InvalidOperationException">
     /// The process was started without a name, or its class does not implement <see cref="IReminderHandler"/>.
     /// </exception>
-    /// <exception cref="LimitReachedException">The name has 16 reminders, or the store is full.</exception>
+    /// <exception cref="LimitReachedException">The actor's record or the store is full.</exception>
     /// <exception cref="QuorumUnavailableException">There was no quorum for 2 s. Nothing has changed.</exception>
     public abstract ValueTask RemindAsync(string name, Schedule schedule);
 
@@ -126,4 +128,14 @@ public abstract class ProcessContext
     /// <param name="name">The name of the reminder.</param>
     /// <exception cref="QuorumUnavailableException">There was no quorum for 2 s. Nothing has changed.</exception>
     public abstract ValueTask ForgetAsync(string name);
+
+    /// <summary>
+    /// Returns the reminders of this process, the earliest first. It reads no store. A reminder keeps its due time
+    /// until its handler has returned, or a save has marked it as handled.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">
+    /// The process was started without a name, or its class does not implement <see cref="IReminderHandler"/>.
+    /// </exception>
+    public virtual IReadOnlyList<ReminderInfo> GetReminders() =>
+        throw DefaultMember.NotSupported(this, nameof(GetReminders));
 }

@@ -24,6 +24,9 @@ public sealed class DurableState<T>
     private volatile Saved? saved;
     private int isSaving;
 
+    /// <summary>The reminders of a state that is kept in memory. Null until one is set.</summary>
+    private Dictionary<string, Schedule>? schedules;
+
     /// <summary>Makes a state that is kept in memory, for tests.</summary>
     public DurableState() { }
 
@@ -91,11 +94,48 @@ public sealed class DurableState<T>
     }
 
     /// <summary>
+    /// Saves a new state, and sets or removes reminders in the same transaction: either all of it is stored, or none.
+    /// See <see cref="SaveAsync(T)"/> for further exceptions.
+    /// </summary>
+    /// <remarks>
+    /// With a <see cref="NameOptions.StateStore"/> there is no common transaction. Reminders are then set before the
+    /// save and removed after it, so the new state never lacks its reminders. But after a crash, the old state may have
+    /// the reminders that were set, and the new one those that were to be removed.
+    /// </remarks>
+    /// <param name="next">The new state.</param>
+    /// <param name="changes">The changes, which are applied in order.</param>
+    /// <exception cref="LimitReachedException">The reminders do not fit the record. Nothing is saved.</exception>
+    /// <exception cref="InvalidOperationException">The class does not implement <c>IReminderHandler</c>.</exception>
+    /// <exception cref="NotSupportedException">This is the state of a singleton.</exception>
+    public ValueTask SaveWithRemindersAsync(T next, params ReminderChange[] changes)
+    {
+        ArgumentNullException.ThrowIfNull(next);
+        ArgumentNullException.ThrowIfNull(changes);
+        // Another thread reads them, perhaps after the caller has reused its array.
+        ReminderChange[] own = [.. changes];
+        foreach (ReminderChange change in own)
+            ArgumentNullException.ThrowIfNull(change, nameof(changes));
+        return ChangeAsync(new Saved(next), null, own is [] ? null : own);
+    }
+
+    /// <summary>
+    /// Returns the schedules of the reminders by name. In a unit test, it shows what the saves have set.
+    /// <c>ProcessContext.GetReminders</c> has the due times too.
+    /// </summary>
+    public IReadOnlyDictionary<string, Schedule> GetReminderSchedules()
+    {
+        Dictionary<string, Schedule> all = new(schedules ?? []);
+        foreach (ReminderInfo reminder in owner?.GetReminders() ?? [])
+            all[reminder.Name] = reminder.Schedule;
+        return all;
+    }
+
+    /// <summary>
     /// Deletes the state and the reminders of the process. <see cref="SaveAsync(T)"/> describes the exceptions.
     /// </summary>
     public ValueTask DeleteAsync() => ChangeAsync(null, null);
 
-    private async ValueTask ChangeAsync(Saved? next, Reminder? reminder)
+    private async ValueTask ChangeAsync(Saved? next, Reminder? reminder, ReminderChange[]? changes = null)
     {
         if (Interlocked.Exchange(ref isSaving, 1) != 0)
             throw new InvalidOperationException(
@@ -105,7 +145,13 @@ public sealed class DurableState<T>
         owner?.SetSaving(true);
         try
         {
-            if (owner is not null)
+            if (owner is null)
+                RemindInMemory(next, reminder, changes ?? []);
+            else if (changes is not null)
+                await owner
+                    .SaveWithRemindersAsync(serializer!.Write(owner, next!.Value), changes)
+                    .ConfigureAwait(OwnContext.IsCurrent);
+            else
                 await owner
                     .SaveAsync(
                         next is null ? (ReadOnlyMemory<byte>?)null : serializer!.Write(owner, next.Value),
@@ -118,6 +164,25 @@ public sealed class DurableState<T>
         {
             owner?.SetSaving(false);
             Volatile.Write(ref isSaving, 0);
+        }
+    }
+
+    private void RemindInMemory(Saved? next, Reminder? reminder, ReminderChange[] changes)
+    {
+        if (next is null)
+            schedules = null;
+        foreach (Reminder? handled in changes.Select(static c => c.HandledReminder).Append(reminder))
+        {
+            if (handled is not null && schedules?.GetValueOrDefault(handled.Name) is { Parts: (null, null, _) })
+                schedules.Remove(handled.Name);
+        }
+
+        foreach (ReminderChange change in changes)
+        {
+            if (change.Schedule is { } schedule)
+                (schedules ??= [])[change.Name] = schedule;
+            else if (change.HandledReminder is null)
+                schedules?.Remove(change.Name);
         }
     }
 

@@ -40,6 +40,18 @@ internal interface IStateOwner
     /// <param name="handled">The reminder that this save completes; null for none.</param>
     ValueTask SaveAsync(ReadOnlyMemory<byte>? value, Reminder? handled);
 
+    /// <summary>See <see cref="DurableState{T}.SaveWithRemindersAsync"/>.</summary>
+    /// <param name="value">The state as the serializer writes it.</param>
+    /// <param name="changes">At least one change.</param>
+    ValueTask SaveWithRemindersAsync(ReadOnlyMemory<byte> value, ReminderChange[] changes) =>
+        throw new NotSupportedException(
+            $"{Key} is not a virtual actor, so it cannot have reminders. Use SaveAsync, and pass a schedule to "
+                + "AddClusterSingleton."
+        );
+
+    /// <summary>See <see cref="ProcessContext.GetReminders"/>.</summary>
+    IReadOnlyList<ReminderInfo> GetReminders() => [];
+
     /// <summary>See <see cref="ProcessContext.RemindAsync"/>.</summary>
     ValueTask RemindAsync(string name, Schedule schedule);
 

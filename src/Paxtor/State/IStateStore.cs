@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>
@@ -39,6 +41,22 @@ public interface IStateStore
     /// The save may have committed, or still may. It is repeated until it returns. After 10 s the process ends.
     /// </exception>
     ValueTask<bool> SaveAsync(LockKey name, long token, long number, ReadOnlyMemory<byte> state);
+
+    /// <summary>
+    /// Lists names whose state is not empty, in an order of their texts that never changes. Only
+    /// <c>INames.ListKeysAsync</c> needs it.
+    /// </summary>
+    /// <param name="prefix">The beginning of their texts, such as <c>("cart.v1", </c>.</param>
+    /// <param name="after">Only names after this text are listed; null for all. It need not be stored.</param>
+    /// <param name="limit">The number of names to return. Return fewer only if there are no more.</param>
+    /// <param name="cancellationToken">Ends the request.</param>
+    /// <returns>The names. <see cref="LockKey.Parse"/> reads their texts.</returns>
+    ValueTask<IReadOnlyList<LockKey>> ListNamesAsync(
+        string prefix,
+        string? after,
+        int limit,
+        CancellationToken cancellationToken = default
+    ) => throw DefaultMember.NotSupported(this, nameof(ListNamesAsync));
 }
 
 /// <summary>A state in an <see cref="IStateStore"/>.</summary>

@@ -79,6 +79,9 @@ public sealed record Schedule
     /// <summary>The time of a schedule that <see cref="At"/> has made; null for others.</summary>
     internal DateTimeOffset? Once => time;
 
+    /// <summary>What the schedule is made of, unless that is <see cref="Once"/>.</summary>
+    internal (CronSchedule? Cron, TimeSpan? Period, TimeSpan? Delay) Parts => (cron, period, delay);
+
     /// <summary>
     /// Why this node cannot compute the due times of a stored schedule, so that <see cref="Next"/> finds none. Null if
     /// it can.

@@ -29,6 +29,10 @@ internal static class StateKeys
 
     public static StoreKey OfName(LockKey name) => Names.Append(name.Encoded);
 
+    /// <summary>The prefix of the records whose name is the pair of a class and any key.</summary>
+    public static StoreKey OfClass(string className) =>
+        Names.Append([(byte)KeyKind.Tuple, 2, .. ((LockKey)className).Encoded]);
+
     public static StoreKey OfSingleton(LockKey key) => Singletons.Append(key.Encoded);
 
     /// <summary>

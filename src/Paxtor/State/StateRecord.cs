@@ -16,9 +16,6 @@ namespace Paxtor.State;
 /// </remarks>
 internal sealed record StateRecord
 {
-    /// <summary>The most reminders of a name.</summary>
-    public const int MaxReminders = 16;
-
     /// <summary>The name of the class, as nodes send it.</summary>
     public string Class { get; init; } = "";
 
@@ -49,6 +46,19 @@ internal sealed record StateRecord
 
     /// <summary>The due time of the earliest reminder in milliseconds since 1970; null when there is none.</summary>
     public long? WakeAt => Reminders.IsEmpty ? null : Reminders.Min(static r => r.DueMs);
+
+    /// <summary>Returns the reminders as applications see them, the earliest first.</summary>
+    public ReminderInfo[] ListReminders() =>
+        [
+            .. Reminders
+                .OrderBy(static r => r.DueMs)
+                .ThenBy(static r => r.Name, StringComparer.Ordinal)
+                .Select(static r => new ReminderInfo(
+                    r.Name,
+                    r.Schedule,
+                    DateTimeOffset.FromUnixTimeMilliseconds(r.DueMs)
+                )),
+        ];
 
     /// <summary>Reads <see cref="Run"/>; null when it is empty.</summary>
     /// <param name="key">The key of this record.</param>
@@ -82,6 +92,8 @@ internal sealed record StateRecord
             writer.String(1, reminder.Name);
             writer.Bytes(2, reminder.Schedule.Encode());
             writer.Int64(3, reminder.DueMs);
+            writer.Int64(4, reminder.Failures);
+            writer.Int64(5, reminder.RetryMs);
             writer.EndMessage(mark);
         }
 
@@ -161,12 +173,31 @@ internal sealed record StateRecord
 /// <param name="DueMs">The next due time in milliseconds since 1970.</param>
 internal sealed record ReminderRecord(string Name, Schedule Schedule, long DueMs)
 {
+    /// <summary>The failed attempts for this due time. Counted only for a class with a retry policy.</summary>
+    public int Failures { get; init; }
+
+    /// <summary>
+    /// The end of the pause after the last of the <see cref="Failures"/>, in milliseconds since 1970; 0 for none. The
+    /// key that wakes the name stays at <see cref="DueMs"/>, where a node that drops this field would look for it.
+    /// </summary>
+    public long RetryMs { get; init; }
+
+    /// <summary>Returns the reminder with one more failure, and a pause before its retry.</summary>
+    public ReminderRecord Failed(long nowMs, TimeSpan pause) =>
+        this with
+        {
+            Failures = Math.Min(Failures, int.MaxValue - 1) + 1,
+            RetryMs = nowMs + (long)Math.Ceiling(pause.TotalMilliseconds),
+        };
+
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ReminderRecord Decode(ReadOnlySpan<byte> bytes)
     {
         string name = "";
         Schedule? schedule = null;
         long due = 0;
+        int failures = 0;
+        long retry = 0;
         ProtoReader reader = new(bytes);
         while (reader.Next(out int field))
         {
@@ -181,12 +212,22 @@ internal sealed record ReminderRecord(string Name, Schedule Schedule, long DueMs
                 case 3:
                     due = StoredTime.Check(reader.Int64());
                     break;
+                case 4:
+                    failures = Math.Max(0, reader.Int32());
+                    break;
+                case 5:
+                    retry = StoredTime.Check(reader.Int64());
+                    break;
                 default:
                     reader.Skip();
                     break;
             }
         }
 
-        return new ReminderRecord(name, schedule ?? throw new WireFormatException("a reminder has no schedule"), due);
+        return new ReminderRecord(name, schedule ?? throw new WireFormatException("a reminder has no schedule"), due)
+        {
+            Failures = failures,
+            RetryMs = retry,
+        };
     }
 }

@@ -44,9 +44,15 @@ internal sealed class StateWriter(
     private bool isSaving;
     private bool isOver;
 
+    /// <summary>The record in the store while a change is deferred; otherwise null.</summary>
+    private StateRecord? behind;
+
     public ICoordinationStore Store => store;
 
-    /// <summary>The record as it is in the store. Empty when there is none.</summary>
+    /// <summary>Whether <see cref="Record"/> has changes that the next save writes.</summary>
+    public bool HasDeferred => behind is not null;
+
+    /// <summary>The record as it is in the store, with any deferred changes. Empty when there is none.</summary>
     public StateRecord Record { get; private set; } = found is null ? new StateRecord() : StateRecord.Decode(found);
 
     /// <summary>Waits for the saves that have begun. Later ones are refused.</summary>
@@ -63,7 +69,13 @@ internal sealed class StateWriter(
     /// <param name="change">
     /// Makes the next record from the present one. If it returns the same object, nothing is saved.
     /// </param>
-    public async ValueTask<SaveResult> SaveAsync(Func<StateRecord, StateRecord> change)
+    /// <param name="defers">
+    /// Decides by the next record whether it is only kept in memory, until the next save or <see cref="CloseAsync"/>.
+    /// </param>
+    public async ValueTask<SaveResult> SaveAsync(
+        Func<StateRecord, StateRecord> change,
+        Predicate<StateRecord>? defers = null
+    )
     {
         loop.AssertCurrent();
         if (isSaving)
@@ -77,8 +89,14 @@ internal sealed class StateWriter(
         try
         {
             StateRecord next = change(Record);
-            if (ReferenceEquals(next, Record))
+            if (ReferenceEquals(next, behind ?? Record))
                 return SaveOutcome.Saved;
+            if (!isOver && defers?.Invoke(next) == true)
+            {
+                (behind, Record) = (behind ?? Record, next);
+                return SaveOutcome.Saved;
+            }
+
             return await SaveAsync(next with { Token = token, Number = Record.Number + 1 }).ConfigureAwait(false);
         }
         finally
@@ -98,7 +116,7 @@ internal sealed class StateWriter(
             return SaveOutcome.Lost;
         Transaction save = new(
             [fence, Compare.ModIs(key, revision)],
-            Replace(key, name, Record, next),
+            Replace(key, name, behind ?? Record, next),
             [Operation.Get(key)]
         );
         RetryBackoff backoff = new(loop.Random);
@@ -114,7 +132,7 @@ internal sealed class StateWriter(
                 if (result.Succeeded || (unknown is not null && IsMine(stored, next)))
                 {
                     revision = stored?.ModRevision ?? result.Revision;
-                    Record = next;
+                    (behind, Record) = (null, next);
                     return SaveOutcome.Saved;
                 }
 

@@ -19,8 +19,17 @@ internal readonly record struct StorePage(
     /// <summary>
     /// Reads the first keys of a range. They are fewer than the limit if a response of the store cannot hold so many.
     /// </summary>
+    /// <param name="store">The store.</param>
+    /// <param name="range">The keys.</param>
+    /// <param name="limit">The most keys to read.</param>
+    /// <param name="omitValuesOver">Longer values may be returned empty; 0 for all values.</param>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
-    public static async ValueTask<StorePage> ReadAsync(ICoordinationStore store, KeyRange range, int limit)
+    public static async ValueTask<StorePage> ReadAsync(
+        ICoordinationStore store,
+        KeyRange range,
+        int limit,
+        int omitValuesOver = 0
+    )
     {
         while (true)
         {
@@ -30,13 +39,21 @@ internal readonly record struct StorePage(
                     .CommitAsync(
                         Transaction.Of(
                             Operation.Get(WellKnownKeys.TokenBase),
-                            Operation.Get(range, SortTarget.Key, limit: limit)
+                            Operation.Get(range, SortTarget.Key, limit: limit) with
+                            {
+                                OmitValuesOver = omitValuesOver,
+                            }
                         )
                     )
                     .ConfigureAwait(false);
                 KeyValue[] items = result.Results[1].Items;
                 KeyRange? rest = items.Length < limit ? null : After(items[^1].Key, range, store.Limits);
                 return new StorePage(result.Revision, result.Results[0].First, items, rest, limit);
+            }
+            catch (InvalidStoreRequestException) when (omitValuesOver != 0)
+            {
+                // The leader may have an older version.
+                omitValuesOver = 0;
             }
             catch (InvalidStoreRequestException) when (limit > 1)
             {

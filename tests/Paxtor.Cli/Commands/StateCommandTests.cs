@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Paxtor.Node;
 using Paxtor.Tests.States;
 using Paxtor.Workers;
 
@@ -170,6 +171,37 @@ public sealed class StateCommandTests : IAsyncLifetime
         await EndAsync(other, "ada");
         await OutputAsync(["set", "jar.v1", "ada", """{"Coins":70,"Owner":"Ada"}"""], of: otherPort);
         Assert.Equal(71, await jar.AddAsync(1));
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task ThousandsOfReminders_AreListedBriefly_AndMoveWithTheirFailures()
+    {
+        await node.Names.Get<IJar>("ada").AddAsync(5);
+        await node.Names.Get<IJar>("ada").PlanAsync();
+        await EndAsync(node, "ada");
+        StateAddress ada = new(LockKey.Parse(Ada), IsSingleton: false);
+        await node.Admin.States.ChangeAsync(ada, static r =>
+            r! with
+            {
+                Reminders =
+                [
+                    .. Enumerable
+                        .Range(0, 20_000)
+                        .Select(i => r.Reminders[0] with { Name = $"{i}", Failures = i % 3, RetryMs = i % 3 }),
+                ],
+            }
+        );
+        Assert.EndsWith(" and 19984 more", await OutputAsync([]), StringComparison.Ordinal);
+        Assert.Contains("\"Coins\": 5", await OutputAsync(["show", "jar.v1", "ada"]), StringComparison.Ordinal);
+
+        int otherPort = OwnPorts.Take();
+        await using PaxtorNode other = await StartAsync(otherPort);
+        Assert.Equal("Imported: 1.", await OutputAsync(["import"], await OutputAsync(["export"]), otherPort));
+        Assert.Equal(
+            (await node.Admin.States.FindAsync(ada))!.Reminders.ToArray(),
+            (await other.Admin.States.FindAsync(ada))!.Reminders.ToArray()
+        );
     }
 
     private static string Reminders(string json)

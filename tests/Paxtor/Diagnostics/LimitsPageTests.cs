@@ -1,10 +1,10 @@
 using System.Globalization;
 using Paxtor.Coordination;
 using Paxtor.Locks;
+using Paxtor.Names;
 using Paxtor.Node;
 using Paxtor.Processes;
 using Paxtor.Quorum.Voter;
-using Paxtor.State;
 using Paxtor.Transport;
 
 namespace Paxtor.Tests.Diagnostics;
@@ -38,7 +38,7 @@ public sealed class LimitsPageTests
             ("messages waiting for a peer", remoting.MaxWaitingBytes),
             ("pending remote requests", remoting.MaxRequests),
             ("actor state", new NameOptions().MaxStateBytes),
-            ("reminders per actor", StateRecord.MaxReminders),
+            ("keys in a page", StoredKeyListing.MaxPageSize),
             ("store, for sessions", voter.StoreBytesMax),
             ("store key", store.MaxKeyBytes),
             ("store value", store.MaxValueBytes),

@@ -27,6 +27,9 @@ public sealed class ErrandsScript
     public List<(Reminder Reminder, DateTimeOffset At)> Got { get; } = [];
 
     public int Starts { get; set; }
+
+    /// <summary>The activation that has started last.</summary>
+    public Errands? Latest { get; set; }
 }
 
 /// <summary>A named process that follows the script of its key.</summary>
@@ -45,6 +48,7 @@ public sealed class Errands([StartArgument] string key, DurableState<string> sta
     public ValueTask OnStartAsync(CancellationToken cancellationToken)
     {
         script.Starts++;
+        script.Latest = this;
         return script.OnStart(context);
     }
 

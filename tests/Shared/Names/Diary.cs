@@ -12,6 +12,11 @@ public interface IDiary
 
     /// <summary>Sets a reminder that writes a line, and ends the process.</summary>
     ValueTask RemindAsync(TimeSpan after);
+
+    /// <summary>Saves a line together with a yearly reminder of that name, and returns all reminders.</summary>
+    ValueTask<IReadOnlyList<ReminderInfo>> PlanAsync(string line);
+
+    ValueTask DeleteAsync();
 }
 
 public sealed record DiaryPages(ImmutableArray<string> Lines);
@@ -35,6 +40,15 @@ public sealed class Diary(DurableState<DiaryPages> pages, ProcessContext context
         await context.RemindAsync("write", Schedule.In(after));
         context.Exit();
     }
+
+    public async ValueTask<IReadOnlyList<ReminderInfo>> PlanAsync(string line)
+    {
+        Schedule yearly = Schedule.Every(TimeSpan.FromDays(365));
+        await pages.SaveWithRemindersAsync(new DiaryPages(Lines.Add(line)), ReminderChange.Set(line, yearly));
+        return context.GetReminders();
+    }
+
+    public ValueTask DeleteAsync() => pages.DeleteAsync();
 
     public ValueTask OnReminderAsync(Reminder reminder) =>
         pages.SaveAsync(new DiaryPages(Lines.Add(reminder.Name)), reminder);

@@ -249,6 +249,32 @@ public abstract class NameConformance : IAsyncLifetime
         await Wait.UntilAsync(async () => (await diary.ReadAsync()).SequenceEqual(["write"]));
     }
 
+    [Fact]
+    public async Task StoredKeysAndReminders_AreListed_WithoutAnActivation()
+    {
+        INames names = nodes["b"].Names;
+        await nodes["a"].Names.Get<IDiary>("a", Deadlines.PatientCalls).WriteAsync(new string('x', 9_000));
+        await nodes["a"].Names.Get<IDiary>("b", Deadlines.PatientCalls).WriteAsync("gone");
+        await nodes["a"].Names.Get<IDiary>("b", Deadlines.PatientCalls).DeleteAsync();
+        await nodes["a"].Names.Get<IDiary>("c", Deadlines.PatientCalls).RemindAsync(TimeSpan.FromDays(1));
+        await Wait.UntilAsync(async () => await names.LookupAsync<IDiary>("c") is null);
+
+        StoredKeyPage first = await nodes["c"].Names.ListKeysAsync<IDiary>(1);
+        StoredKeyPage last = await names.ListKeysAsync<IDiary>(1, first.ContinuationToken);
+        Assert.Equal(["a", "c"], first.Keys.Concat(last.Keys));
+        Assert.Null(last.ContinuationToken);
+        Assert.Equal("write", Assert.Single(await names.GetRemindersAsync<IDiary>("c")).Name);
+        Assert.Empty(await names.GetRemindersAsync<IDiary>("unused"));
+        Assert.Null(await names.LookupAsync<IDiary>("c"));
+
+        // At least two of these calls are remote.
+        foreach (PaxtorNode node in nodes.Values)
+            Assert.Equal(
+                await node.Names.Get<IDiary>("c", Deadlines.PatientCalls).PlanAsync(node.Name),
+                await names.GetRemindersAsync<IDiary>("c")
+            );
+    }
+
     private static NameOptions On(string? node) =>
         node is null
             ? new NameOptions()

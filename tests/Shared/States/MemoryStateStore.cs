@@ -29,6 +29,24 @@ public sealed class MemoryStateStore : IStateStore
         }
     }
 
+    public ValueTask<IReadOnlyList<LockKey>> ListNamesAsync(
+        string prefix,
+        string? after,
+        int limit,
+        CancellationToken cancellationToken = default
+    )
+    {
+        lock (gate)
+            return new([
+                .. rows.Where(static r => r.Value.State.Length > 0)
+                    .Select(static r => r.Key.ToString())
+                    .Where(n => n.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(n, after) > 0)
+                    .Order(StringComparer.Ordinal)
+                    .Take(limit)
+                    .Select(LockKey.Parse),
+            ]);
+    }
+
     public ValueTask<bool> SaveAsync(LockKey name, long token, long number, ReadOnlyMemory<byte> state)
     {
         BeforeSave?.Invoke();

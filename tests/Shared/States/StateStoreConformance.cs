@@ -118,6 +118,24 @@ public abstract class StateStoreConformance : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Listing_HasTheNamesOfAPrefixThatHaveAState()
+    {
+        LockKey[] saved = [(name, "%"), (name, "a'\"\0😀"), (name, 1)];
+        foreach (LockKey key in saved.Append((Name(), 1)))
+        {
+            await Store.OpenAsync(key, 1);
+            await Store.SaveAsync(key, 1, 1, new byte[1]);
+        }
+
+        await Store.OpenAsync((name, "opened only"), 1);
+        IReadOnlyList<LockKey> first = await Store.ListNamesAsync($"({name}, ", null, 2);
+        IReadOnlyList<LockKey> rest = await Store.ListNamesAsync($"({name}, ", $"{first[^1]}", 2);
+        Assert.Equal((2, 1), (first.Count, rest.Count));
+        Assert.Equal(saved.ToHashSet(), [.. first, .. rest]);
+        Assert.Empty(await Store.ListNamesAsync($"({name}, ", $"{rest[^1]}", 2));
+    }
+
+    [Fact]
     public async Task Id_StaysTheSame() => Assert.Equal(await Store.GetIdAsync(), await Store.GetIdAsync());
 
     /// <summary>Processes of one name replace each other while they save. None knows that it was replaced.</summary>

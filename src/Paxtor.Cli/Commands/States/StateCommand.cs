@@ -7,6 +7,9 @@ namespace Paxtor.Cli.Commands;
 /// <summary><c>paxtor state</c>: lists what processes have saved.</summary>
 internal static class StateCommand
 {
+    /// <summary>The earliest reminders that a line of the table shows. The JSON has all.</summary>
+    private const int ShownReminders = 16;
+
     private const string Description = """
         Lists the durable state and reminders of actors and singletons.
 
@@ -112,9 +115,11 @@ internal static class StateCommand
             string.Join(
                 ", ",
                 state
-                    .Record.Reminders.Select(static r => (r.Name, DateTimeOffset.FromUnixTimeMilliseconds(r.DueMs)))
+                    .Record.ListReminders()
+                    .Take(ShownReminders)
+                    .Select(static r => (r.Name, r.Due))
                     .Concat(state.Run?.Next is { } next ? [("run", next)] : [])
                     .Select(r => r.Item2 > now ? $"{r.Item1} in {Output.Ago(r.Item2 - now)}" : $"{r.Item1} is due")
-            ),
+            ) + (state.Record.Reminders.Length - ShownReminders is > 0 and var more ? $" and {more} more" : ""),
         ];
 }

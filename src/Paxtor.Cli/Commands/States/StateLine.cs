@@ -77,7 +77,11 @@ internal sealed record StateLine
                             r.Name,
                             DateTimeOffset.FromUnixTimeMilliseconds(r.DueMs),
                             r.Schedule.Encode()
-                        )),
+                        )
+                        {
+                            Failures = r.Failures,
+                            RetryAt = r.RetryMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(r.RetryMs),
+                        }),
                     ],
                 Start = record.Start.IsEmpty ? null : record.Start.ToArray(),
                 Run = record.Run.IsEmpty ? null : record.Run.ToArray(),
@@ -104,8 +108,8 @@ internal sealed record StateLine
                 _ = RunRecord.Decode(run);
             StateRecord record = line.ToRecord();
             return record.IsEmpty ? throw new FormatException("it has neither a state nor reminders")
-                : record.Reminders.Length > StateRecord.MaxReminders
-                    ? throw new FormatException($"it has more than {StateRecord.MaxReminders} reminders")
+                : record.Reminders.DistinctBy(static r => r.Name).Count() < record.Reminders.Length
+                    ? throw new FormatException("two reminders have the same name")
                 : !record.Reminders.IsEmpty && NamedProcessSpecCodec.Read(line.Start).Key != line.Key
                     ? throw new FormatException("'start' belongs to another key")
                 : (new StateAddress(line.Key, line.Singleton), record);
@@ -139,7 +143,11 @@ internal sealed record StateLine
                     r.Name,
                     Paxtor.Schedule.Decode(r.Schedule),
                     r.Due.ToUnixTimeMilliseconds()
-                )),
+                )
+                {
+                    Failures = r.Failures >= 0 ? r.Failures : throw new FormatException("'failures' is negative"),
+                    RetryMs = r.RetryAt?.ToUnixTimeMilliseconds() ?? 0,
+                }),
             ],
             Start = Start,
             Run = Run,
@@ -150,4 +158,11 @@ internal sealed record StateLine
 /// <param name="Name">Its name.</param>
 /// <param name="Due">Its next time.</param>
 /// <param name="Schedule">Its schedule, as <see cref="Schedule.Encode"/> writes it.</param>
-internal sealed record ReminderLine(string Name, DateTimeOffset Due, byte[] Schedule);
+internal sealed record ReminderLine(string Name, DateTimeOffset Due, byte[] Schedule)
+{
+    /// <summary>See <see cref="ReminderRecord.Failures"/>.</summary>
+    public int Failures { get; init; }
+
+    /// <summary>See <see cref="ReminderRecord.RetryMs"/>.</summary>
+    public DateTimeOffset? RetryAt { get; init; }
+}

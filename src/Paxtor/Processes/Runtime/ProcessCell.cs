@@ -383,6 +383,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         return Reminded().ForgetAsync(name);
     }
 
+    public override IReadOnlyList<ReminderInfo> GetReminders() => Reminded().GetReminders();
+
     private IStateOwner Reminded() =>
         target is null or IReminderHandler && clusterName?.State is { } state
             ? state

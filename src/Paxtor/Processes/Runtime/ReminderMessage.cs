@@ -13,7 +13,7 @@ internal sealed class ReminderMessage(
     Reminder reminder,
     Func<bool> tryBegin,
     Action<Reminder> handled,
-    Action<Exception> failed
+    Action<Reminder, Exception> failed
 ) : HandlerMessage
 {
     public override bool IsLimited => false;
@@ -33,7 +33,7 @@ internal sealed class ReminderMessage(
         }
         catch (Exception e)
         {
-            failed(e);
+            failed(reminder, e);
             throw;
         }
     }

@@ -1,0 +1,35 @@
+namespace Paxtor.Names;
+
+/// <summary>The retry policy for the reminders of a class that has set one. Their failures are stored.</summary>
+/// <param name="MaxRetries">The retries of one due time; null for no limit.</param>
+/// <param name="BackOff">The pause after the first failure.</param>
+/// <param name="MaxBackOff">The longest pause.</param>
+internal readonly record struct ReminderRetries(int? MaxRetries, TimeSpan BackOff, TimeSpan MaxBackOff)
+{
+    private static readonly TimeSpan Longest = TimeSpan.FromDays(365);
+
+    /// <summary>Returns the pause after one more failure; null if the due time is given up.</summary>
+    /// <param name="earlier">The failures before this one.</param>
+    public TimeSpan? PauseAfter(int earlier) =>
+        earlier >= MaxRetries
+            ? null
+            : TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(BackOff.Ticks, earlier), MaxBackOff.Ticks));
+
+    /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
+    public void Validate()
+    {
+        if (MaxRetries < 0)
+            throw Invalid(nameof(NameOptions.MaxReminderRetries), MaxRetries, "0 or more, or null for no limit");
+        if (BackOff <= TimeSpan.Zero || BackOff > Longest)
+            throw Invalid(nameof(NameOptions.ReminderBackOff), BackOff, "greater than zero, and at most 365 days");
+        if (MaxBackOff < BackOff || MaxBackOff > Longest)
+            throw Invalid(
+                nameof(NameOptions.MaxReminderBackOff),
+                MaxBackOff,
+                $"between {nameof(NameOptions.ReminderBackOff)} ({BackOff}) and 365 days"
+            );
+    }
+
+    private static ArgumentOutOfRangeException Invalid(string option, object value, string range) =>
+        new(null, value, $"{nameof(NameOptions)}.{option} must be {range}.");
+}
