@@ -42,6 +42,7 @@ public sealed class StateAnalyzerTests
     [InlineData("void F() { state.SaveAsync(default!); }")]
     [InlineData("ValueTask F() { state.SaveAsync(default!); return default; }")]
     [InlineData("void F() => state.DeleteAsync().AsTask();")]
+    [InlineData("void F() { state.SaveWithRemindersAsync(default!, ReminderChange.Forget(\"a\")); }")]
     [InlineData("async Task F() { await Task.Yield(); _ = state.SaveAsync(default!); }")]
     [InlineData("Action F() => () => state.SaveAsync(default!);")]
     [InlineData("void F(ProcessContext c) { c.RemindAsync(\"a\", Schedule.In(TimeSpan.Zero)); }")]
