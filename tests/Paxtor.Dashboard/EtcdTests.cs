@@ -14,12 +14,16 @@ public sealed class EtcdTests(Site site)
             etcd: new() { Prefix = "test/", Endpoints = { etcd.Members[0].ClientUrl } },
             victim: "web3"
         );
+        await ChartTests.WorkAsync(shop["web2"]);
         await site.VisitAsync(
             "overview",
             async page =>
             {
                 ILocator heading = page.GetByRole(AriaRole.Heading, new() { Level = 1 });
                 await Assertions.Expect(heading).ToHaveTextAsync("3 of 3 etcd members healthy");
+                await ChartTests.ExpectWorkAsync(page);
+                await shop.StartAsync("client");
+                await Assertions.Expect(page.GetByText("No recent data from client. With etcd")).ToBeVisibleAsync();
                 ILocator member = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "m2" });
                 await Assertions.Expect(member).ToContainTextAsync("Healthy");
                 etcd.Members[1].Kill();

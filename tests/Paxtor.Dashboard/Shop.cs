@@ -58,6 +58,7 @@ public sealed class Shop : IAsyncDisposable
     }
 
     /// <summary>Starts a node, perhaps again. Any but web1, web2 and web3 does not vote, but can.</summary>
+    /// <remarks>With etcd, the node "client" does not listen.</remarks>
     public async Task<PaxtorNode> StartAsync(string name)
     {
         PaxtorOptions options = new();
@@ -108,10 +109,10 @@ public sealed class Shop : IAsyncDisposable
         options.RequestTimeout = TestOptions.RequestTimeout;
         if (name != victim)
             options.SessionTimeToLive = TestOptions.SessionTimeToLive;
-        options.Processes.Add<Cart>().Add<Order>(static o => o.Restart = NameRestart.Permanent);
+        options.Processes.Add<Cart>().Add<WishList>().Add<Order>(static o => o.Restart = NameRestart.Permanent);
         if (etcd is not null)
         {
-            options.Listen = "127.0.0.1:0";
+            options.Listen = name == "client" ? null : "127.0.0.1:0";
             options.UseEtcd(etcd);
             return;
         }

@@ -80,7 +80,11 @@ public sealed class Site : IAsyncLifetime
     internal static void Map(IEndpointRouteBuilder app)
     {
         foreach (DashboardRole role in Enum.GetValues<DashboardRole>())
-            app.MapPaxtorDashboard($"/{role.ToString().ToLowerInvariant()}", o => o.RoleOf = _ => role);
+            app.MapPaxtorDashboard($"/{role.ToString().ToLowerInvariant()}", o =>
+            {
+                o.RoleOf = _ => role;
+                o.CanReadState = _ => role == DashboardRole.Operator;
+            });
         app.MapGet("/empty", static () => Results.Content("<!doctype html><title>Empty</title>", "text/html"));
     }
 }

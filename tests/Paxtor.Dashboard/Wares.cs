@@ -31,3 +31,27 @@ public sealed class Order(ProcessContext context) : IOrder
 {
     public ValueTask<string> WhereAsync() => new(context.Self.Node);
 }
+
+/// <summary>The contract of <see cref="WishList"/>.</summary>
+[ProcessContract("wishes.v1")]
+public interface IWishList
+{
+    /// <summary>Saves a wish, with a reminder of the same name.</summary>
+    ValueTask AddAsync(string wish);
+}
+
+/// <summary>A process with a state and reminders.</summary>
+[Process("wishes.v1")]
+public sealed class WishList(DurableState<Wishes> state, ProcessContext context) : IWishList, IReminderHandler
+{
+    public async ValueTask AddAsync(string wish)
+    {
+        await context.RemindAsync(wish, Schedule.In(TimeSpan.FromDays(30.5)));
+        await state.SaveAsync(new Wishes(long.MaxValue, [.. state.Value?.Items ?? [], wish]));
+    }
+
+    public ValueTask OnReminderAsync(Reminder reminder) => default;
+}
+
+/// <summary>The state of <see cref="WishList"/>. JavaScript's numbers cannot hold its id.</summary>
+public sealed record Wishes(long Id, string[] Items);

@@ -32,6 +32,9 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
             new("events", TimeSpan.FromSeconds(1), ReadEventsAsync),
             new("pools", TimeSpan.FromSeconds(1), ReadPoolsAsync),
             new("services", TimeSpan.FromSeconds(2), ReadServicesAsync),
+            new("activity", ActivityRecorder.Period, async c =>
+                await node.Admin.GetActivityAsync(c).ConfigureAwait(false)
+            ),
         ];
 
     /// <summary>Reads the health of the cluster and of its voters. Needs no quorum.</summary>

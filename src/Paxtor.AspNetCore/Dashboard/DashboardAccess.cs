@@ -24,13 +24,17 @@ internal sealed class DashboardAccess(PaxtorDashboardOptions options, PaxtorNode
         DashboardRole? role;
         if (options.RoleOf is { } roleOf)
             role = roleOf(context);
-        else if (environment?.IsDevelopment() == true && IsFromHere(context))
+        else if (IsDeveloper(context))
             role = DashboardRole.Operator;
         else
             role = IsAuthorized(context.GetEndpoint()?.Metadata) ? DashboardRole.Viewer : null;
         DashboardRole most = (DashboardRole)node.Role;
         return role > most ? most : role;
     }
+
+    /// <summary>Whether a user who has a role may also read the states and reminders of actors.</summary>
+    public bool CanReadState(HttpContext context) =>
+        options.CanReadState?.Invoke(context) ?? (options.RoleOf is null && IsDeveloper(context));
 
     /// <summary>
     /// Whether a script of another site asks. It could read the answer if this application allows that by CORS, as
@@ -48,6 +52,8 @@ internal sealed class DashboardAccess(PaxtorDashboardOptions options, PaxtorNode
     public static bool IsFromPage(HttpRequest request) =>
         request.Headers.ContainsKey(ActionHeader)
         && request.Headers["Sec-Fetch-Site"].ToString() is "" or "same-origin";
+
+    private bool IsDeveloper(HttpContext context) => environment?.IsDevelopment() == true && IsFromHere(context);
 
     /// <summary>Whether the application checks the user. AllowAnonymous() overrides RequireAuthorization().</summary>
     private static bool IsAuthorized(EndpointMetadataCollection? endpoint) =>

@@ -51,8 +51,14 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
     /// <summary>Sends the state to one page, until it is closed.</summary>
     /// <param name="response">The response.</param>
     /// <param name="role">What the user may do.</param>
+    /// <param name="canReadState">Whether the user may read the states of actors.</param>
     /// <param name="cancellationToken">Ends the response.</param>
-    public async Task ServeAsync(HttpResponse response, DashboardRole role, CancellationToken cancellationToken)
+    public async Task ServeAsync(
+        HttpResponse response,
+        DashboardRole role,
+        bool canReadState,
+        CancellationToken cancellationToken
+    )
     {
         response.ContentType = "text/event-stream";
         response.Headers["X-Accel-Buffering"] = "no";
@@ -61,7 +67,12 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
         FeedReader state = Enter();
         try
         {
-            await SendAsync(response, "you", Write(new Viewer(role, node.Name, Version)), cancellationToken)
+            await SendAsync(
+                    response,
+                    "you",
+                    Write(new Viewer(role, node.Name, Version, canReadState)),
+                    cancellationToken
+                )
                 .ConfigureAwait(false);
             // Soon, since the page says after 2 s that it has no connection.
             await response.WriteAsync("retry: 1000\n\n", cancellationToken).ConfigureAwait(false);

@@ -7,6 +7,8 @@ namespace Paxtor.AspNetCore.Dashboard;
 /// <summary>All that the page gets and sends as JSON, generated for Native AOT.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(DashboardActions.ActionRequest))]
+[JsonSerializable(typeof(ActorState))]
+[JsonSerializable(typeof(ClusterActivity))]
 [JsonSerializable(typeof(ClusterEvent[]))]
 [JsonSerializable(typeof(ClusterPart))]
 [JsonSerializable(typeof(DateTimeOffset))]
@@ -20,11 +22,12 @@ namespace Paxtor.AspNetCore.Dashboard;
 [JsonSerializable(typeof(Refusal))]
 [JsonSerializable(typeof(ServiceRow))]
 [JsonSerializable(typeof(SkippedRow))]
+[JsonSerializable(typeof(StoredActors))]
 [JsonSerializable(typeof(Viewer))]
 internal sealed partial class DashboardJson : JsonSerializerContext;
 
-/// <summary>What a page learns first: its role, and the node and version that serve it.</summary>
-internal sealed record Viewer(DashboardRole Role, string Node, Guid Version);
+/// <summary>What a page learns first: what it may do, and the node and version that serve it.</summary>
+internal sealed record Viewer(DashboardRole Role, string Node, Guid Version, bool CanReadState);
 
 internal sealed record Refusal(string Message);
 

@@ -13,6 +13,7 @@ internal sealed class DashboardPage(
     DashboardAccess access,
     DashboardFeed feed,
     DashboardActions actions,
+    PaxtorNode node,
     CancellationToken stopping
 )
 {
@@ -23,9 +24,12 @@ internal sealed class DashboardPage(
 
     private static readonly (string File, string Type)[] Files =
     [
+        ("charts.js", "text/javascript; charset=utf-8"),
         ("dashboard.css", "text/css; charset=utf-8"),
         ("dashboard.js", "text/javascript; charset=utf-8"),
         ("icon.svg", "image/svg+xml"),
+        ("jobs.js", "text/javascript; charset=utf-8"),
+        ("states.js", "text/javascript; charset=utf-8"),
     ];
 
     private static readonly ConcurrentDictionary<string, (byte[] Content, EntityTagHeaderValue Tag)> Assets = new();
@@ -41,6 +45,8 @@ internal sealed class DashboardPage(
         group.MapGet("api/names", Guard((c, _) => AnswerAsync(c, feed.Keys.GetNamesAsync(Query(c), c.RequestAborted))));
         group.MapGet("api/lock", Guard((c, _) => AnswerAsync(c, feed.Keys.GetLockAsync(Key(c), c.RequestAborted))));
         group.MapGet("api/name", Guard((c, _) => AnswerAsync(c, feed.Keys.GetNameAsync(Key(c), c.RequestAborted))));
+        group.MapGet("api/state", GuardState(c => ActorState.ReadAsync(node, Key(c), c.RequestAborted)));
+        group.MapGet("api/states", GuardState(c => StoredActors.FindAsync(node, Query(c).Search, c.RequestAborted)));
         group.MapPost("api/actions/{action}", Guard(actions.RunAsync));
         // A base policy of the application could cache all. The second page would then wait for the end of the first.
         group.CacheOutput(static policy => policy.NoCache());
@@ -66,6 +72,20 @@ internal sealed class DashboardPage(
                 context.RequestAborted
             );
         };
+
+    /// <summary>Also refuses those who may not read application data.</summary>
+    private RequestDelegate GuardState<T>(Func<HttpContext, Task<T>> read) =>
+        Guard(
+            (context, _) =>
+                access.CanReadState(context)
+                    ? AnswerAsync(context, read(context))
+                    : DashboardActions.RefuseAsync(
+                        context,
+                        StatusCodes.Status403Forbidden,
+                        "Access to the states of actors is denied. To grant it, set CanReadState in the options of "
+                            + "MapPaxtorDashboard."
+                    )
+        );
 
     private static Task ShowAsync(HttpContext context, DashboardRole role)
     {
@@ -114,7 +134,7 @@ internal sealed class DashboardPage(
             context.RequestAborted,
             stopping
         );
-        await feed.ServeAsync(context.Response, role, end.Token).ConfigureAwait(false);
+        await feed.ServeAsync(context.Response, role, access.CanReadState(context), end.Token).ConfigureAwait(false);
     }
 
     private static async Task AnswerAsync<T>(HttpContext context, Task<T> answer)
@@ -143,6 +163,11 @@ internal sealed class DashboardPage(
             await DashboardActions
                 .RefuseAsync(context, StatusCodes.Status503ServiceUnavailable, e.Message)
                 .ConfigureAwait(false);
+        }
+        catch (PaxtorException e)
+        {
+            int status = e is AccessDeniedException ? StatusCodes.Status403Forbidden : StatusCodes.Status409Conflict;
+            await DashboardActions.RefuseAsync(context, status, e.Message).ConfigureAwait(false);
         }
     }
 

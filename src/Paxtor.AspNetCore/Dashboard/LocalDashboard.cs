@@ -49,7 +49,12 @@ internal sealed class LocalDashboard : IAsyncDisposable
         builder.Services.Configure<HostOptions>(static o => o.ShutdownTimeout = ShutdownTimeout);
         app = builder.Build();
         app.Use(CheckAsync);
-        app.MapPaxtorDashboard(path, static o => o.RoleOf = static _ => DashboardRole.Operator);
+        // The credential of the node limits both: the store refuses what it does not allow.
+        app.MapPaxtorDashboard(path, static o =>
+        {
+            o.RoleOf = static _ => DashboardRole.Operator;
+            o.CanReadState = static _ => true;
+        });
     }
 
     /// <summary>The address with the key.</summary>

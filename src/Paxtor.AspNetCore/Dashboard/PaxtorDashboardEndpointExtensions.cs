@@ -63,6 +63,7 @@ public static class PaxtorDashboardEndpointExtensions
                 (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger("Paxtor.Dashboard")
             ),
             new DashboardActions(node),
+            node,
             services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None
         );
         RouteGroupBuilder group = endpoints.MapGroup(pattern);

@@ -16,6 +16,16 @@ public sealed class PaxtorDashboardOptions
     /// </remarks>
     public Func<HttpContext, DashboardRole?>? RoleOf { get; set; }
 
+    /// <summary>
+    /// Returns whether the user of a request may read the states and reminders of actors, which are application data.
+    /// It is asked only for users who have a role.
+    /// </summary>
+    /// <remarks>
+    /// Without this function, no role includes that. Only in the environment Development, and without
+    /// <see cref="RoleOf"/>, a browser on this machine may read them.
+    /// </remarks>
+    public Func<HttpContext, bool>? CanReadState { get; set; }
+
     /// <summary>The name that was given to <c>AddPaxtor</c>. Empty for the default cluster.</summary>
     public string Cluster { get; set; } = "";
 }
@@ -28,7 +38,7 @@ public enum DashboardRole
     /// <summary>May look.</summary>
     Viewer = 1,
 
-    /// <summary>May also end named processes, remove names and drain workers.</summary>
+    /// <summary>May also end named processes, remove names, operate scheduled jobs and drain workers.</summary>
     Member = 2,
 
     /// <summary>May also release locks, move names off a node and replace voters.</summary>

@@ -24,9 +24,10 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
             int waiting = 0;
             foreach (LockQueueEntry entry in queue.Entries)
             {
+                string waiter = entry.IsStandby ? "standby" : "waiter";
                 string place = entry.IsHolder
                     ? string.Create(CultureInfo.InvariantCulture, $"owner{Share(entry, ++holders)}")
-                    : string.Create(CultureInfo.InvariantCulture, $"waiter {++waiting}");
+                    : string.Create(CultureInfo.InvariantCulture, $"{waiter} {++waiting}");
                 rows.Add(
                     Row(
                         holders + waiting == 1 ? queue.Key.ToString() : "",
@@ -105,11 +106,13 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
             entry.AskedAt,
             entry.OwnsSince,
             IsUpgrading = entry.IsUpgrading ? true : (bool?)null,
+            IsStandby = entry.IsStandby ? true : (bool?)null,
             entry.Call,
             CallerPids = entry.CallerPids.Count > 0 ? entry.CallerPids.Select(static p => p.ToString()) : null,
         };
 
-    private static bool Waits(LockQueueEntry entry) => !entry.IsHolder || entry.IsUpgrading;
+    private static bool Waits(LockQueueEntry entry) =>
+        entry is { IsHolder: false, IsStandby: false } || entry.IsUpgrading;
 
     private static string Share(LockQueueEntry holder, int number) =>
         holder.IsUpgrading ? ", upgrading"

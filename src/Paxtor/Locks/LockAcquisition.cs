@@ -125,6 +125,9 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>Whether its long wait is already logged, or must not be.</summary>
     public bool IsSlowLogged { get; set; }
 
+    /// <summary>See <see cref="LockOptions.IsStandby"/>.</summary>
+    public bool IsStandby { get; set; }
+
     /// <summary>
     /// Whether the lock is held as far as the loop knows. The session may have ended: see <see cref="IsHeldNow"/>.
     /// </summary>
@@ -672,6 +675,7 @@ internal abstract class LockAcquisition : SessionResource
         new(Pid, (loop.Time.GetUtcNow() - loop.Time.GetElapsedTime(enteredAt)).ToUnixTimeMilliseconds())
         {
             Mode = Mode,
+            IsStandby = IsStandby,
             CallerPids = calls?.Call?.CallerPids,
             Call = calls?.Call?.FindName(),
         };
@@ -733,7 +737,7 @@ internal abstract class LockAcquisition : SessionResource
             Interlocked.Increment(ref mustEndNode);
         holds++;
         mayUpgrade |= request.Options.Mode == LockMode.Upgradeable;
-        LockMetrics.Waited(loop.Time.GetElapsedTime(request.AskedAt).TotalSeconds);
+        service.Granted(request);
         request.Acquisition = null;
         LockHold hold = new(this, failFast) { Trace = request.Trace, CallerLock = request.CallerLock };
         if (owner is null)

@@ -78,6 +78,9 @@ internal sealed class LockService
     /// <summary>The store behind admission control. Names and states share it with the locks.</summary>
     public AdmittingStore Store { get; }
 
+    /// <summary>The requests that were granted since this was reset, and the sum of their waits.</summary>
+    public (long Count, double WaitSeconds) Grants { get; set; }
+
     /// <summary>Limits the number of acquisitions that are putting their entries into queues.</summary>
     public AdmissionGate Admission { get; }
 
@@ -200,7 +203,8 @@ internal sealed class LockService
 
         waiting++;
         request.IsCounted = true;
-        LockMetrics.WaitersChanged(1);
+        if (!request.Options.IsStandby)
+            LockMetrics.WaitersChanged(1);
         if (request.Owner is { } owner && JoinOther(owner, request))
             return;
 
@@ -215,7 +219,7 @@ internal sealed class LockService
         LockAcquisition added = request.IsSimple
             ? new ExclusiveAcquisition(this, request.Owner, request.Pid, request.Key)
             : new LockSetAcquisition(this, request.Owner, request.Pid, request.Keys.ToArray(), request.Options.Mode);
-        added.IsSlowLogged = request.Options.IsStandby;
+        added.IsSlowLogged = added.IsStandby = request.Options.IsStandby;
         added.ListNode = acquisitions.AddLast(added);
         request.Owner?.Add(added);
         added.Join(request);
@@ -265,13 +269,24 @@ internal sealed class LockService
             ? $"Call {nameof(LockHandle.UpgradeAsync)}() on the handle of the lock."
             : $"Acquire the stronger mode first, or use {LockMode.Upgradeable}.";
 
+    /// <summary>Records the wait of a request that is granted. That of a standby is no delay, however long.</summary>
+    public void Granted(LockRequest request)
+    {
+        if (request.Options.IsStandby)
+            return;
+        double seconds = Loop.Time.GetElapsedTime(request.AskedAt).TotalSeconds;
+        LockMetrics.Waited(seconds);
+        Grants = (Grants.Count + 1, Grants.WaitSeconds + seconds);
+    }
+
     /// <summary>Ends the count of a request that was answered.</summary>
     public void Answered(LockRequest request)
     {
         if (!request.IsCounted)
             return;
         waiting--;
-        LockMetrics.WaitersChanged(-1);
+        if (!request.Options.IsStandby)
+            LockMetrics.WaitersChanged(-1);
     }
 
     /// <summary>

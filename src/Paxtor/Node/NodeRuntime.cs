@@ -73,6 +73,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
     public NodeCommands Commands => services!.Commands!;
 
+    public ActivityExchange Activity => services!.Activity!;
+
     public ProcessRuntime Processes => services!.Processes!;
 
     public NameService Names => services!.Names!;

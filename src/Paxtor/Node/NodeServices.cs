@@ -78,6 +78,7 @@ internal sealed class NodeServices
         Processes.Remoting = Remoting;
         Names = new NameService(LockService.Store, Sessions, Members, Processes, loggers.CreateLogger("Paxtor.Names"));
         Names.Host.Access = options.Access;
+        Remoting.Activity = Activity = new ActivityExchange(Remoting, new(LockService, Processes.Metrics));
         Remoting.Commands = Commands = new NodeCommands(
             this,
             store.Loop,
@@ -112,6 +113,9 @@ internal sealed class NodeServices
     /// <summary>The commands of operators. Null on a node without processes.</summary>
     public NodeCommands? Commands { get; }
 
+    /// <summary>What the nodes have done lately. Null on a node without processes.</summary>
+    public ActivityExchange? Activity { get; }
+
     /// <summary>Starts the services. The network and the voter must have started.</summary>
     /// <param name="endpoint">The endpoint at which other nodes dial this one. Empty when they cannot.</param>
     public void Start(string endpoint)
@@ -122,6 +126,9 @@ internal sealed class NodeServices
         if (!onlyReads)
             Sessions.Start();
         Members?.Start();
+        // The simulator has no dashboard, and its seeds must not depend on this timer.
+        if (!options.Scheduler.IsDeterministic)
+            Activity?.Start();
         if (!onlyReads)
             Names?.Start(options.Session.TimeToLive);
     }
@@ -132,6 +139,7 @@ internal sealed class NodeServices
     /// <param name="inOrder">Whether to tell the other nodes that this one leaves.</param>
     public void Close(bool inOrder)
     {
+        Activity?.Close();
         Names?.Close();
         Remoting?.Close(inOrder);
         Members?.Close();

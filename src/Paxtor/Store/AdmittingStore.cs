@@ -56,6 +56,9 @@ internal sealed partial class AdmittingStore : ICoordinationStore
 
     public bool HasQuorum => engine.HasQuorum;
 
+    /// <summary>How long the engine takes for writes.</summary>
+    public CommitLatency Latency { get; } = new();
+
     /// <summary>The number of transactions that the engine may have at once.</summary>
     public int Window => (int)window;
 
@@ -175,6 +178,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
         private ValueTask<TransactionResult> outcome;
         private long sentAt;
         private int position;
+        private int weight;
 
         public Call(AdmittingStore store)
         {
@@ -198,6 +202,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
                 return false;
             sentAt = store.Loop.Time.GetTimestamp();
             position = ++store.inFlight;
+            weight = store.Latency.Weigh(transaction);
             outcome.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(onEnded);
             return true;
         }
@@ -245,6 +250,8 @@ internal sealed partial class AdmittingStore : ICoordinationStore
 
         private void OnEnded()
         {
+            if (weight > 0)
+                store.Latency.Add(store.Loop.Time.GetElapsedTime(sentAt), weight);
             store.Ended(sentAt, position, outcome.IsCompletedSuccessfully);
             Run();
         }

@@ -248,6 +248,32 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
         await lost.Task.WaitAsync(Limit);
     }
 
+    [Theory]
+    [InlineData("Production", true, null, HttpStatusCode.Forbidden)]
+    [InlineData("Production", true, true, HttpStatusCode.OK)]
+    [InlineData("Production", false, true, HttpStatusCode.Forbidden)]
+    [InlineData("Development", true, null, HttpStatusCode.Forbidden)]
+    [InlineData("Development", false, null, HttpStatusCode.OK)]
+    [InlineData("Development", false, false, HttpStatusCode.Forbidden)]
+    public async Task States_NeedARole_AndTheirOwnPermission(
+        string environment,
+        bool isOperator,
+        bool? canRead,
+        HttpStatusCode expected
+    )
+    {
+        HttpClient client = await StartAsync(environment, app => app.MapPaxtorDashboard(configure: o =>
+            {
+                o.RoleOf = isOperator ? static _ => DashboardRole.Operator : null;
+                o.CanReadState = canRead is { } given ? _ => given : null;
+            }));
+        foreach (string path in new[] { "state?key=1", "states" })
+        {
+            using HttpResponseMessage answer = await client.GetAsync("/paxtor/api/" + path);
+            Assert.Equal(expected, answer.StatusCode);
+        }
+    }
+
     [Fact]
     public async Task Files_AreSentOnce()
     {

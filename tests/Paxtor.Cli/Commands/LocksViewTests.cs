@@ -53,6 +53,14 @@ public sealed class LocksViewTests
     }
 
     [Fact]
+    public void Standby_IsNoWaiter()
+    {
+        LocksView view = new([new LockQueue("a", [Entry(1, isHolder: true), Entry(2) with { IsStandby = true }])], Now);
+        Assert.Equal(["STATUS", "owner", "standby 1"], view.Table().Select(static row => row[1]));
+        Assert.Equal("No requests are waiting for a lock.\n", view.Graph());
+    }
+
+    [Fact]
     public void Graph_IsATreeOfWhoWaitsForWhom()
     {
         LockQueue[] locks =

@@ -1,7 +1,15 @@
 // The dashboard. The server sends the state of the cluster as events; `state` holds the newest of each, and the whole
 // page is drawn from it. Lists of locks and names fetch the rows in view.
+// @ts-nocheck
 
-const state = {}; // now, you, cluster, members, nodes, keys, services, pools, events
+// These import from this file in turn, and may use that only within functions.
+import { drawCharts } from './charts.js';
+import { storedActors, storedState } from './states.js';
+
+export { buttons, count, draw, empty, facts, h, here, list, now, number, plain, shortName, state, until };
+
+/** @type {Record<string, any>} */
+const state = {}; // now, you, cluster, members, nodes, keys, services, pools, events, activity
 const views = {
   overview: ['Overview', drawOverview],
   locks: ['Locks', (query) => drawList(locks, query)],
@@ -12,6 +20,7 @@ const views = {
   events: ['Events', () => [h('h1', null, 'Events'), eventList(state.events, true)]],
 };
 const $ = (selector) => document.querySelector(selector);
+const svg = 'http://www.w3.org/2000/svg';
 
 // ── Drawing ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -39,7 +48,7 @@ function patch(parent, wanted) {
       const { tag, props, children } = item;
       node = props.key !== undefined ? keyed.get(props.key) : at?.key === undefined ? at : null;
       if (node?.localName !== tag) {
-        node = document.createElement(tag);
+        node = tag === 'svg' || tag === 'path' ? document.createElementNS(svg, tag) : document.createElement(tag);
         node.key = props.key;
         props.made?.(node);
       }
@@ -257,6 +266,7 @@ function drawOverview() {
       figure('names', keys?.names, 'actors'),
       pools.length > 0 && h('a', { href: '#pools' }, h('b', null, number(jobs)), h('span', null, 'jobs running'))),
     deadlocks(3),
+    drawCharts(),
     state.cluster?.servers?.length > 0 && drawServers(state.cluster),
     h('section', null, h('h2', null, 'Nodes'), drawNodes()),
     h('section', null,
@@ -610,7 +620,9 @@ const locks = new Rows('locks', ['Lock', 'Owner', 'Since', 'Waiting', 'Token'], 
   cell(plain(lock.key), { class: 'key', role: 'rowheader' }),
   cell([lock.holders.slice(0, 1).map((owner) => shortName(owner.node)), lock.holderCount > 1 && ` and ${number(lock.holderCount - 1)} more`]),
   cell(ago(lock.holders[0]?.since)),
-  cell(lock.waiterCount > 0 ? number(lock.waiterCount) : '', { class: lock.isDeadlocked ? 'bad' : 'warn' }),
+  lock.standbyCount > 0 && lock.standbyCount === lock.waiterCount
+    ? cell(count(lock.standbyCount, 'standby'), { class: 'soft' })
+    : cell(lock.waiterCount > 0 ? number(lock.waiterCount - lock.standbyCount) : '', { class: lock.isDeadlocked ? 'bad' : 'warn' }),
   cell(lock.holders[0]?.token, { class: 'wide soft' }),
 ]);
 const names = new Rows('names', ['Actor', 'Node', 'Class', 'Since', 'Restarts'], (name) => [
@@ -634,6 +646,7 @@ function drawList(list, query) {
   list.update(filter, index?.version);
   const isLocks = list === locks;
   const [title] = views[list.path];
+  const [findStored, stored] = list === names ? storedActors(query.get('search') ?? '') : [];
   return h('div', { class: 'full ' + list.path },
     h('div', { class: 'head' }, h('h1', null, title), h('p', { class: 'soft' }, summary(list, index, filter)), h('p', { class: 'hidden', role: 'status' }, list.found)),
     unreadable(index?.unreadable, list.path),
@@ -649,8 +662,10 @@ function drawList(list, query) {
         type: 'checkbox', checked: query.get('waiting') === '1',
         onchange: (event) => { history.replaceState(null, '', here({ waiting: event.target.checked ? '1' : '' })); draw(); },
       }), ' with waiters'),
+      findStored,
       query.get('node') && h('span', { class: 'chip' }, `on ${shortName(query.get('node'))}`,
         h('button', { class: 'plain', 'aria-label': 'Show all nodes', onclick: () => { location.hash = here({ node: '' }); } }, '×'))),
+    stored,
     list.problem ? h('p', { class: 'empty' }, h('b', { class: 'bad' }, list.problem),
       !state.cluster?.hasQuorum && ['See the ', h('a', { href: '#overview' }, 'overview'), ' for what to do.'])
       : list.total === 0 && list.loaded && isKnown(index) ? nothing(isLocks, filter)
@@ -688,7 +703,7 @@ function drawDetail(query) {
   const kind = Object.keys(details).find((name) => query.get(name));
   const key = kind && query.get(kind);
   const isNew = detail.kind !== kind || detail.key !== key;
-  if (isNew) Object.assign(detail, { kind, key, value: undefined, version: undefined });
+  if (isNew) Object.assign(detail, { kind, key, value: undefined, version: undefined, stored: {} });
   if (!kind) {
     const hadFocus = panel.contains(document.activeElement);
     panel.hidden = true;
@@ -754,6 +769,8 @@ function nodeDetail(name) {
 function lockDetail(key, lock) {
   if (lock === undefined) return h('p', { class: 'soft' }, 'Loading …');
   if (lock === null) return empty('This lock is free', 'It currently has no owner.');
+  const waiting = lock.waiterCount - lock.standbyCount;
+  const queued = [waiting > 0 && `${number(waiting)} waiting`, lock.standbyCount > 0 && count(lock.standbyCount, 'standby')];
   return [
     lock.isDeadlocked && h('p', { class: 'bad' }, 'A request for this lock is deadlocked, or blocked by a deadlock.'),
     h('section', null, h('h3', null, lock.holderCount === 1 ? 'Owner' : count(lock.holderCount, 'owner')),
@@ -762,9 +779,9 @@ function lockDetail(key, lock) {
         facts(['Pid', h('code', null, owner.pid)], ['Since', ago(owner.since)], ['Fencing token', owner.token],
           ['Mode', owner.mode !== 'exclusive' && owner.mode]),
         buttons(button('operator', 'Release', release(key, owner))))))),
-    lock.waiterCount > 0 && h('section', null, h('h3', null, `${number(lock.waiterCount)} waiting`),
+    lock.waiterCount > 0 && h('section', null, h('h3', null, queued.filter(Boolean).join(', ')),
       h('ol', { class: 'queue' }, lock.waiters.map((waiter) => h('li', { key: waiter.pid },
-        nodeLink(waiter.node), ' for ', ago(waiter.askedAt), waiter.call && [' in ', h('code', null, waiter.call)],
+        nodeLink(waiter.node), waiter.isStandby ? ' on standby for ' : ' for ', ago(waiter.askedAt), waiter.call && [' in ', h('code', null, waiter.call)],
         waiter.holds.length > 0 && h('p', null, 'The caller holds ',
           waiter.holds.map((held, i) => [i > 0 && ', ', lockLink(held)])))))),
   ];
@@ -772,7 +789,8 @@ function lockDetail(key, lock) {
 
 function nameDetail(key, name) {
   if (name === undefined) return h('p', { class: 'soft' }, 'Loading …');
-  if (name === null) return empty('This actor is not active', 'The next call activates it.');
+  const stored = storedState(key, detail.stored);
+  if (name === null) return [empty('This actor is not active', 'The next call activates it.'), stored];
   return [
     facts(
       ['State', name.node ? 'Running' : h('span', { class: 'warn' }, 'Restarting')],
@@ -785,6 +803,7 @@ function nameDetail(key, name) {
     buttons(
       name.pid && button('member', name.isPermanent ? 'Restart' : 'Stop', endProcess(key, name)),
       name.isPermanent && button('member', 'Remove', removeName(key))),
+    stored,
   ];
 }
 
@@ -903,7 +922,7 @@ function tell(text) {
 
 // ── The feed ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-const parts = ['now', 'you', 'cluster', 'members', 'nodes', 'keys', 'services', 'pools', 'events'];
+const parts = ['now', 'you', 'cluster', 'members', 'nodes', 'keys', 'services', 'pools', 'events', 'activity'];
 const connection = {}; // feed, since: when it was opened, heard: when it last sent something, lost: since when it fails, refused
 
 /** Follows the cluster, while the page is in view. */

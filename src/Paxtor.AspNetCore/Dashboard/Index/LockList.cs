@@ -38,7 +38,8 @@ internal sealed class LockList : KeyList
             item.ModRevision,
             record.Pid.Number,
             record.Mode,
-            record.Upgrade
+            record.Upgrade,
+            record.IsStandby
         );
         Entry? known = Find(text, 0);
         Entry entry = known ?? new Entry(text, 0);
@@ -89,12 +90,12 @@ internal sealed class LockList : KeyList
         LockQueueScan scan = new();
         foreach (Place place in queues[entry.Identity])
         {
-            if (scan.IsClosed)
+            if (scan.IsClosed && !place.IsStandby)
                 return true;
             if (scan.Admits(place.Mode, place.Created))
                 owners.Add(new EntryOwner(SessionOf(place.Lease & long.MaxValue), place.Number));
             else
-                waits = true;
+                waits |= !place.IsStandby;
             waits |= place.Upgrade == UpgradeStage.Waiting;
             scan.Pass(place.Mode, place.Upgrade, place.Changed);
         }
@@ -153,6 +154,7 @@ internal sealed class LockList : KeyList
     /// <param name="Number">The number in the pid.</param>
     /// <param name="Mode">The mode.</param>
     /// <param name="Upgrade">The stage of its upgrade.</param>
+    /// <param name="IsStandby">Whether its wait is that of a standby, which needs no attention.</param>
     private readonly record struct Place(
         long Lease,
         long Slot,
@@ -160,6 +162,7 @@ internal sealed class LockList : KeyList
         long Changed,
         long Number,
         LockMode Mode,
-        UpgradeStage Upgrade
+        UpgradeStage Upgrade,
+        bool IsStandby = false
     );
 }

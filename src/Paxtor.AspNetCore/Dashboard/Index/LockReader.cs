@@ -74,7 +74,12 @@ internal static class LockReader
             [.. waiters.Take(shown).Select(e => Waiter(e, graph))],
             count - owners,
             queue.Entries.Any(e => graph.IsStuck(e.Pid))
-        );
+        )
+        {
+            StandbyCount = waiters is [.., { IsStandby: true }]
+                ? count - owners - waiters.Count(static e => !e.IsStandby)
+                : waiters.Count(static e => e.IsStandby),
+        };
     }
 
     /// <summary>Makes the row of a deadlock.</summary>
@@ -125,5 +130,8 @@ internal static class LockReader
             entry.AskedAt,
             entry.Call,
             [.. graph.HeldByCallerOf(entry).Select(static p => p.Key.ToString())]
-        );
+        )
+        {
+            IsStandby = entry.IsStandby,
+        };
 }

@@ -23,6 +23,9 @@ internal sealed record LockRow(
 )
 {
     public const int MaxShown = 10;
+
+    /// <summary>How many of the waiting requests are standbys of a singleton.</summary>
+    public int StandbyCount { get; init; }
 }
 
 /// <summary>An owner of a lock.</summary>
@@ -57,7 +60,11 @@ internal sealed record WaiterRow(
     DateTimeOffset AskedAt,
     string? Call,
     IReadOnlyList<string> Holds
-);
+)
+{
+    /// <summary>Whether it is a node that waits to take over a singleton.</summary>
+    public bool IsStandby { get; init; }
+}
 
 /// <summary>Callers that wait for each other, so that none of them ever gets its lock.</summary>
 /// <param name="Members">Each waits for what the next one has, and the last one for what the first one has.</param>

@@ -46,6 +46,7 @@ internal static class LockListing
                 UpgradingSince = isUpgrading ? tokenBase + keyValues[i].ModRevision : 0,
                 CallerPids = !holds || isUpgrading ? record.CallerPids ?? [] : [],
                 Call = record.Call,
+                IsStandby = !holds && record.IsStandby,
             };
         }
 

@@ -41,4 +41,7 @@ public sealed record LockQueueEntry(
     /// The token as of which new shared requests wait for the upgrade of this entry. 0 when it does not wait for one.
     /// </summary>
     internal long UpgradingSince { get; init; }
+
+    /// <summary>Whether it is a node that waits to take over a singleton, which is no sign of contention.</summary>
+    internal bool IsStandby { get; init; }
 }

@@ -27,6 +27,9 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
     /// <summary>See <see cref="LockQueueEntry.Call"/>.</summary>
     public string? Call { get; init; }
 
+    /// <summary>See <see cref="LockOptions.IsStandby"/>. Only informational; older nodes do not set it.</summary>
+    public bool IsStandby { get; init; }
+
     public byte[] Encode(ProtoWriter scratch)
     {
         scratch.Clear();
@@ -47,6 +50,7 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
             scratch.String(10, pid.ToString());
         if (Call is not null)
             scratch.String(11, Call);
+        scratch.Bool(12, IsStandby);
         return scratch.Written.ToArray();
     }
 
@@ -82,6 +86,7 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
                 upgrade = 0;
             List<Pid>? callerPids = null;
             string? call = null;
+            bool isStandby = false;
             ProtoReader reader = new(entry.Value.Span);
             while (reader.Next(out int field))
             {
@@ -120,6 +125,9 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
                     case 11:
                         call = reader.String();
                         break;
+                    case 12:
+                        isStandby = reader.Bool();
+                        break;
                     default:
                         reader.Skip();
                         break;
@@ -136,6 +144,7 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
                 Upgrade = upgrade is >= 0 and <= (long)UpgradeStage.Exclusive
                     ? (UpgradeStage)upgrade
                     : throw new WireFormatException($"{upgrade} is not a valid upgrade stage"),
+                IsStandby = isStandby,
                 CallerPids = callerPids?.ToArray(),
                 Call = call is not null && call.Any(char.IsControl) ? null : call,
             };

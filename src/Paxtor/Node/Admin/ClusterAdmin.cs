@@ -92,6 +92,11 @@ internal sealed class ClusterAdmin(
     public Task<ClusterReport> GetReportAsync(CancellationToken cancellationToken) =>
         node.OnStoreAsync(store => reporter.ReadAsync(store, runtime().History)).WaitAsync(cancellationToken);
 
+    /// <summary>Asks all nodes for their locks, calls and commits of the last minutes.</summary>
+    public Task<ClusterActivity> GetActivityAsync(CancellationToken cancellationToken) =>
+        node.OnStoreAsync(_ => runtime().Activity.ReadAsync(dials: node.Engine is not null))
+            .WaitAsync(cancellationToken);
+
     /// <summary>Records a change that an operator is about to make. Call it before the change.</summary>
     /// <param name="change">The change, such as "ada released the lock invoice".</param>
     /// <param name="cancellationToken">Ends the call.</param>

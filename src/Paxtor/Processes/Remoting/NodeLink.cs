@@ -183,6 +183,18 @@ internal sealed partial class NodeLink : LoopItem
         return true;
     }
 
+    /// <summary>Whether there is a connection, even if processes cannot use it. Thread-safe.</summary>
+    public bool IsConnected => Epoch != 0 || Refusal is not null;
+
+    /// <summary>Sends a frame if there is a connection with room, even a refused one. On the loop.</summary>
+    public void Offer(ReadOnlySpan<byte> frame)
+    {
+        if (Refusal is null)
+            TrySend(frame, 0);
+        else if (peer is { } to && remoting.Network.TrySend(to, frame))
+            remoting.NeedFlush();
+    }
+
     private SendOutcome Put(
         ReadOnlySpan<byte> frame,
         FrameUrgency urgency,

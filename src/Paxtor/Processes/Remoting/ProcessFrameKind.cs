@@ -59,4 +59,7 @@ internal enum ProcessFrameKind : byte
 
     /// <summary>See <see cref="CommandFrame"/>.</summary>
     Command = 49,
+
+    /// <summary>See <see cref="ActivityFrame"/>.</summary>
+    Activity = 60,
 }

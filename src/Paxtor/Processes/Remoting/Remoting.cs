@@ -105,6 +105,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     /// <summary>The commands of operators to this node.</summary>
     public INodeCommands? Commands { get; set; }
 
+    /// <summary>Handles the questions of dashboards.</summary>
+    public IActivityHandler? Activity { get; set; }
+
     /// <summary>Whether this node stops: no link connects any more. Thread-safe.</summary>
     public bool IsClosed => closed;
 
@@ -456,6 +459,8 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         {
             if (link.Refusal is null)
                 throw new WireFormatException("the peer did not begin with a hello frame");
+            if (kind == ProcessFrameKind.Activity)
+                OnActivity(link, peer, message);
             return;
         }
 
@@ -471,6 +476,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                 break;
             case ProcessFrameKind.Signal:
                 OnSignal(link, message);
+                break;
+            case ProcessFrameKind.Activity:
+                OnActivity(link, peer, message);
                 break;
             case ProcessFrameKind.Closing:
                 link.OnClosing(ClosingFrame.Read(message).Bytes);
@@ -536,6 +544,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
 
         link.OnHello(Network.InfoOf(peer), hello.Version);
     }
+
+    private void OnActivity(NodeLink link, PeerId peer, ReadOnlySpan<byte> message) =>
+        Activity?.OnFrame(link, ActivityFrame.Read(message), Network.InfoOf(peer).Access.Role == AccessRole.Viewer);
 
     private void OnReply(NodeLink link, ReplyFrame reply)
     {

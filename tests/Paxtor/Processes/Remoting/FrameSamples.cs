@@ -152,6 +152,7 @@ internal static class FrameSamples
             Written(static w => new ClosingFrame(5_000_000_000).Write(w)),
             Written(static w => NameCountCodec.WriteRequest(w, Id)),
             Command(),
+            new ActivityFrame("a@x", "b@x", [new(1, 2, 3, 4, 5, 6)]).Encode().ToArray(),
             .. Signals.Select(static s => Written(w => SignalFrame.Write(w, s))),
         ];
 
@@ -201,6 +202,9 @@ internal static class FrameSamples
                 break;
             case ProcessFrameKind.Command:
                 CommandFrame.Read(message);
+                break;
+            case ProcessFrameKind.Activity:
+                ActivityFrame.Read(message);
                 break;
             case ProcessFrameKind.Closing:
                 ClosingFrame.Read(message);

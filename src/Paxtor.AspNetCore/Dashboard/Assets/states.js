@@ -1,0 +1,130 @@
+// The stored states and reminders of actors. They are application data, and are read only when the user asks.
+import { buttons, count, draw, empty, facts, h, here, now, number, plain, state, until } from './dashboard.js';
+
+/**
+ * @typedef {{ format: string, text: string, bytes: number, shownBytes: number, version: number }} StateText
+ * @typedef {{ name: string, schedule: string, due: string }} Reminder
+ * @typedef {{ value?: StateText, store?: string, reminders: Reminder[], reminderCount: number }} ActorState
+ * @typedef {{ keys: string[], isPartial: boolean }} StoredActors
+ */
+
+/**
+ * A question to the server, and its latest answer.
+ * @template T
+ * @typedef {{ answer?: T, problem?: string, isLoading?: boolean }} Reading
+ */
+
+/**
+ * @template T
+ * @param {Reading<T>} reading
+ * @param {string} path
+ * @param {(answer: T) => T} prepare Work that is not to be repeated with each drawing.
+ */
+async function read(reading, path, prepare = (answer) => answer) {
+  if (reading.isLoading) return;
+  reading.isLoading = true;
+  draw();
+  const response = await fetch(path).catch(() => null);
+  const body = await response?.json().catch(() => null);
+  reading.isLoading = false;
+  reading.answer = response?.ok && body ? prepare(body) : undefined;
+  reading.problem = reading.answer ? undefined
+    : body?.message ?? (response ? `The server returned HTTP ${response.status}.` : 'The server is unreachable.');
+  draw();
+}
+
+/** @param {Reading<unknown>} reading */
+const problemOf = ({ problem }) => problem && h('p', { class: 'bad', role: 'alert' }, problem);
+
+/**
+ * Draws the part of an actor's details that has its state and reminders.
+ * @param {string} key
+ * @param {Reading<ActorState>} reading
+ */
+export function storedState(key, reading) {
+  const title = h('h3', null, 'Stored state');
+  if (!state.you?.canReadState)
+    return h('section', { key: 'state' }, title,
+      h('p', { class: 'soft' }, 'Hidden. The option ', h('code', null, 'CanReadState'), ' grants access.'));
+  const { answer } = reading;
+  const onclick = () => read(reading, `api/state?key=${encodeURIComponent(key)}`, layOut);
+  return h('section', { key: 'state' }, title,
+    // A disabled button would lose the focus.
+    buttons(h('button', { onclick, 'aria-disabled': reading.isLoading }, answer ? 'Refresh' : 'Show state')),
+    problemOf(reading),
+    answer && [drawValue(answer), drawReminders(answer)]);
+}
+
+/** @param {ActorState} actor */
+function drawValue({ value, store }) {
+  if (store !== undefined)
+    return empty('Kept in an external store', 'The states of this class are in the state store ',
+      h('code', null, store), '. Look there, or call the actor.');
+  if (!value) return empty('No state', 'The actor has not saved one, or has deleted it.');
+  return [
+    facts(
+      ['Size', count(value.bytes, 'byte')],
+      ['Format', { json: 'JSON', text: 'Text', binary: 'Binary' }[value.format]],
+      ['Version', value.version > 0 && value.version]),
+    h('pre', { tabindex: 0, role: 'group', 'aria-label': 'Saved value' }, value.text),
+    value.shownBytes < value.bytes && h('p', { class: 'soft' },
+      `The first ${count(value.shownBytes, 'byte')}. For all, run `, h('code', null, 'paxtor state show --raw'), '.'),
+  ];
+}
+
+/** @param {ActorState} actor */
+const drawReminders = ({ reminders, reminderCount }) => h('section', null,
+  h('h3', null, reminderCount === 0 ? 'No reminders' : count(reminderCount, 'reminder')),
+  reminders.length < reminderCount && h('p', { class: 'soft' }, `The next ${number(reminders.length)}:`),
+  reminderCount > 0 && h('ol', { class: 'queue' }, reminders.map(({ name, schedule, due }) => h('li', null,
+    h('code', null, name), ' is due ', Date.parse(due) > now() ? until(due) : 'now',
+    h('p', { class: 'soft' }, schedule)))));
+
+/** @param {ActorState} actor */
+function layOut(actor) {
+  const { value } = actor;
+  if (value?.format === 'json') value.text = indent(value.text);
+  if (value?.format === 'binary') value.text = value.text.replace(/../g, '$& ').replace(/.{24}/g, '$&\n');
+  return actor;
+}
+
+/**
+ * Lays out JSON, or its beginning. It is not parsed, which would round large numbers.
+ * @param {string} json
+ */
+function indent(json) {
+  let depth = 0;
+  const line = () => '\n' + '  '.repeat(Math.min(depth, 16));
+  return json.replace(/"(?:[^"\\]|\\.)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+    if (token === '{' || token === '[') return depth++, token + line();
+    if (token === '}' || token === ']') return depth--, line() + token;
+    return token === ',' ? token + line() : token === ':' ? ': ' : token.trim() && token;
+  });
+}
+
+/** @type {Reading<StoredActors> & { search: string }} */
+let lookup = { search: '' };
+
+/**
+ * The list of actors has only the active ones. This finds the others by their stored states.
+ * @param {string} search
+ * @returns The button, and what it has found.
+ */
+export function storedActors(search) {
+  if (!state.you?.canReadState) return [];
+  if (lookup.search !== search) lookup = { search };
+  const { answer } = lookup;
+  const onclick = () => read(lookup, `api/states?search=${encodeURIComponent(search)}`);
+  const summary = answer && (answer.keys.length === 0
+    ? `No stored actor${search && ' has exactly this key'}.`
+    : `${count(answer.keys.length, 'actor')} found, active or not.`)
+    + (answer.isPartial ? ' There may be more: search for a whole key, such as ("cart.v1", "ada").' : '');
+  return [
+    h('button', { key: 'stored', onclick, 'aria-disabled': lookup.isLoading }, 'Find inactive actors'),
+    h('div', { key: 'found', class: 'found' },
+      problemOf(lookup),
+      h('p', { class: 'soft', role: 'status' }, summary),
+      answer && h('ul', null, answer.keys.map((key) => h('li', { key },
+        h('a', { href: here({ name_: key, lock_: '', node_: '' }) }, h('code', null, plain(key))))))),
+  ];
+}
