@@ -6,7 +6,7 @@ namespace Paxtor.Dashboard.Tests;
 /// <summary>Everyone can use the page: with a screen reader, by keyboard, on a phone.</summary>
 public sealed class AccessibilityTests(Site site)
 {
-    /// <summary>All views, and those with the details of a node, a lock and a name.</summary>
+    /// <summary>All views, and those with the details of a node, a lock, a name and a job.</summary>
     private static readonly string[] Views =
     [
         "overview",
@@ -17,6 +17,7 @@ public sealed class AccessibilityTests(Site site)
         "names",
         "names?name_=(%22cart.v1%22%2C+%22ada%22)",
         "services",
+        "services?job_=%22report%22",
         "pools",
         "events",
     ];

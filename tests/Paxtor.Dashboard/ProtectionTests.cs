@@ -13,6 +13,9 @@ public sealed class ProtectionTests(Site site)
         "move-names",
         "take-names",
         "replace-voter",
+        "run-job",
+        "pause-job",
+        "resume-job",
     ];
 
     /// <summary>Posts an action as the page does, and returns the status; 0 if the browser refuses.</summary>

@@ -37,10 +37,20 @@ public sealed class Screenshots(Site site)
         for (int i = 0; i < 20; i++)
             await pool.RunAsync(() => Routes.PlanAsync("van 3", 12));
         await Assert.ThrowsAnyAsync<Exception>(() => pool.RunAsync(() => Routes.PlanAsync("van 4", 0)));
+        // Two minutes of changing load, for the charts.
+        await Wait.UntilAsync(async () =>
+        {
+            int steps = (await shop.Web.Admin.GetActivityAsync(CancellationToken.None)).Locks.Count(static l =>
+                l is not null
+            );
+            for (int i = 0; i <= steps % 7; i++)
+                await ChartTests.WorkAsync(nodes[i % 3]);
+            return steps >= 24;
+        });
         await shop.KillAsync("jobs2");
 
         string images = Path.Combine(Tree.Root, "docs", "images");
-        Look desktop = new(1080, 760);
+        Look desktop = new(1080, 860);
         Look phone = Look.Phone with { Density = 2 };
         await SaveAsync(shop, "overview", desktop, Path.Combine(images, "dashboard-light.png"));
         Look dark = desktop with { Colors = ColorScheme.Dark };
@@ -62,6 +72,7 @@ public sealed class Screenshots(Site site)
                 await Assertions
                     .Expect(page.GetByText("lost").Or(page.GetByText("3 waiting")).First)
                     .ToBeVisibleAsync();
+                await Assertions.Expect(page.GetByText("No data")).ToHaveCountAsync(0);
                 await page.ScreenshotAsync(new() { Path = file });
                 Assert.InRange(new FileInfo(file).Length, 1_000, 150_000);
             },

@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
 using Paxtor.Dashboard.Tests;
+using Warehouse;
 
 // One browser and one cluster serve all tests, one test after the other.
 [assembly: AssemblyFixture(typeof(Site))]
@@ -60,7 +62,13 @@ public sealed class Site : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Assertions.SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
-        Task<Shop> cluster = Shop.StartAsync(Map);
+        Task<Shop> cluster = Shop.StartAsync(Map, static services =>
+            services
+                .AddClusterSingleton<NightlyReport>("report", Schedule.Every(TimeSpan.FromDays(99.5)))
+                .AddClusterSingleton<JobTests.Export>("export", Schedule.Every(TimeSpan.FromDays(99.5)), static o =>
+                    (o.MaxRetries, o.BackOff) = (1, TimeSpan.FromMilliseconds(10))
+                )
+        );
         browser = await Browser.StartAsync();
         shop = await cluster;
         goods = await Goods.MakeAsync(shop["web1"], shop["web2"], shop["web3"]);

@@ -1,7 +1,6 @@
 using Paxtor.Node;
 using Paxtor.Pools;
 using Paxtor.Processes;
-using Paxtor.State;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -156,25 +155,11 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
     /// <summary>Reads the singletons that have a schedule.</summary>
     private async Task<object> ReadServicesAsync(CancellationToken cancellationToken)
     {
-        List<object> services = [];
         SkippedRecords skipped = new();
-        await foreach (
-            StateInfo info in node.Admin.States.ListSingletonsAsync(skipped, cancellationToken).ConfigureAwait(false)
-        )
-        {
-            if (info.Run is { } run)
-                services.Add(
-                    new ServiceRow(
-                        info.Address.Key.ToString(),
-                        run.Schedule.ToString(),
-                        info.Owner?.Node,
-                        run.Begun,
-                        run.Ended,
-                        run.Next
-                    )
-                );
-        }
-
+        IReadOnlyList<ScheduledJobInfo> jobs = await node
+            .Admin.Jobs.ListAsync(skipped, cancellationToken)
+            .ConfigureAwait(false);
+        List<object> services = [.. jobs.Select(ServiceRow.Of)];
         services.AddRange(
             skipped.All.Select(static s => new SkippedRow(
                 StateAddress.Read(s.Key)?.Key.ToString() ?? s.Key.ToString(),

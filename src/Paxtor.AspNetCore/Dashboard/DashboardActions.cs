@@ -50,22 +50,11 @@ internal sealed class DashboardActions(PaxtorNode node)
                 .Request.ReadFromJsonAsync(DashboardFeed.FormatOf<ActionRequest>(), context.RequestAborted)
                 .ConfigureAwait(false)
                 ?? throw new JsonException("The request body is empty.");
-            Step step = await PrepareAsync(action, request, end.Token).ConfigureAwait(false);
             // From here on, it does not matter whether the user closes the page. What is recorded is also done.
             string user = context.User.Identity?.Name ?? "A dashboard user";
-            await node.Admin.RecordAsync($"{user} {step.Change}", end.Token).ConfigureAwait(false);
-            try
-            {
-                await step.RunAsync(end.Token).ConfigureAwait(false);
-            }
-            catch (Exception e) when (e is not OperationCanceledException)
-            {
-                await node
-                    .Admin.RecordAsync($"{user} could not complete the action: {e.Message}", end.Token)
-                    .ConfigureAwait(false);
-                throw;
-            }
-
+            await (
+                OperateJob(action, request, user, end.Token) ?? RunStepAsync(action, request, user, end.Token)
+            ).ConfigureAwait(false);
             context.Response.StatusCode = StatusCodes.Status204NoContent;
         }
         catch (Exception e) when (e is JsonException or FormatException or ArgumentException or BadHttpRequestException)
@@ -112,9 +101,47 @@ internal sealed class DashboardActions(PaxtorNode node)
         action switch
         {
             "end-process" or "remove-name" or "drain-worker" => DashboardRole.Member,
+            "run-job" or "pause-job" or "resume-job" => DashboardRole.Member,
             "release-lock" or "move-names" or "take-names" or "replace-voter" => DashboardRole.Operator,
             _ => null,
         };
+
+    /// <summary>Begins an action on a job, which records itself. Null for other actions.</summary>
+    private Task? OperateJob(string action, ActionRequest request, string user, CancellationToken cancellationToken)
+    {
+        IScheduledJobs jobs = node.Admin.Jobs.As(user);
+        return action switch
+        {
+            "run-job" => jobs.RunNowAsync(Key(), cancellationToken),
+            "pause-job" => jobs.PauseAsync(Key(), cancellationToken),
+            "resume-job" => jobs.ResumeAsync(Key(), cancellationToken),
+            _ => null,
+        };
+
+        LockKey Key() => LockKey.Parse(Given(request.Key, "key"));
+    }
+
+    private async Task RunStepAsync(
+        string action,
+        ActionRequest request,
+        string user,
+        CancellationToken cancellationToken
+    )
+    {
+        Step step = await PrepareAsync(action, request, cancellationToken).ConfigureAwait(false);
+        await node.Admin.RecordAsync($"{user} {step.Change}", cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await step.RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            await node
+                .Admin.RecordAsync($"{user} could not complete the action: {e.Message}", cancellationToken)
+                .ConfigureAwait(false);
+            throw;
+        }
+    }
 
     /// <summary>Checks a request, and returns what it does.</summary>
     /// <exception cref="ArgumentException">Something is missing in the request.</exception>

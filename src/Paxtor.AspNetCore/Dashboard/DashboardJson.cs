@@ -20,6 +20,7 @@ namespace Paxtor.AspNetCore.Dashboard;
 [JsonSerializable(typeof(NodeRow[]))]
 [JsonSerializable(typeof(PoolRow[]))]
 [JsonSerializable(typeof(Refusal))]
+[JsonSerializable(typeof(RunRow[]))]
 [JsonSerializable(typeof(ServiceRow))]
 [JsonSerializable(typeof(SkippedRow))]
 [JsonSerializable(typeof(StoredActors))]
@@ -77,16 +78,6 @@ internal sealed record PoolRow(
     long Succeeded,
     long Failed,
     IReadOnlyList<FailedJob> Failures
-);
-
-/// <summary>A singleton that has a schedule.</summary>
-internal sealed record ServiceRow(
-    string Key,
-    string Schedule,
-    string? Node,
-    DateTimeOffset? Begun,
-    DateTimeOffset? Ended,
-    DateTimeOffset? Next
 );
 
 /// <summary>A singleton whose record cannot be read.</summary>

@@ -45,6 +45,7 @@ internal sealed class DashboardPage(
         group.MapGet("api/names", Guard((c, _) => AnswerAsync(c, feed.Keys.GetNamesAsync(Query(c), c.RequestAborted))));
         group.MapGet("api/lock", Guard((c, _) => AnswerAsync(c, feed.Keys.GetLockAsync(Key(c), c.RequestAborted))));
         group.MapGet("api/name", Guard((c, _) => AnswerAsync(c, feed.Keys.GetNameAsync(Key(c), c.RequestAborted))));
+        group.MapGet("api/job", Guard((c, _) => AnswerAsync(c, RunRow.ReadAsync(node.Jobs, Key(c), c.RequestAborted))));
         group.MapGet("api/state", GuardState(c => ActorState.ReadAsync(node, Key(c), c.RequestAborted)));
         group.MapGet("api/states", GuardState(c => StoredActors.FindAsync(node, Query(c).Search, c.RequestAborted)));
         group.MapPost("api/actions/{action}", Guard(actions.RunAsync));

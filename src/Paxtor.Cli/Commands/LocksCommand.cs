@@ -9,7 +9,7 @@ namespace Paxtor.Cli.Commands;
 internal static class LocksCommand
 {
     private const string Description = """
-        Lists the locks that are held, with their owners and waiters.
+        Lists the locks that are held, with their owners, waiters, and the standbys of singletons.
 
         Each line shows the key, the pid, the fencing token, and how long the lock has been held or waited for. With
         --graph, shows the wait-for graph and reports each deadlock with the calls that caused it.

@@ -44,7 +44,11 @@ internal sealed class RunningCluster : IAsyncDisposable
                 return next(context);
             }
         );
-        App.MapPaxtorDashboard(configure: options => options.RoleOf = _ => DashboardRole.Operator);
+        App.MapPaxtorDashboard(configure: options =>
+        {
+            options.RoleOf = _ => DashboardRole.Operator;
+            options.CanReadState = _ => true;
+        });
     }
 
     public WebApplication App { get; }

@@ -4,9 +4,13 @@
 
 // These import from this file in turn, and may use that only within functions.
 import { drawCharts } from './charts.js';
+import { drawJobs, jobDetail } from './jobs.js';
 import { storedActors, storedState } from './states.js';
 
-export { buttons, count, draw, empty, facts, h, here, list, now, number, plain, shortName, state, until };
+export {
+  ago, button, buttons, count, draw, empty, facts, h, here, list, lockLink, nodeLink, now, number, plain, shortName,
+  span, state, table, unknown, unreadable, until,
+};
 
 /** @type {Record<string, any>} */
 const state = {}; // now, you, cluster, members, nodes, keys, services, pools, events, activity
@@ -15,7 +19,7 @@ const views = {
   locks: ['Locks', (query) => drawList(locks, query)],
   names: ['Actors', (query) => drawList(names, query)],
   nodes: ['Nodes', (query) => drawList(nodes, query)],
-  services: ['Schedules', drawServices],
+  services: ['Schedules', drawJobs],
   pools: ['Pools', drawPools],
   events: ['Events', () => [h('h1', null, 'Events'), eventList(state.events, true)]],
 };
@@ -366,7 +370,7 @@ const plainName = (name) => {
   return plain(name.key.startsWith(start) ? name.key.slice(start.length, -1) : name.key);
 };
 
-// ── Events, schedules, pools ────────────────────────────────────────────────────────────────────────────────────────
+// ── Events and pools ───────────────────────────────────────────────────────────────────────────────────────────────
 
 function eventList(events, hasDays) {
   if (!events) return h('p', { class: 'soft' }, unknown());
@@ -388,33 +392,10 @@ function withLinks(text) {
   return text.split(/([^\s,;:()"]+@[^\s,;()"]*[\w\]])/).map((part) => (knownNodes().has(part) ? nodeLink(part) : part));
 }
 
-function drawServices() {
-  const services = state.services?.filter((service) => !service.problem);
-  return [
-    h('h1', null, 'Schedules'),
-    unreadable((state.services?.length ?? 0) - (services?.length ?? 0), 'state'),
-    !services ? h('p', { class: 'soft' }, unknown()) : services.length === 0
-      ? empty('No scheduled jobs',
-        'Add one with ', h('code', null, 'AddClusterSingleton<T>(key, Schedule.Cron(…))'),
-        '. It runs on exactly one node each time it is due.')
-      : table('Schedules', [['Service'], ['Schedule', 'wide'], ['Last run'], ['Next run'], ['Node']], services.map((service) => [
-        service.key, lockLink(service.key), service.schedule, lastRun(service),
-        service.next ? (new Date(service.next) > now() ? until(service.next) : 'Due') : 'None',
-        nodeLink(service.node) ?? h('span', { class: 'warn' }, 'None')])),
-  ];
-}
-
 function unreadable(records, command) {
   return records > 0 && h('p', { key: 'unreadable', class: 'bad' },
     `The list omits ${count(records, 'unreadable record')}. For details, run `,
     h('code', null, `paxtor ${command}`), '.');
-}
-
-function lastRun({ begun, ended }) {
-  if (!begun) return h('span', { class: 'soft' }, 'Never');
-  return ended
-    ? [ago(begun), ' ago, took ', span(new Date(ended) - new Date(begun))]
-    : ['Started ', ago(begun), ' ago'];
 }
 
 function drawPools() {
@@ -695,8 +676,8 @@ function nothing(isLocks, filter) {
 
 // ── Details ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-const details = { node_: nodeDetail, lock_: lockDetail, name_: nameDetail };
-const detail = {}; // kind, key, value: the lock or name that is open
+const details = { node_: nodeDetail, lock_: lockDetail, name_: nameDetail, job_: jobDetail };
+const detail = {}; // kind, key, value: the lock, name or job that is open
 
 function drawDetail(query) {
   const panel = $('aside');
@@ -711,7 +692,8 @@ function drawDetail(query) {
     if (hadFocus) (detail.opener?.isConnected ? detail.opener : ($('.list [tabindex="0"]') ?? $('main'))).focus({ preventScroll: true });
     return;
   }
-  const index = state.keys?.[kind === 'lock_' ? 'locks' : 'names'];
+  const index = kind === 'job_' ? { version: JSON.stringify(state.services?.find((job) => job.key === key) ?? 0) }
+    : state.keys?.[kind === 'lock_' ? 'locks' : 'names'];
   if (kind !== 'node_' && detail.version !== index?.version) fetchDetail(index?.version);
   if (isNew && !panel.contains(document.activeElement)) detail.opener = $(':focus');
   panel.hidden = false;
@@ -725,7 +707,7 @@ function drawDetail(query) {
   if (isNew) panel.querySelector('h2').focus();
 }
 
-const close = () => { location.hash = here({ node_: '', lock_: '', name_: '' }); };
+const close = () => { location.hash = here({ node_: '', lock_: '', name_: '', job_: '' }); };
 
 let detailTurns = 0; // An answer may overtake the one before it.
 
@@ -733,7 +715,7 @@ async function fetchDetail(version) {
   detail.version = version;
   const { kind, key } = detail;
   const turn = ++detailTurns;
-  const answer = await fetch(`api/${kind === 'lock_' ? 'lock' : 'name'}?key=${encodeURIComponent(key)}`).catch(() => null);
+  const answer = await fetch(`api/${kind.slice(0, -1)}?key=${encodeURIComponent(key)}`).catch(() => null);
   const value = await answer?.json().catch(() => ({ message: `The server returned HTTP ${answer.status}.` }));
   if (detail.kind !== kind || detail.key !== key || turn < detail.shown) return;
   detail.shown = turn;

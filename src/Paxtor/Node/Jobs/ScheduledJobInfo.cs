@@ -35,6 +35,9 @@ public sealed record ScheduledJobInfo
     /// <summary>The last 20 attempts, newest first, including one in progress.</summary>
     public IReadOnlyList<ScheduledJobRun> Runs { get; init; } = [];
 
+    /// <summary>The last scheduled run, which is all that nodes of older releases record.</summary>
+    internal RunRecord? Recorded { get; init; }
+
     /// <summary>Describes a job by its records.</summary>
     /// <param name="key">The key of the job.</param>
     /// <param name="schedule">Its schedule.</param>
@@ -62,6 +65,7 @@ public sealed record ScheduledJobInfo
             // Nodes of older releases keep no history.
             RunningOn = isRunning || (run is { IsOpen: true } && job.AttemptOf(run) is null) ? leader : null,
             Runs = job.Runs,
+            Recorded = run,
         };
     }
 }

@@ -1,0 +1,96 @@
+using Paxtor.Foundation.Text;
+
+namespace Paxtor.AspNetCore.Dashboard;
+
+/// <summary>A singleton that has a schedule.</summary>
+/// <param name="Key">The text of its key.</param>
+/// <param name="Schedule">Its schedule.</param>
+/// <param name="Node">The node that owns it.</param>
+/// <param name="Begun">When its last attempt began.</param>
+/// <param name="Ended">When that ended.</param>
+/// <param name="Next">Its next due time.</param>
+internal sealed record ServiceRow(
+    string Key,
+    string Schedule,
+    string? Node,
+    DateTimeOffset? Begun,
+    DateTimeOffset? Ended,
+    DateTimeOffset? Next
+)
+{
+    /// <summary>The outcome of its last attempt. Null if an older node made that, which keeps no history.</summary>
+    public ScheduledJobOutcome? Outcome { get; init; }
+
+    public DateTimeOffset? NextRetry { get; init; }
+
+    public bool IsPaused { get; init; }
+
+    public bool IsRunRequested { get; init; }
+
+    public static ServiceRow Of(ScheduledJobInfo job)
+    {
+        ServiceRow row = new(
+            job.Key.ToString(),
+            job.Schedule.ToString(),
+            job.Leader,
+            job.Recorded?.Begun,
+            job.Recorded?.Ended,
+            job.NextDue
+        )
+        {
+            NextRetry = job.NextRetry,
+            IsPaused = job.IsPaused,
+            IsRunRequested = job.IsRunRequested,
+        };
+        bool isInHistory = row.Begun is null || job.Runs.Any(r => r.Due == job.Recorded!.Due);
+        return job.Runs is [var last, ..] && (isInHistory || last.Started >= row.Begun)
+            ? row with
+            {
+                Begun = last.Started,
+                Ended = last.Started + last.Duration,
+                Outcome = last.Outcome,
+            }
+            : row;
+    }
+}
+
+/// <summary>An attempt in the history of a job. See <see cref="ScheduledJobRun"/>.</summary>
+internal sealed record RunRow(
+    DateTimeOffset Begun,
+    DateTimeOffset? Ended,
+    ScheduledJobOutcome Outcome,
+    ScheduledJobTrigger Trigger,
+    int Attempt,
+    string Node,
+    string? Error,
+    bool RetriesExhausted
+)
+{
+    /// <summary>Reads the history of a job, the latest attempt first. Null when there is no such job.</summary>
+    /// <exception cref="FormatException">The text is not that of a key.</exception>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    public static async Task<RunRow[]?> ReadAsync(IScheduledJobs jobs, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            ScheduledJobInfo job = await jobs.GetAsync(LockKey.Parse(key), cancellationToken).ConfigureAwait(false);
+            return
+            [
+                .. job.Runs.Select(static r => new RunRow(
+                    r.Started,
+                    r.Started + r.Duration,
+                    r.Outcome,
+                    r.Trigger,
+                    r.Attempt,
+                    r.Node,
+                    r.Error is null ? null : VisibleText.Line(r.Error),
+                    r.RetriesExhausted
+                )),
+            ];
+        }
+        catch (ScheduledJobNotFoundException)
+        {
+            return null;
+        }
+    }
+}
