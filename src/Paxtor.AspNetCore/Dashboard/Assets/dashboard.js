@@ -603,7 +603,8 @@ const locks = new Rows('locks', ['Lock', 'Owner', 'Since', 'Waiting', 'Token'], 
   cell(ago(lock.holders[0]?.since)),
   lock.standbyCount > 0 && lock.standbyCount === lock.waiterCount
     ? cell(count(lock.standbyCount, 'standby'), { class: 'soft' })
-    : cell(lock.waiterCount > 0 ? number(lock.waiterCount - lock.standbyCount) : '', { class: lock.isDeadlocked ? 'bad' : 'warn' }),
+    : cell(lock.waiterCount > 0 ? number(lock.waiterCount - lock.standbyCount) : '',
+      { class: lock.isDeadlocked ? 'bad' : 'warn' }),
   cell(lock.holders[0]?.token, { class: 'wide soft' }),
 ]);
 const names = new Rows('names', ['Actor', 'Node', 'Class', 'Since', 'Restarts'], (name) => [
@@ -752,7 +753,8 @@ function lockDetail(key, lock) {
   if (lock === undefined) return h('p', { class: 'soft' }, 'Loading …');
   if (lock === null) return empty('This lock is free', 'It currently has no owner.');
   const waiting = lock.waiterCount - lock.standbyCount;
-  const queued = [waiting > 0 && `${number(waiting)} waiting`, lock.standbyCount > 0 && count(lock.standbyCount, 'standby')];
+  const queued = [waiting > 0 && `${number(waiting)} waiting`,
+    lock.standbyCount > 0 && count(lock.standbyCount, 'standby')];
   return [
     lock.isDeadlocked && h('p', { class: 'bad' }, 'A request for this lock is deadlocked, or blocked by a deadlock.'),
     h('section', null, h('h3', null, lock.holderCount === 1 ? 'Owner' : count(lock.holderCount, 'owner')),
@@ -763,7 +765,8 @@ function lockDetail(key, lock) {
         buttons(button('operator', 'Release', release(key, owner))))))),
     lock.waiterCount > 0 && h('section', null, h('h3', null, queued.filter(Boolean).join(', ')),
       h('ol', { class: 'queue' }, lock.waiters.map((waiter) => h('li', { key: waiter.pid },
-        nodeLink(waiter.node), waiter.isStandby ? ' on standby for ' : ' for ', ago(waiter.askedAt), waiter.call && [' in ', h('code', null, waiter.call)],
+        nodeLink(waiter.node), waiter.isStandby ? ' on standby for ' : ' for ', ago(waiter.askedAt),
+        waiter.call && [' in ', h('code', null, waiter.call)],
         waiter.holds.length > 0 && h('p', null, 'The caller holds ',
           waiter.holds.map((held, i) => [i > 0 && ', ', lockLink(held)])))))),
   ];
