@@ -52,9 +52,7 @@ internal sealed class DashboardActions(PaxtorNode node)
                 ?? throw new JsonException("The request body is empty.");
             // From here on, it does not matter whether the user closes the page. What is recorded is also done.
             string user = context.User.Identity?.Name ?? "A dashboard user";
-            await (
-                OperateJob(action, request, user, end.Token) ?? RunStepAsync(action, request, user, end.Token)
-            ).ConfigureAwait(false);
+            await PerformAsync(action, request, user, end.Token).ConfigureAwait(false);
             context.Response.StatusCode = StatusCodes.Status204NoContent;
         }
         catch (Exception e) when (e is JsonException or FormatException or ArgumentException or BadHttpRequestException)
@@ -106,8 +104,8 @@ internal sealed class DashboardActions(PaxtorNode node)
             _ => null,
         };
 
-    /// <summary>Begins an action on a job, which records itself. Null for other actions.</summary>
-    private Task? OperateJob(string action, ActionRequest request, string user, CancellationToken cancellationToken)
+    /// <summary>Records an action and does it. Jobs record their changes themselves.</summary>
+    private Task PerformAsync(string action, ActionRequest request, string user, CancellationToken cancellationToken)
     {
         IScheduledJobs jobs = node.Admin.Jobs.As(user);
         return action switch
@@ -115,7 +113,7 @@ internal sealed class DashboardActions(PaxtorNode node)
             "run-job" => jobs.RunNowAsync(Key(), cancellationToken),
             "pause-job" => jobs.PauseAsync(Key(), cancellationToken),
             "resume-job" => jobs.ResumeAsync(Key(), cancellationToken),
-            _ => null,
+            _ => RunStepAsync(action, request, user, cancellationToken),
         };
 
         LockKey Key() => LockKey.Parse(Given(request.Key, "key"));
