@@ -62,4 +62,7 @@ internal enum ProcessFrameKind : byte
 
     /// <summary>See <see cref="CycleProbe"/>. Older nodes do not reply.</summary>
     FindCycle = 56,
+
+    /// <summary>See <see cref="ActivityFrame"/>.</summary>
+    Activity = 60,
 }
