@@ -74,6 +74,9 @@ internal sealed record BenchOptions
     /// <summary>The numbers of named processes with which the suite <c>names</c> measures each operation.</summary>
     public int[] Names { get; init; } = [1_000, 10_000, 100_000];
 
+    /// <summary>The number of keys that the suite <c>keys</c> uses once each.</summary>
+    public int Keys { get; init; } = 10_000_000;
+
     /// <summary>The number of permanent names on the node that the suite <c>names</c> kills.</summary>
     public int Permanent { get; init; } = 10_000;
 
@@ -135,6 +138,9 @@ internal sealed record BenchOptions
                     break;
                 case "--names":
                     options = options with { Names = Numbers(args[++i]) };
+                    break;
+                case "--keys":
+                    options = options with { Keys = Number(args[++i]) };
                     break;
                 case "--permanent":
                     options = options with { Permanent = Number(args[++i]) };

@@ -7,6 +7,7 @@ using Paxtor.Bench.Etcd;
 using Paxtor.Bench.Failover;
 using Paxtor.Bench.Held;
 using Paxtor.Bench.Joins;
+using Paxtor.Bench.Keys;
 using Paxtor.Bench.Limits;
 using Paxtor.Bench.Locks;
 using Paxtor.Bench.Names;
@@ -21,7 +22,7 @@ using Paxtor.Bench.Voters;
 
 // Runs the suites that the command line names (without any: locks). Prints tables, and writes all results as JSON.
 // dotnet run -c Release --project bench/Paxtor.Bench -- [locks] [clients] [distributed] [joins] [failover] [held] [etcd] [processes]
-// [names] [state] [pool] [commands] [soak] [voters] [dashboard] [limits] [--peers] [--tls] [--json file] …
+// [names] [state] [pool] [commands] [soak] [voters] [dashboard] [limits] [keys] [--peers] [--tls] [--json file] …
 // BenchOptions has the options. docs/benchmarks.md describes the suites.
 switch (args)
 {
@@ -45,6 +46,8 @@ switch (args)
         return await CrashMeasures.RunMasterAsync(args);
     case [LimitedNode.Verb, ..]:
         return await LimitedNode.RunAsync(args);
+    case [KeysNode.Verb, ..]:
+        return await KeysNode.RunAsync(args);
     case [SoakNode.Verb, ..]:
         return await SoakNode.RunAsync(args);
 }
@@ -61,6 +64,7 @@ ISuite[] suites =
     new EtcdSuite(),
     new ProcessesSuite(),
     new NamesSuite(),
+    new KeysSuite(),
     new StateSuite(),
     new PoolSuite(),
     new CommandsSuite(),

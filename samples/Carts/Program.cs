@@ -18,7 +18,7 @@ using Paxtor;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.AddPaxtor();
-builder.Services.AddProcess<Cart>();
+builder.Services.AddProcess<Cart>(options => options.IdleTimeout = TimeSpan.FromMinutes(15));
 builder.Services.AddHostedService<Customers>();
 WebApplication app = builder.Build();
 

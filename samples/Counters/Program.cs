@@ -21,7 +21,7 @@ PaxtorOptions options = new()
     DataDirectory = Path.Combine(".paxtor", "counters", $"node{number}"),
     SessionTimeToLive = TimeSpan.FromSeconds(4),
 };
-options.Processes.Add<Counter>();
+options.Processes.Add<Counter>(counter => counter.IdleTimeout = TimeSpan.FromMinutes(15));
 await using PaxtorNode node = await PaxtorNode.StartAsync(options);
 Console.WriteLine($"{node.Name} is ready. Type a key and press Enter.");
 

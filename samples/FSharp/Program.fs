@@ -4,6 +4,7 @@
 
 module FSharp.Sample
 
+open System
 open System.Threading.Tasks
 open Paxtor
 open Paxtor.FSharp
@@ -59,7 +60,9 @@ let main =
             Paxtor.node (fun options ->
                 options.Quorum.Add PaxtorOptions.SingleQuorum
                 options.Durability <- DurabilityMode.Memory
-                options.Processes.Add<Account>() |> ignore)
+
+                options.Processes.Add<Account>(fun account -> account.IdleTimeout <- TimeSpan.FromMinutes 15.0)
+                |> ignore)
 
         // A lock is released where its handle goes out of scope. Keys are values: tuples, lists, options, records, unions.
         use! held = node.Locks |> Paxtor.lock ("invoice", 42)

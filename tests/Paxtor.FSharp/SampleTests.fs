@@ -1,5 +1,6 @@
 namespace Paxtor.FSharp.Tests
 
+open System
 open System.Threading.Tasks
 open Paxtor
 open Paxtor.FSharp
@@ -26,6 +27,30 @@ type SampleTests() =
             cluster.Kill "first"
 
             let account = second.Names |> Paxtor.get<IAccount> "Ada"
+            let! refused = account.Handle(Withdraw 101m)
+            Assert.Equal(Refused "Ada has only 100", refused)
+        }
+
+    [<Fact>]
+    member _.AnIdleAccount_IsDeactivated_AndKeepsItsBalance() : Task =
+        task {
+            use cluster = new TestCluster()
+
+            let declare (options: PaxtorOptions) =
+                options.Processes.Serializer <- Paxtor.serializer
+
+                options.Processes.Add<Account>(fun account -> account.IdleTimeout <- TimeSpan.FromHours 1.0)
+                |> ignore
+
+            let! node = cluster.StartNodeAsync("first", declare)
+            let account = node.Names |> Paxtor.get<IAccount> "Ada"
+            let! _ = account.Handle(Deposit 100m)
+            let! pid = node.Names.LookupAsync<IAccount>(LockKey.From "Ada")
+            let exit = node.Processes.WaitForExitAsync(ProcessRef.op_Implicit pid.Value)
+
+            do! cluster.AdvanceAsync(TimeSpan.FromHours 2.0)
+
+            let! _ = exit
             let! refused = account.Handle(Withdraw 101m)
             Assert.Equal(Refused "Ada has only 100", refused)
         }

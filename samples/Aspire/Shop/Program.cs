@@ -5,7 +5,7 @@ using Paxtor;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.AddPaxtor();
-builder.Services.AddProcess<Cart>();
+builder.Services.AddProcess<Cart>(options => options.IdleTimeout = TimeSpan.FromMinutes(15));
 builder.Services.AddSingleton<Replica>();
 builder.Services.AddClusterSingleton<Manager>("manager");
 WebApplication app = builder.Build();

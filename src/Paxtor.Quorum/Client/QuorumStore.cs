@@ -147,6 +147,12 @@ internal sealed partial class QuorumStore : ICoordinationStore, INetworkHandler,
     /// <summary>Called when a voter has sent its status, connected or disconnected.</summary>
     public Action? OnVoterChanged { get; set; }
 
+    /// <summary>
+    /// Called with <see cref="VoterStatusFrame.StoredBytes"/> and <see cref="VoterStatusFrame.NameBytesMax"/> of each
+    /// status of a voter that has a quorum.
+    /// </summary>
+    public Action<long, long>? OnStoreSize { get; set; }
+
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
     {
@@ -322,6 +328,8 @@ internal sealed partial class QuorumStore : ICoordinationStore, INetworkHandler,
             case FrameKind.VoterStatus:
                 if (!voters.OnStatus(voter, VoterStatusFrame.Read(message), now) && logger is not null)
                     LogForeign(logger, voter.Name);
+                if (voter is { IsForeign: false, Status.HasQuorum: true })
+                    OnStoreSize?.Invoke(voter.Status.StoredBytes, voter.Status.NameBytesMax);
                 Update(now);
                 break;
             case FrameKind.Goodbye:

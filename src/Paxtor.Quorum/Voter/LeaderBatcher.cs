@@ -328,10 +328,11 @@ internal sealed class LeaderBatcher
 
     private void RefuseAsFull(in RequestOrigin origin, long limit)
     {
+        const string Remedy = "If idle actors fill it, set NameOptions.IdleTimeout for their classes";
         string holds = $"the store is full: it holds {machine.StoredBytes} bytes, and";
         if (limit != shares.GrowingStates)
         {
-            Refuse(origin, $"{holds} keys of this kind may fill it only up to {limit}");
+            Refuse(origin, $"{holds} keys of this kind may fill it only up to {limit}. {Remedy}");
             return;
         }
 
@@ -341,7 +342,7 @@ internal sealed class LeaderBatcher
         responder.Answer(
             origin,
             ResponseStatus.Invalid,
-            $"Request rejected: {reason}. Delete states, or save a state that is no larger than before."
+            $"Request rejected: {reason}. Delete states, or save a state that is no larger than before. {Remedy}."
         );
     }
 
@@ -378,6 +379,9 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
     /// size, all requests are accepted. Above it, check <see cref="LimitOf"/>.
     /// </summary>
     public long GrowingStates => storeBytesMax / 2;
+
+    /// <summary>Returns the maximum size of the store for a request that claims a name.</summary>
+    public static long OfNames(long storeBytesMax) => storeBytesMax / 4 * 3;
 
     /// <summary>
     /// Returns the maximum size of the store for a request to be accepted; <see cref="long.MaxValue"/> if it puts
@@ -420,6 +424,6 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
             || key.StartsWith(WellKnownKeys.WakePrefix.Span)
             || key.StartsWith(WellKnownKeys.Locks.Span)
             ? storeBytesMax / 32 * 31
-            : storeBytesMax / 4 * 3;
+            : OfNames(storeBytesMax);
     }
 }

@@ -522,14 +522,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
             guard.Halts ? guard.Problem
             : problems.Current.Length > 0 ? problems.Current
             : DiskRoom.Problem ?? guard.Problem;
-        status.Update(
-            driver?.Raft,
-            formation.ClusterId,
-            problem,
-            DiskRoom.IsLogNearlyFull,
-            Machine.Revision,
-            Machine.Leases.Count
-        );
+        status.Update(driver?.Raft, formation.ClusterId, problem, DiskRoom.IsLogNearlyFull, Machine);
         if (driver is not null)
             History.SetQuorum(status.Status.HasQuorum);
         if (status.Status.HasQuorum)

@@ -3,6 +3,7 @@ using Paxtor.Foundation.Time;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.Membership;
+using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
@@ -21,9 +22,11 @@ internal sealed class VoterStatusBroadcaster
     private readonly SoleVoterGuard guard;
     private readonly ILogger logger;
     private readonly long interval;
+    private readonly long nameBytesMax;
     private long nextBroadcast;
     private RaftNode? core;
     private int leases;
+    private long storedBytes;
     private IReadOnlyList<VoterAddress> voters = [];
     private string[]? voterNames;
 
@@ -46,6 +49,7 @@ internal sealed class VoterStatusBroadcaster
         this.logger = logger;
         Status = new LocalVoterStatus { ClusterId = clusterId }; // 0 would tell others that the directory is empty
         interval = clock.ToTimestamp(options.StatusInterval);
+        nameBytesMax = StoreShares.OfNames(options.StoreBytesMax);
     }
 
     /// <summary>The status that was last sent.</summary>
@@ -79,19 +83,12 @@ internal sealed class VoterStatusBroadcaster
     /// <param name="clusterId">The id of the cluster.</param>
     /// <param name="problem">See <see cref="LocalVoterStatus.Problem"/>.</param>
     /// <param name="isLogNearlyFull">See <see cref="VoterStatusFrame.IsLogNearlyFull"/>.</param>
-    /// <param name="revision">The revision of its store.</param>
-    /// <param name="leaseCount">The number of leases in its store.</param>
-    public void Update(
-        RaftNode? raft,
-        UInt128 clusterId,
-        string problem,
-        bool isLogNearlyFull,
-        long revision,
-        int leaseCount
-    )
+    /// <param name="store">Its store.</param>
+    public void Update(RaftNode? raft, UInt128 clusterId, string problem, bool isLogNearlyFull, StoreStateMachine store)
     {
         core = raft;
-        leases = leaseCount;
+        (leases, storedBytes) = (store.Leases.Count, store.StoredBytes);
+        long revision = store.Revision;
         bool changed = raft is null
             ? Status.Role != VoterRole.Forming || Status.ClusterId != clusterId || Status.Problem != problem
             : Status.IsLogNearlyFull != isLogNearlyFull
@@ -150,6 +147,8 @@ internal sealed class VoterStatusBroadcaster
             LastIndex = core?.LastIndex ?? 0,
             SnapshotIndex = core?.Snapshot.Index ?? 0,
             Leases = leases,
+            StoredBytes = storedBytes,
+            NameBytesMax = nameBytesMax,
             Problem = Status.Problem,
             IsLogNearlyFull = Status.IsLogNearlyFull,
             MembersIndex = MembersIndex,

@@ -66,6 +66,12 @@ internal readonly record struct VoterStatusFrame
     /// <summary>The number of leases in its store. Each node with a session has one.</summary>
     public int Leases { get; init; }
 
+    /// <summary>The size of its store. 0 in a frame of an older version.</summary>
+    public long StoredBytes { get; init; }
+
+    /// <summary>The size up to which its store takes claims of names. 0 in a frame of an older version.</summary>
+    public long NameBytesMax { get; init; }
+
     /// <summary>See <see cref="Voter.LocalVoterStatus.Problem"/>.</summary>
     public string Problem { get; init; }
 
@@ -130,6 +136,8 @@ internal readonly record struct VoterStatusFrame
         foreach (string name in VoterNames ?? [])
             writer.String(19, name);
         writer.Bool(20, IsSplit);
+        writer.Int64(21, StoredBytes);
+        writer.Int64(22, NameBytesMax);
     }
 
     /// <summary>Reads a frame, without the byte of its kind.</summary>
@@ -143,6 +151,8 @@ internal readonly record struct VoterStatusFrame
         string leader = "";
         bool hasQuorum = false;
         long applied = 0,
+            stored = 0,
+            nameBytesMax = 0,
             watched = 0;
         ulong commit = 0,
             appliedIndex = 0,
@@ -221,6 +231,12 @@ internal readonly record struct VoterStatusFrame
                 case 20:
                     isSplit = reader.Bool();
                     break;
+                case 21:
+                    stored = reader.Int64();
+                    break;
+                case 22:
+                    nameBytesMax = reader.Int64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -248,6 +264,8 @@ internal readonly record struct VoterStatusFrame
             Voters = voters,
             VoterNames = voterNames,
             IsSplit = isSplit,
+            StoredBytes = stored,
+            NameBytesMax = nameBytesMax,
         };
     }
 

@@ -18,6 +18,8 @@ internal class HostedName : SessionResource, IProcessTenure
     private ExpectedMail? expected;
     private volatile bool notifiedLost;
     private volatile bool ended;
+    private bool needsNoForwarder;
+    private long usedAt;
 
     public HostedName(NameHost host, StartNameRequest request)
     {
@@ -87,6 +89,17 @@ internal class HostedName : SessionResource, IProcessTenure
 
     /// <summary>Whether its process waits for messages.</summary>
     public bool IsIdle => cell is { IsIdle: true };
+
+    /// <summary>When its process last ran; see <see cref="IdleDeactivation.UseTime"/>.</summary>
+    public long UsedAt => Volatile.Read(ref usedAt);
+
+    public Idleness Idleness { get; set; }
+
+    /// <summary>Whether its process is idle, and nothing ties it to this node.</summary>
+    public bool MayDeactivate => Started is null && !IsBusy && cell is { IsIdle: true, IsTied: false };
+
+    /// <summary>Whether <see cref="TryDeactivate"/> has ended its process.</summary>
+    public bool IsDeactivated { get; private set; }
 
     public Pid Pid => cell?.Pid ?? default;
 
@@ -212,6 +225,22 @@ internal class HostedName : SessionResource, IProcessTenure
         return true;
     }
 
+    /// <inheritdoc/>
+    public void MarkUsed() => Volatile.Write(ref usedAt, host.Idle.UseTime);
+
+    /// <summary>Ends the process if it is idle, and releases its name.</summary>
+    /// <param name="reason">The exit reason.</param>
+    /// <param name="despiteMonitors">Whether it ends also while others monitor it.</param>
+    /// <param name="keepsForwarder">False if no one-way message can be on its way.</param>
+    /// <returns>Whether it ends.</returns>
+    public bool TryDeactivate(ExitReason reason, bool despiteMonitors, bool keepsForwarder)
+    {
+        if (IsBusy || !cell!.TryExitIdle(reason, despiteMonitors))
+            return false;
+        (IsDeactivated, needsNoForwarder) = (true, !keepsForwarder);
+        return true;
+    }
+
     /// <summary>Whether a move would repeat work, although the process may be idle.</summary>
     protected virtual bool IsBusy => false;
 
@@ -236,11 +265,14 @@ internal class HostedName : SessionResource, IProcessTenure
     private async ValueTask<bool> ReleaseOnLoopAsync(List<OneWayMessage>? left)
     {
         HasEnded = true;
+        host.Idle.Remove(this);
         MailForwarder? mail = host.Forwarding.Collect(this, cell!, left);
         await host.ReleaseAsync(this, mail).ConfigureAwait(false);
+        if (IsDeactivated)
+            host.Idle.OnReleased();
         if (mail is null)
             return true;
-        host.Forwarding.Keep(mail, expectsMore: cell!.HasRemoteLinks || GotRemoteMessages);
+        host.Forwarding.Keep(mail, expectsMore: !needsNoForwarder && (cell!.HasRemoteLinks || GotRemoteMessages));
         // Senders go on with the next process once they learn of the end. Without a session they have done so already.
         if (!session!.IsLost)
             await mail.WaitAsync().ConfigureAwait(false);

@@ -35,6 +35,9 @@ internal sealed class MailForwarding(NameService service)
 
     public NameService Service => service;
 
+    /// <summary>Whether further forwarders can stay for their whole time, also many at once.</summary>
+    public bool HasRoom => forwarders.Count < MaxKept / 2;
+
     private EventLoop Loop => service.Loop;
 
     /// <summary>Returns the forwarder of a process. Null unless it is named, and ends or has just ended.</summary>

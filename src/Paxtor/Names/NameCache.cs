@@ -34,16 +34,28 @@ internal sealed class NameCache(int most = 1 << 20)
             old.TryRemove(spec.Key, out _);
         }
 
+        entry.Use();
         return entry.Class == spec.Class && entry.Restart == spec.Restart ? entry.Pid : null;
     }
 
-    public void Set(NamedProcessSpec spec, Pid pid) => Add(spec.Key, new Entry(pid, spec.Class, spec.Restart));
+    /// <summary>The number of entries. Slow.</summary>
+    public int Count => young.Count + old.Count;
+
+    public Entry Set(NamedProcessSpec spec, Pid pid)
+    {
+        Entry entry = new(pid, spec.Class, spec.Restart);
+        Add(spec.Key, entry);
+        return entry;
+    }
 
     /// <summary>Removes an entry that is out of date.</summary>
-    public void Drop(NamedProcessSpec spec, Pid pid)
+    public void Drop(NamedProcessSpec spec, Pid pid) => Drop(spec.Key, pid);
+
+    /// <inheritdoc cref="Drop(NamedProcessSpec, Pid)"/>
+    public void Drop(LockKey key, Pid pid)
     {
-        Drop(young, spec.Key, pid);
-        Drop(old, spec.Key, pid);
+        Drop(young, key, pid);
+        Drop(old, key, pid);
     }
 
     private static void Drop(ConcurrentDictionary<LockKey, Entry> generation, LockKey key, Pid pid)
@@ -70,7 +82,26 @@ internal sealed class NameCache(int most = 1 << 20)
         young[key] = entry;
     }
 
-    private sealed record Entry(Pid Pid, string Class, NameRestart? Restart);
+    public sealed class Entry(Pid pid, string className, NameRestart? restart)
+    {
+        private bool isUsed;
+
+        public Pid Pid => pid;
+
+        public string Class => className;
+
+        public NameRestart? Restart => restart;
+
+        public void Use()
+        {
+            // Callers on many cores share the entry of a busy name.
+            if (!isUsed)
+                isUsed = true;
+        }
+
+        /// <summary>Returns whether it was found since the last call.</summary>
+        public bool TakeUse() => Interlocked.Exchange(ref isUsed, false);
+    }
 }
 
 /// <summary>

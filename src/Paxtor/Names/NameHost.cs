@@ -75,6 +75,8 @@ internal sealed class NameHost
     /// <summary>Passes on the one-way messages that processes leave.</summary>
     public required MailForwarding Forwarding { get; init; }
 
+    public required IdleDeactivation Idle { get; init; }
+
     /// <summary>Whether names must be on other nodes, if one of them takes them.</summary>
     public bool KeepsOut { get; set; }
 
@@ -170,18 +172,18 @@ internal sealed class NameHost
         if (name.MovedTo is not null)
             Metrics.Moved();
         else if (!isRestarted)
-            await claims
-                .ReleaseAsync(
-                    name.Key,
-                    name.Request.Restart,
-                    name.Session!,
-                    name.Revision,
-                    isLeftEmpty ? StateKeys.OfName(name.Key) : null
-                )
-                .ConfigureAwait(false);
+            await ReleaseClaimAsync(name, isLeftEmpty ? StateKeys.OfName(name.Key) : null).ConfigureAwait(false);
         name.Session!.Detach(name);
         Forget(name);
         mail?.Open(name.MovedTo);
+    }
+
+    private async ValueTask ReleaseClaimAsync(HostedName name, StoreKey? record)
+    {
+        if (!name.IsDeactivated || !await Idle.Releases.TryReleaseAsync(name, record).ConfigureAwait(false))
+            await claims
+                .ReleaseAsync(name.Key, name.Request.Restart, name.Session!, name.Revision, record)
+                .ConfigureAwait(false);
     }
 
     /// <summary>
@@ -242,6 +244,7 @@ internal sealed class NameHost
             if (other is null)
             {
                 Metrics.Started();
+                Idle.Add(name);
                 name.SetStarted(new StartNameReply(StartNameOutcome.Running, name.Pid, Names: Count));
             }
             else

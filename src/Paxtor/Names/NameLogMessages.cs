@@ -130,6 +130,24 @@ internal static partial class NameLogMessages
     public static partial void Balanced(ILogger log, int moved, int names);
 
     [LoggerMessage(
+        EventId = 368,
+        Level = LogLevel.Warning,
+        Message = "The store has reached {Percent}% of its limit for actors, at which no actor can start. This node "
+            + "has {Names} actors of the class {Class}, which has no IdleTimeout, so each key that was used keeps its "
+            + "actor. Set one, for example with AddProcess<…>(o => o.IdleTimeout = TimeSpan.FromMinutes(15))."
+    )]
+    public static partial void RoomIsLow(ILogger log, int percent, int names, string @class);
+
+    [LoggerMessage(
+        EventId = 369,
+        Level = LogLevel.Warning,
+        Message = "The store has reached {Percent}% of its limit for actors, so this node deactivates the least "
+            + "recently used actors with durable state, beginning with one of the class {Class}. Set or shorten "
+            + "IdleTimeout to deactivate them in time. This is logged at most once an hour."
+    )]
+    public static partial void MakesRoom(ILogger log, int percent, string @class);
+
+    [LoggerMessage(
         EventId = 364,
         Level = LogLevel.Information,
         Message = "An operator is moving the {Names} virtual actors of this node to other nodes. It accepts no new "

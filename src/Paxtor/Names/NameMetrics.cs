@@ -22,6 +22,8 @@ internal sealed class NameMetrics
     private long starts;
     private long startFailures;
     private long moved;
+    private long deactivations;
+    private long evictions;
     private long conflicts;
     private long reminderFailures;
 
@@ -53,6 +55,18 @@ internal sealed class NameMetrics
         );
         Counter("paxtor.name.moved", "{name}", "Actors that other nodes took over from this one.", static m => m.moved);
         Counter(
+            "paxtor.name.deactivations",
+            "{name}",
+            "Actors that this node deactivated after their idle timeout.",
+            static m => m.deactivations
+        );
+        Counter(
+            "paxtor.name.evictions",
+            "{name}",
+            "Idle actors that this node deactivated because the store was almost full.",
+            static m => m.evictions
+        );
+        Counter(
             "paxtor.name.conflicts",
             "{request}",
             "Uses of an actor's key with a conflicting class or restart policy, as detected by this node.",
@@ -72,6 +86,12 @@ internal sealed class NameMetrics
     /// <summary>The number of names that other nodes have taken over.</summary>
     public long Moves => Volatile.Read(ref moved);
 
+    /// <summary>The number of processes that have ended after their idle time-out.</summary>
+    public long Deactivations => Volatile.Read(ref deactivations);
+
+    /// <summary>The number of processes that have ended to make room in the store.</summary>
+    public long Evictions => Volatile.Read(ref evictions);
+
     /// <summary>Begins to measure a node.</summary>
     public static void Add(NameService node, string cluster) =>
         Nodes[node] = [new("paxtor.node.name", node.Node), new("paxtor.cluster.name", cluster)];
@@ -90,6 +110,10 @@ internal sealed class NameMetrics
     public void StartFailed() => Interlocked.Increment(ref startFailures);
 
     public void Moved() => Interlocked.Increment(ref moved);
+
+    public void Deactivated() => Interlocked.Increment(ref deactivations);
+
+    public void Evicted() => Interlocked.Increment(ref evictions);
 
     public void Conflicted() => Interlocked.Increment(ref conflicts);
 

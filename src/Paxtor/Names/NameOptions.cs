@@ -9,6 +9,9 @@ public sealed record NameOptions
 {
     internal static readonly NameOptions Default = new();
 
+    internal static readonly TimeSpan ShortestIdleTimeout = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan LongestIdleTimeout = TimeSpan.FromDays(365);
+
     private int? maxStateBytes;
 
     /// <summary>
@@ -38,9 +41,22 @@ public sealed record NameOptions
     /// <summary>
     /// Whether a process stays on its node until it ends or the node leaves. Default false: idle processes with a
     /// <see cref="DurableState{T}"/> move to nodes that have fewer, for example to a new one. Processes of a class with
-    /// a <see cref="Placement"/> rule always stay.
+    /// a <see cref="Placement"/> rule always stay. A process that stays is not deactivated to make room in the store
+    /// either, only by its <see cref="IdleTimeout"/>.
     /// </summary>
     public bool Stays { get; set; }
+
+    /// <summary>
+    /// The time without a call, message or reminder after which the actor is deactivated: it stops and frees its memory
+    /// and its place in the store. No call or message is lost, and the next one, or a reminder, activates it again.
+    /// Between 1 s and 365 days; <see cref="Timeout.InfiniteTimeSpan"/> for never. Default null: an actor with a
+    /// <see cref="DurableState{T}"/> is deactivated only when the store is almost full, and any other one never.
+    /// </summary>
+    /// <remarks>
+    /// An actor stays active while a method or stream runs, and while it has a lock, link, monitor, timer or local
+    /// name. A permanent actor cannot have a time-out. In the options of a single name, null means that of the class.
+    /// </remarks>
+    public TimeSpan? IdleTimeout { get; set; }
 
     /// <summary>
     /// The time limit for the constructor and <see cref="IProcessStart.OnStartAsync"/>. Default 5 s;
@@ -90,7 +106,36 @@ public sealed record NameOptions
                 Restart,
                 $"{nameof(NameOptions)}.{nameof(Restart)} must be Temporary or Permanent."
             );
+        ValidateIdleTimeout(Restart);
     }
+
+    internal void ValidateIdleTimeout(NameRestart restart)
+    {
+        if (IdleTimeout is not { } idle || idle == Timeout.InfiniteTimeSpan)
+            return;
+        if (idle < ShortestIdleTimeout || idle > LongestIdleTimeout)
+            throw new ArgumentOutOfRangeException(
+                null,
+                idle,
+                $"{nameof(NameOptions)}.{nameof(IdleTimeout)} must be between 1 second and 365 days, or infinite."
+            );
+        if (restart == NameRestart.Permanent)
+            throw new ArgumentException(
+                $"{nameof(NameOptions)}.{nameof(IdleTimeout)} cannot be set for a permanent actor, which restarts "
+                    + $"whenever it stops. Remove {nameof(IdleTimeout)}, or set {nameof(Restart)} to Temporary."
+            );
+    }
+
+    /// <summary>Returns an <see cref="IdleTimeout"/> as nodes send it: milliseconds, 0 for null, -1 for never.</summary>
+    internal static long WriteIdleTimeout(TimeSpan? timeout) => (long)(timeout?.TotalMilliseconds ?? 0);
+
+    /// <summary>Reads what <see cref="WriteIdleTimeout"/> returns, within the limits of this version.</summary>
+    internal static TimeSpan? ReadIdleTimeout(long ms) =>
+        ms == 0 ? null
+        : ms < 0 ? Timeout.InfiniteTimeSpan
+        : TimeSpan.FromMilliseconds(
+            Math.Clamp(ms, ShortestIdleTimeout.TotalMilliseconds, LongestIdleTimeout.TotalMilliseconds)
+        );
 }
 
 /// <summary>A node that can start the process of a name.</summary>

@@ -110,6 +110,7 @@ internal sealed class NameResolver(NameService service)
             IsAsDeclared = spec.Restart is null,
             // Not if it is asked only because it had the name.
             IsLastResort = node != resolution.Owner?.Name && service.Members.KeepsOutNames(node),
+            IdleTimeout = spec.IdleTimeout,
             Arguments = resolution.First.Arguments,
             OnLost = spec.Options.OnLost,
             StartTimeout = spec.Options.StartTimeout,
@@ -154,7 +155,11 @@ internal sealed class NameResolver(NameService service)
         {
             case StartNameOutcome.Running:
                 await service.Host.Forwarding.WaitAsync(spec.Key, reply.Pid).ConfigureAwait(false);
-                service.Cache.Set(spec, Shared(reply.Pid));
+                service.CacheExpiry.Add(
+                    spec.Key,
+                    service.Cache.Set(spec, Shared(reply.Pid)),
+                    reply.IdleTimeout ?? service.Idle.TimeoutOf(request)
+                );
                 resolution.Answer(reply.Pid, node);
                 // Lookups that still wait know that this process has ended, or that its node cannot be reached. Its
                 // node replies when it has released the name.
@@ -166,7 +171,7 @@ internal sealed class NameResolver(NameService service)
                 resolution.Fail(new NameConflictException(reply.Text));
                 return true;
             case StartNameOutcome.NoQuorum:
-                resolution.SetProblem(NoQuorum(spec));
+                resolution.SetProblem(service.Idle.Room.ErrorIfFull(spec) ?? NoQuorum(spec));
                 return false;
             case StartNameOutcome.UnusableState:
                 resolution.SetProblem(new ContractException(reply.Text));

@@ -28,7 +28,9 @@ internal sealed class NameService : IClusterNames
         Log = log;
         ForeignRecords = new ForeignRecordLog(store.Loop, log);
         Claims = new NameClaims(store, sessions);
-        Host = new NameHost(store.Loop, runtime, Claims, log) { Forwarding = new MailForwarding(this) };
+        Idle = new IdleDeactivation(this);
+        Host = new NameHost(store.Loop, runtime, Claims, log) { Forwarding = new MailForwarding(this), Idle = Idle };
+        CacheExpiry = new NameCacheExpiry(store.Loop, Cache);
         HostedCounts = new HostedNameCounts(this);
         SendQueues = new NameSendQueues(runtime);
         Watches = new NameWatches(store.Loop, runtime, Cache);
@@ -75,6 +77,10 @@ internal sealed class NameService : IClusterNames
     public NameSendQueues SendQueues { get; }
 
     public NameCache Cache { get; } = new();
+
+    public NameCacheExpiry CacheExpiry { get; }
+
+    public IdleDeactivation Idle { get; }
 
     /// <summary>The monitors of processes that get one-way messages of this node.</summary>
     public NameWatches Watches { get; }
@@ -161,6 +167,8 @@ internal sealed class NameService : IClusterNames
         Permanents.Close();
         Waker.Dispose();
         Balancer.Close();
+        Idle.Close();
+        CacheExpiry.Dispose();
         Watches.Dispose();
         Host.Forwarding.Close();
         SendQueues.Close();
@@ -261,7 +269,10 @@ internal sealed class NameService : IClusterNames
         {
             StartNameReply reply = await Host.StartAsync(request, address.Link.Name).ConfigureAwait(false);
             ProtoWriter writer = new(128);
-            StartNameReplyCodec.Write(writer, reply);
+            StartNameReplyCodec.Write(
+                writer,
+                Idle.TimeoutOf(request) is { } idle ? reply with { IdleTimeout = idle } : reply
+            );
             address.Payload(writer.Written);
         }
         catch (LimitReachedException e)

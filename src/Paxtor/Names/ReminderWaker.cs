@@ -127,6 +127,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
                 Arguments = spec.Write(service.Runtime.Serializer),
                 OnLost = spec.Options.OnLost,
                 StartTimeout = spec.Options.StartTimeout,
+                IdleTimeout = spec.IdleTimeout,
                 IsRestart = true,
                 IsLastResort = service.Members.KeepsOutNames(service.Node),
             };

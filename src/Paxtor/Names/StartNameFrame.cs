@@ -25,6 +25,9 @@ internal readonly ref struct StartNameFrame
     /// <summary>The time limit for the start, in milliseconds; 0 for none.</summary>
     public ulong Timeout { get; init; }
 
+    /// <summary>See <see cref="NameOptions.WriteIdleTimeout"/>.</summary>
+    public long IdleTimeout { get; init; }
+
     /// <summary>See <see cref="StartNameRequest.MovesFrom"/>.</summary>
     public ulong MovesFrom { get; init; }
 
@@ -60,6 +63,7 @@ internal readonly ref struct StartNameFrame
         writer.Bool(12, IsAwaited);
         writer.Bool(13, IsLastResort);
         writer.UInt64(14, Mail);
+        writer.Int64(20, IdleTimeout);
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
@@ -71,6 +75,7 @@ internal readonly ref struct StartNameFrame
         ReadOnlySpan<byte> key = default,
             arguments = default;
         string type = "";
+        long idle = 0;
         bool permanent = false,
             fenced = false,
             declared = false,
@@ -127,6 +132,9 @@ internal readonly ref struct StartNameFrame
                 case 14:
                     mail = reader.UInt64();
                     break;
+                case 20:
+                    idle = reader.Int64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -146,6 +154,7 @@ internal readonly ref struct StartNameFrame
             IsPermanent = permanent,
             IsFenced = fenced,
             Timeout = timeout,
+            IdleTimeout = idle,
             MovesFrom = from,
             Restarts = restarts,
             IsAsDeclared = declared,
@@ -167,6 +176,7 @@ internal readonly ref struct StartNameFrame
                 Timeout == 0
                     ? System.Threading.Timeout.InfiniteTimeSpan
                     : TimeSpan.FromMilliseconds(Math.Min(Timeout, int.MaxValue)),
+            IdleTimeout = NameOptions.ReadIdleTimeout(IdleTimeout),
             MovesFrom = (long)MovesFrom,
             IsRestart = MovesFrom != 0,
             IsAsDeclared = IsAsDeclared,
@@ -187,6 +197,7 @@ internal readonly ref struct StartNameFrame
             IsFenced = request.OnLost == OnLost.Fence,
             Timeout =
                 request.StartTimeout < TimeSpan.Zero ? 0 : (ulong)Math.Max(1, request.StartTimeout.TotalMilliseconds),
+            IdleTimeout = NameOptions.WriteIdleTimeout(request.IdleTimeout),
             MovesFrom = (ulong)request.MovesFrom,
             Restarts = (ulong)request.Restarts,
             IsAsDeclared = request.IsAsDeclared,
@@ -198,7 +209,7 @@ internal readonly ref struct StartNameFrame
 
 /// <summary>
 /// Writes and reads a <see cref="StartNameReply"/> in the payload of a reply. Its fields: 1 outcome, 2 pid, 3 text, 4
-/// how many named processes the node hosts.
+/// how many named processes the node hosts, 10 the idle time-out of the process.
 /// </summary>
 internal static class StartNameReplyCodec
 {
@@ -209,6 +220,7 @@ internal static class StartNameReplyCodec
             PidCodec.Write(writer, 2, reply.Pid);
         writer.String(3, reply.Text);
         writer.UInt64(4, (ulong)reply.Names);
+        writer.Int64(10, NameOptions.WriteIdleTimeout(reply.IdleTimeout));
     }
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
@@ -216,6 +228,7 @@ internal static class StartNameReplyCodec
     {
         ulong outcome = 0,
             names = 0;
+        long idle = 0;
         Pid pid = default;
         string text = "";
         ProtoReader reader = new(bytes);
@@ -235,6 +248,9 @@ internal static class StartNameReplyCodec
                 case 4:
                     names = reader.UInt64();
                     break;
+                case 10:
+                    idle = reader.Int64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -245,6 +261,9 @@ internal static class StartNameReplyCodec
             outcome <= (ulong)StartNameOutcome.UnusableState ? (StartNameOutcome)outcome : StartNameOutcome.Unknown;
         if (known == StartNameOutcome.Running && pid.Node.Length == 0)
             throw new WireFormatException("the activation of a virtual actor has no pid");
-        return new StartNameReply(known, pid, text, (int)Math.Min(names, int.MaxValue));
+        return new StartNameReply(known, pid, text, (int)Math.Min(names, int.MaxValue))
+        {
+            IdleTimeout = idle > 0 ? NameOptions.ReadIdleTimeout(idle) : null,
+        };
     }
 }

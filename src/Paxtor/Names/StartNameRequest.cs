@@ -21,6 +21,9 @@ internal sealed record StartNameRequest
     /// <summary>The time limit for the start itself.</summary>
     public TimeSpan StartTimeout { get; init; }
 
+    /// <summary>The idle time-out of this name. Null for that of the class.</summary>
+    public TimeSpan? IdleTimeout { get; init; }
+
     /// <summary>
     /// Whether the node that starts the process takes <see cref="Restart"/>, <see cref="OnLost"/> and
     /// <see cref="StartTimeout"/> from its declaration of the class.
@@ -130,4 +133,8 @@ internal enum StartNameOutcome
 /// <param name="Pid">The process of the name, if it has one.</param>
 /// <param name="Text">The conflict, or the reason of a refusal.</param>
 /// <param name="Names">The number of named processes on the node.</param>
-internal sealed record StartNameReply(StartNameOutcome Outcome, Pid Pid = default, string Text = "", int Names = 0);
+internal sealed record StartNameReply(StartNameOutcome Outcome, Pid Pid = default, string Text = "", int Names = 0)
+{
+    /// <summary>The idle time-out of the process, for the cache of a node that does not declare its class.</summary>
+    public TimeSpan? IdleTimeout { get; init; }
+}

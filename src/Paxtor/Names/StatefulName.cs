@@ -444,7 +444,12 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <summary>Returns what <see cref="ReminderWaker"/> needs to start the process.</summary>
     private byte[] EncodeStart()
     {
-        NameOptions options = new() { OnLost = Request.OnLost, StartTimeout = Request.StartTimeout };
+        NameOptions options = new()
+        {
+            OnLost = Request.OnLost,
+            StartTimeout = Request.StartTimeout,
+            IdleTimeout = Request.IdleTimeout,
+        };
         return NamedProcessSpecCodec.Encode(
             NamedProcessSpec.Sent(Key, Request.Class, Request.Arguments, Request.Restart, options),
             Host.Runtime.Serializer

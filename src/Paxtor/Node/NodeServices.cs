@@ -4,6 +4,7 @@ using Paxtor.Coordination;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Processes;
+using Paxtor.Quorum.Client;
 using Paxtor.Sessions;
 using Paxtor.Transport;
 
@@ -78,6 +79,7 @@ internal sealed class NodeServices
         Processes.Remoting = Remoting;
         Names = new NameService(LockService.Store, Sessions, Members, Processes, loggers.CreateLogger("Paxtor.Names"));
         Names.Host.Access = options.Access;
+        (store as QuorumStore)?.OnStoreSize = Names.Idle.OnStoreSize;
         Remoting.Commands = Commands = new NodeCommands(
             this,
             store.Loop,

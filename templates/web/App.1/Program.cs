@@ -3,7 +3,7 @@ using Paxtor;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.AddPaxtor();
-builder.Services.AddProcess<Cart>();
+builder.Services.AddProcess<Cart>(options => options.IdleTimeout = TimeSpan.FromMinutes(15));
 builder.Services.AddProblemDetails();
 
 WebApplication app = builder.Build();

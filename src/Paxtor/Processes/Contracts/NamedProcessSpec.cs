@@ -41,12 +41,16 @@ internal sealed class NamedProcessSpec
 
     public NameOptions Options { get; }
 
+    /// <summary>The idle time-out of this name. Null when the node that starts it takes that of the class.</summary>
+    public TimeSpan? IdleTimeout => Restart is null ? null : Options.IdleTimeout;
+
     public static NamedProcessSpec Of(LockKey key, ProcessSpec spec, NameRestart restart, NameOptions? options)
     {
         key.ThrowIfDefault();
         ArgumentNullException.ThrowIfNull(spec);
         NameOptions asked = options ?? NameOptions.Default;
         asked.Validate();
+        asked.ValidateIdleTimeout(restart);
         return new NamedProcessSpec(Checked(key), ProcessClassInfo.Of(spec.Type).Name, spec, null, restart, asked);
     }
 
@@ -120,8 +124,8 @@ internal sealed class NamedProcessSpec
 /// <summary>
 /// Writes and reads a <see cref="NamedProcessSpec"/> in a reference that is sent to another node. Its fields: 1 the
 /// key's canonical bytes, 2 class, 3 arguments, 4 whether it is permanent, 5 whether it is fenced, 6 how long the start
-/// may take, 7 whether the node that starts it knows these three from its declaration of the class. The placement rule
-/// is not sent. The reader need not know the class.
+/// may take, 7 whether the node that starts it knows these three from its declaration of the class, 12 its idle
+/// time-out. The placement rule is not sent. The reader need not know the class.
 /// </summary>
 internal static class NamedProcessSpecCodec
 {
@@ -146,6 +150,7 @@ internal static class NamedProcessSpecCodec
                 : (ulong)Math.Max(1, spec.Options.StartTimeout.TotalMilliseconds)
         );
         writer.Bool(7, spec.Restart is null);
+        writer.Int64(12, NameOptions.WriteIdleTimeout(spec.IdleTimeout));
     }
 
     /// <summary>Returns the bytes that <see cref="Read"/> reads.</summary>
@@ -166,6 +171,7 @@ internal static class NamedProcessSpecCodec
             fenced = false,
             declared = false;
         ulong timeout = 0;
+        long idle = 0;
         ProtoReader reader = new(bytes);
         while (reader.Next(out int field))
         {
@@ -192,6 +198,9 @@ internal static class NamedProcessSpecCodec
                 case 7:
                     declared = reader.Bool();
                     break;
+                case 12:
+                    idle = reader.Int64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -203,6 +212,7 @@ internal static class NamedProcessSpecCodec
         NameOptions options = new()
         {
             OnLost = fenced ? OnLost.Fence : OnLost.FailFast,
+            IdleTimeout = NameOptions.ReadIdleTimeout(idle),
             StartTimeout =
                 timeout == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(Math.Min(timeout, int.MaxValue)),
         };

@@ -76,6 +76,12 @@ internal interface IProcessTenure
     /// </summary>
     void LogEndWithoutCode();
 
+    /// <summary>
+    /// Called when the process begins a turn or takes messages. Not after its reply: a test may have advanced the clock
+    /// by then.
+    /// </summary>
+    void MarkUsed();
+
     /// <summary>Called when a one-way message from another node has arrived for the process. On the loop.</summary>
     /// <returns>Null when the message goes into the mailbox as usual.</returns>
     PostResult? OnRemoteMessage(string node, ProcessMessage message);

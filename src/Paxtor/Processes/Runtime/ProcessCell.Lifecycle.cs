@@ -59,18 +59,30 @@ internal sealed partial class ProcessCell
     /// <summary>Whether the process waits for messages. Thread-safe.</summary>
     public bool IsIdle => phase == ProcessPhase.Running && Volatile.Read(ref head) is null;
 
+    /// <summary>See <see cref="ProcessExtras.IsTied"/>. On the loop.</summary>
+    public bool IsTied
+    {
+        get
+        {
+            lock (this)
+                return extras is { IsTied: true };
+        }
+    }
+
     /// <summary>
     /// Ends the process if it is idle and nothing ties it to this node. It loses no message: one that arrives at the
     /// same moment keeps it running, and later ones find that it has ended. On the loop.
     /// </summary>
+    /// <param name="reason">The exit reason.</param>
+    /// <param name="despiteMonitors">Whether monitors on the process are no tie.</param>
     /// <returns>Whether it ends.</returns>
-    public bool TryExitIdle(ExitReason reason)
+    public bool TryExitIdle(ExitReason reason, bool despiteMonitors = false)
     {
         if (!IsIdle)
             return false;
         lock (this)
         {
-            if (phase != ProcessPhase.Running || extras is { IsTied: true })
+            if (phase != ProcessPhase.Running || (despiteMonitors ? extras?.HasOwnTies : extras?.IsTied) == true)
                 return false;
             Extras.Reason = reason;
             extras!.WasIdle = true;

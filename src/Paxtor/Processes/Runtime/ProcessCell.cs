@@ -211,6 +211,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <returns>The reply whose continuation must run inline after the turn. Null for none.</returns>
     private PendingReply? RunTurn(in AmbientState ambient)
     {
+        clusterName?.MarkUsed();
         ProcessMessage? message = current;
         if (message is not null)
         {
@@ -296,6 +297,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             if (ReferenceEquals(seen, MailboxSentinel.Closed))
                 return seen;
             bool empty = ReferenceEquals(seen, MailboxSentinel.Running);
+            if (!empty)
+                clusterName?.MarkUsed();
             ProcessMessage? found = Interlocked.CompareExchange(ref head, empty ? null : MailboxSentinel.Running, seen);
             if (ReferenceEquals(found, seen))
                 return empty ? null : Reverse(seen);

@@ -82,11 +82,13 @@ internal sealed class ProcessExtras
     /// Whether the process has a link, monitor, local name, lock, timer or stream, or another process monitors it. On
     /// the loop, because of the locks.
     /// </summary>
-    public bool IsTied =>
+    public bool IsTied => HasOwnTies || IncomingMonitors is { Count: > 0 };
+
+    /// <summary>The same, without the monitors on the process.</summary>
+    public bool HasOwnTies =>
         LinkedStarts > 0
         || Links is { Count: > 0 }
         || OutgoingMonitors is { Count: > 0 }
-        || IncomingMonitors is { Count: > 0 }
         || Names is { Count: > 0 }
         || Timers is { Count: > 0 }
         || Streams is { IsEmpty: false }

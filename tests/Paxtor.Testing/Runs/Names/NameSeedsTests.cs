@@ -19,6 +19,9 @@ public sealed class NameSeedsTests
     public void Orderly_restarts_interrupt_no_call() => SeedSweep.RunAsked("restart ", 10, RestartRun.Execute);
 
     [Fact]
+    public void Idle_deactivation_loses_no_message() => SeedSweep.RunAsked("idle ", 10, IdleRun.Execute);
+
+    [Fact]
     public void The_same_seed_gives_the_same_run_byte_for_byte()
     {
         for (int seed = 7_001; seed <= 7_005; seed++)
