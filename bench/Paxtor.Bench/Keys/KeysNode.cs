@@ -54,13 +54,14 @@ internal static class KeysNode
         };
 }
 
-/// <summary>The memory of a node after a full collection, in MiB, and its number of active actors.</summary>
-internal sealed record NodeSize(double Heap, double Private, long Actors)
+/// <summary>The memory of a node after a full collection in MiB, its active actors, and its processor time.</summary>
+internal sealed record NodeSize(double Heap, double Private, long Actors, double ProcessorSeconds)
 {
     public static NodeSize Of(PaxtorNode node) =>
         new(
             ProcessMemory.ManagedBytes() / (double)(1 << 20),
             ProcessMemory.PrivateBytes() / (double)(1 << 20),
-            node.NameService.Metrics.Running
+            node.NameService.Metrics.Running,
+            Environment.CpuUsage.TotalTime.TotalSeconds
         );
 }

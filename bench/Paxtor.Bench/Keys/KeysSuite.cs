@@ -71,7 +71,7 @@ internal sealed class KeysSuite : ISuite
             Trend("voters", static r => r.Voters.Max(static n => n.Heap)),
             Trend("caller", static r => r.Caller.Heap),
         ];
-        report.Add($"{Name}-trend", "Smallest heap of the second and of the last quarter", trends, SoakTrend.Columns);
+        report.Add($"{Name}-trend", "Largest heap of the first and of the second half", trends, SoakTrend.Columns);
         Environment.ExitCode = trends.All(static t => t.IsFlat) ? 0 : 1;
 
         ChildProcess Start(string name, params string[] directory) =>
@@ -123,9 +123,9 @@ internal sealed class KeysSuite : ISuite
     private static Task<NodeSize[]> AskAsync(ChildProcess[] nodes) =>
         Task.WhenAll(nodes.Select(static async n => JsonSerializer.Deserialize<NodeSize>(await n.AskAsync("size"))!));
 
-    /// <summary>A voter's log grows until each snapshot, so the smallest value counts.</summary>
+    /// <summary>A voter's log grows until each snapshot, about every 100,000 keys. A short run is not flat.</summary>
     private SoakTrend Trend(string what, Func<KeysRow, double> heap) =>
-        new($"{what} MiB", rows[(Rounds / 4)..(Rounds / 2)].Min(heap), rows[(Rounds * 3 / 4)..Rounds].Min(heap));
+        new($"{what} MiB", rows[..(Rounds / 2)].Max(heap), rows[(Rounds / 2)..].Max(heap));
 
     private static string Text(NodeSize[] nodes, Func<NodeSize, double> value) =>
         string.Join(' ', nodes.Select(n => Text(value(n))));

@@ -83,7 +83,8 @@ public sealed class IdleTimeoutTests
     public void ActorWithWork_StaysActive_UntilItsTimeoutAfterThat(string work)
     {
         (SimulatedCluster cluster, SimulatedNode node) = Begin();
-        IDrawer drawer = node.Names.Get<IDrawer>(1, new CallOptions { Timeout = 10 * Idle });
+        CallOptions patient = new() { Timeout = 10 * Idle };
+        IDrawer drawer = node.Names.Get<IDrawer>(1, patient);
         Run(cluster, node, async () =>
         {
             Task busy = work switch
@@ -105,7 +106,7 @@ public sealed class IdleTimeoutTests
 
         async Task ReadAsync()
         {
-            await foreach (int item in node.Names.Get<INapper>(board.Id).ReadAsync())
+            await foreach (int item in node.Names.Get<INapper>(board.Id, patient).ReadAsync())
                 Assert.Equal(1, item);
         }
     }

@@ -50,7 +50,7 @@ public sealed class NameRoomTests
                     await node.Names.Get<IDrawer>(i).SelfAsync();
                     if (i % 60 == 0)
                         await node.Names.Get<IDrawer>("busy").SelfAsync();
-                    await node.Delay(TimeSpan.FromMilliseconds(400));
+                    await node.Delay(TimeSpan.FromMilliseconds(200));
                 }
             }
         });

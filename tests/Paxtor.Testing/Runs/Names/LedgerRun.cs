@@ -20,6 +20,9 @@ internal sealed class LedgerRun
     private readonly LateSaves saves;
     private readonly FaultyStates? states;
     private readonly NameFaults faults;
+
+    /// <summary>Whether temporary ledgers have an idle time-out, and are used so rarely that it often passes.</summary>
+    private bool isIdle;
     private long lastId;
     private bool isCalm;
     private string problem = "nothing was asked";
@@ -71,12 +74,17 @@ internal sealed class LedgerRun
     public static RunResult ExecuteWithStateStore(int seed, Action<string>? listener = null) =>
         Execute(seed, true, listener);
 
-    private static RunResult Execute(int seed, bool hasStateStore, Action<string>? listener)
+    /// <summary>Runs one seed in which idle ledgers are deactivated.</summary>
+    /// <exception cref="SimulationFailure">Something went wrong.</exception>
+    public static RunResult ExecuteWithIdleTimeout(int seed, Action<string>? listener = null) =>
+        Execute(seed, seed % 4 == 0, listener, isIdle: true);
+
+    private static RunResult Execute(int seed, bool hasStateStore, Action<string>? listener, bool isIdle = false)
     {
         LedgerRun? run = null;
         try
         {
-            run = new LedgerRun(seed, hasStateStore, listener);
+            run = new LedgerRun(seed, hasStateStore, listener) { isIdle = isIdle };
             run.Execute();
             Simulation simulation = run.cluster.Simulation;
             return new RunResult(simulation.TraceHash, simulation.EventCount, simulation.Now, run.audit.Counts);
@@ -128,7 +136,9 @@ internal sealed class LedgerRun
         if (last.Exception is { } error)
             throw error;
         Await(() => audit.Records == 0, "the records of deleted ledgers to be removed");
-        if (audit.Counts["saves acknowledged"] < 20)
+        if (isIdle)
+            audit.Counts.Add("deactivations", cluster.Nodes.Sum(static n => n.NameService?.Metrics.Deactivations ?? 0));
+        if (audit.Counts["saves acknowledged"] < (isIdle ? 4 : 20))
             throw new SimulationException($"Too little happened: {audit.Counts}.");
     }
 
@@ -185,7 +195,7 @@ internal sealed class LedgerRun
                 audit.Counts.Add("uses that ended in " + e.GetType().Name);
             }
 
-            await node.Delay(TimeSpan.FromMilliseconds(own.Next(1, 400)));
+            await node.Delay(TimeSpan.FromMilliseconds(own.Next(1, isIdle ? 2_500 : 400)));
         }
     }
 
@@ -242,7 +252,9 @@ internal sealed class LedgerRun
             node.Names.Name(
                 key,
                 ProcessSpec.For<Ledger>(audit.Id),
-                new NameOptions { Restart = Permanent.Contains(key) ? NameRestart.Permanent : NameRestart.Temporary }
+                Permanent.Contains(key)
+                    ? new NameOptions { Restart = NameRestart.Permanent }
+                    : new NameOptions { IdleTimeout = isIdle ? TimeSpan.FromSeconds(1) : null }
             ),
             new CallOptions { Timeout = timeout }
         );

@@ -10,6 +10,10 @@ public sealed class LedgerSeedsTests
     public void Ledgers_under_faults_lose_no_save() => SeedSweep.RunAsked("ledger ", 50, LedgerRun.Execute);
 
     [Fact]
+    public void Idle_ledgers_lose_no_save_or_reminder() =>
+        SeedSweep.RunAsked("idle ledger ", 10, LedgerRun.ExecuteWithIdleTimeout);
+
+    [Fact]
     public void Ledgers_in_a_state_store_lose_no_save() =>
         SeedSweep.RunAsked("stored ledger ", 20, LedgerRun.ExecuteWithStateStore);
 }
