@@ -84,6 +84,21 @@ public abstract class NameConformance : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Idle_AreReleased_AndStartedByTheNextUse()
+    {
+        PaxtorNode node = nodes["a"];
+        NameOptions options = new() { IdleTimeout = TimeSpan.FromSeconds(1) };
+        CallOptions patient = new() { Timeout = Wait.Limit };
+        IClerk[] clerks =
+        [
+            .. Enumerable.Range(0, 20).Select(i => node.Processes.Get<IClerk>(node.Names.Name(i, Spec, options), patient)),
+        ];
+        ClerkState[] first = await Task.WhenAll(clerks.Select(static c => c.AddAsync(1).AsTask()));
+        await Wait.UntilAsync(async () => !await node.Names.ListAsync().AnyAsync());
+        Assert.True((await clerks[0].AddAsync(1)).Token > first[0].Token);
+    }
+
+    [Fact]
     public async Task Permanent_ThatEnds_IsStartedWithoutAnyUse_UntilItIsRemoved()
     {
         Pid? first = await nodes["a"].Names.Permanent.EnsureStartedAsync("k", Spec, On("b"));
