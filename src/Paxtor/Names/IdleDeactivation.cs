@@ -140,6 +140,8 @@ internal sealed class IdleDeactivation
         (isTicking, exiting) = (false, 0);
         if (timed.Count > 0 || Room.IsLow)
             StartTicking();
+        if (timed.Count == 0)
+            timed.TrimExcess();
         Room.Check();
         Sweep();
     }

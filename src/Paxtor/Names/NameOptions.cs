@@ -126,7 +126,7 @@ public sealed record NameOptions
             );
     }
 
-    /// <summary>Returns an <see cref="IdleTimeout"/> as nodes send it: milliseconds, 0 for null, -1 for never.</summary>
+    /// <summary>Returns an idle time-out as nodes send it: milliseconds, 0 for null, -1 for never.</summary>
     internal static long WriteIdleTimeout(TimeSpan? timeout) => (long)(timeout?.TotalMilliseconds ?? 0);
 
     /// <summary>Reads what <see cref="WriteIdleTimeout"/> returns, within the limits of this version.</summary>

@@ -81,7 +81,9 @@ internal sealed class NameRoom(NameService service)
     /// <summary>Returns the error for a name whose claim does not fit into the store. Null when it may fit.</summary>
     public QuorumUnavailableException? ErrorIfFull(NamedProcessSpec spec) =>
         // The leader counts the whole request, which has the key seven times.
-        reported is var (bytes, limit) && service.Store.HasQuorum && bytes + (8 * spec.Key.Encoded.Length) + 1024 > limit
+        reported is var (bytes, limit)
+        && service.Store.HasQuorum
+        && bytes + (8 * spec.Key.Encoded.Length) + 1024 > limit
             ? new QuorumUnavailableException(
                 $"The actor {spec} was not started, because the store is full: it holds {bytes:N0} bytes, and accepts "
                     + $"actors up to {limit:N0}. Nothing was sent to it. Set NameOptions.IdleTimeout for classes with "

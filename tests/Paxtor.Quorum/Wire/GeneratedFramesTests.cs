@@ -239,6 +239,10 @@ public sealed class GeneratedFramesTests
         );
         Assert.Equal(["v1@sim", "v2@sim"], read.VoterNames);
         Assert.True(read.Split);
+        VoterStatusFrame sized = status with { StoredBytes = 5L << 32, NameBytesMax = 7 };
+        Proto.VoterStatus size = Proto.VoterStatus.Parser.ParseFrom(Samples.Written(sized.Write).AsSpan(1));
+        Assert.Equal((sized.StoredBytes, sized.NameBytesMax), (size.StoredBytes, size.NameBytesMax));
+        Assert.Equal(sized, VoterStatusFrame.Read(size.ToByteArray()));
         Assert.Equal(read.VoterNames, VoterStatusFrame.Read(read.ToByteArray()).VoterNames!);
         Assert.Equal(
             "bye",

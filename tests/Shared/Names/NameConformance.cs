@@ -91,7 +91,9 @@ public abstract class NameConformance : IAsyncLifetime
         CallOptions patient = new() { Timeout = Wait.Limit };
         IClerk[] clerks =
         [
-            .. Enumerable.Range(0, 20).Select(i => node.Processes.Get<IClerk>(node.Names.Name(i, Spec, options), patient)),
+            .. Enumerable
+                .Range(0, 20)
+                .Select(i => node.Processes.Get<IClerk>(node.Names.Name(i, Spec, options), patient)),
         ];
         ClerkState[] first = await Task.WhenAll(clerks.Select(static c => c.AddAsync(1).AsTask()));
         await Wait.UntilAsync(async () => !await node.Names.ListAsync().AnyAsync());

@@ -85,6 +85,7 @@ internal static class FrameSamples
                         Restarts = 3,
                         IsAwaited = true,
                         IsLastResort = true,
+                        IdleTimeout = TimeSpan.FromSeconds(90),
                         Mail = 45,
                     }
                 )

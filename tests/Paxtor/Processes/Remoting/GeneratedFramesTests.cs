@@ -242,6 +242,7 @@ public sealed class GeneratedFramesTests
         Assert.Equal((long.MaxValue, 3, true), (back.MovesFrom, back.Restarts, back.IsRestart));
         Assert.True(start.Awaited && back.IsAwaited);
         Assert.True(start.LastResort && back.IsLastResort);
+        Assert.Equal((90_000L, TimeSpan.FromSeconds(90)), (start.IdleTimeoutMs, back.IdleTimeout!.Value));
         Assert.Equal((45u, 45), (start.Mail, back.Mail));
         Assert.Equal((false, false), (start.AsDeclared, back.IsAsDeclared));
         start.AsDeclared = true;
