@@ -46,7 +46,7 @@ type SampleTests() =
             let account = node.Names |> Paxtor.get<IAccount> "Ada"
             let! _ = account.Handle(Deposit 100m)
             let! pid = node.Names.LookupAsync<IAccount>(LockKey.From "Ada")
-            let exit = node.Processes.WaitForExitAsync(ProcessRef.op_Implicit pid.Value)
+            let exit = node.Processes.WaitForExitAsync(ProcessRef.Of pid.Value)
 
             do! cluster.AdvanceAsync(TimeSpan.FromHours 2.0)
 
