@@ -122,6 +122,7 @@ internal sealed class NameResolver(NameService service)
             IsAsDeclared = spec.Restart is null,
             // Not if it is asked only because it had the name.
             IsLastResort = node != resolution.Owner?.Name && service.Members.KeepsOutNames(node),
+            IdleTimeout = spec.IdleTimeout,
             Arguments = resolution.First.Arguments,
             OnLost = spec.Options.OnLost,
             StartTimeout = spec.Options.StartTimeout,
@@ -175,7 +176,11 @@ internal sealed class NameResolver(NameService service)
             case StartNameOutcome.Running:
                 await service.Host.Forwarding.WaitAsync(spec.Key, reply.Pid).ConfigureAwait(false);
                 SettleIfMoved(spec, method, reply.Pid);
-                service.Cache.Set(spec, Shared(reply.Pid));
+                service.CacheExpiry.Add(
+                    spec.Key,
+                    service.Cache.Set(spec, Shared(reply.Pid)),
+                    reply.IdleTimeout ?? service.Idle.TimeoutOf(request)
+                );
                 Answer(resolution, reply.Pid, node);
                 // Lookups that still wait know that this process has ended, or that its node cannot be reached or lacks
                 // their method. Its node replies when it has released the name.
@@ -187,7 +192,7 @@ internal sealed class NameResolver(NameService service)
                 resolution.Fail(new NameConflictException(reply.Text));
                 return true;
             case StartNameOutcome.NoQuorum:
-                resolution.SetProblem(NoQuorum(spec));
+                resolution.SetProblem(service.Idle.Room.ErrorIfFull(spec) ?? NoQuorum(spec));
                 return false;
             case StartNameOutcome.UnusableState:
                 resolution.SetProblem(new ContractException(reply.Text));

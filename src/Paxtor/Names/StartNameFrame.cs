@@ -25,6 +25,9 @@ internal readonly ref struct StartNameFrame
     /// <summary>The time limit for the start, in milliseconds; 0 for none.</summary>
     public ulong Timeout { get; init; }
 
+    /// <summary>See <see cref="NameOptions.WriteIdleTimeout"/>.</summary>
+    public long IdleTimeout { get; init; }
+
     /// <summary>See <see cref="StartNameRequest.MovesFrom"/>.</summary>
     public ulong MovesFrom { get; init; }
 
@@ -76,6 +79,7 @@ internal readonly ref struct StartNameFrame
         writer.String(16, MovesTo ?? "");
         writer.Bool(17, Stays);
         writer.Bool(18, HasMovedForMethod);
+        writer.Int64(20, IdleTimeout);
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
@@ -88,6 +92,7 @@ internal readonly ref struct StartNameFrame
             arguments = default;
         string type = "";
         string? movesTo = null;
+        long idle = 0;
         bool permanent = false,
             stays = false,
             hasMoved = false,
@@ -159,6 +164,9 @@ internal readonly ref struct StartNameFrame
                 case 18:
                     hasMoved = reader.Bool();
                     break;
+                case 20:
+                    idle = reader.Int64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -180,6 +188,7 @@ internal readonly ref struct StartNameFrame
             IsPermanent = permanent,
             IsFenced = fenced,
             Timeout = timeout,
+            IdleTimeout = idle,
             MovesFrom = from,
             Restarts = restarts,
             IsAsDeclared = declared,
@@ -205,6 +214,7 @@ internal readonly ref struct StartNameFrame
                 Timeout == 0
                     ? System.Threading.Timeout.InfiniteTimeSpan
                     : TimeSpan.FromMilliseconds(Math.Min(Timeout, int.MaxValue)),
+            IdleTimeout = NameOptions.ReadIdleTimeout(IdleTimeout),
             MovesFrom = (long)MovesFrom,
             IsRestart = MovesFrom != 0,
             IsAsDeclared = IsAsDeclared,
@@ -229,6 +239,7 @@ internal readonly ref struct StartNameFrame
             IsFenced = request.OnLost == OnLost.Fence,
             Timeout =
                 request.StartTimeout < TimeSpan.Zero ? 0 : (ulong)Math.Max(1, request.StartTimeout.TotalMilliseconds),
+            IdleTimeout = NameOptions.WriteIdleTimeout(request.IdleTimeout),
             MovesFrom = (ulong)request.MovesFrom,
             Restarts = (ulong)request.Restarts,
             IsAsDeclared = request.IsAsDeclared,
@@ -244,7 +255,8 @@ internal readonly ref struct StartNameFrame
 
 /// <summary>
 /// Writes and reads a <see cref="StartNameReply"/> in the payload of a reply. Its fields: 1 outcome, 2 pid, 3 text, 4
-/// how many named processes the node hosts, 5 the version of a state that is too new for it.
+/// how many named processes the node hosts, 5 the version of a state that is too new for it, 10 the idle
+/// time-out of the process.
 /// </summary>
 internal static class StartNameReplyCodec
 {
@@ -256,6 +268,7 @@ internal static class StartNameReplyCodec
         writer.String(3, reply.Text);
         writer.UInt64(4, (ulong)reply.Names);
         writer.UInt64(5, (ulong)reply.StateVersion);
+        writer.Int64(10, NameOptions.WriteIdleTimeout(reply.IdleTimeout));
     }
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
@@ -264,6 +277,7 @@ internal static class StartNameReplyCodec
         ulong outcome = 0,
             version = 0,
             names = 0;
+        long idle = 0;
         Pid pid = default;
         string text = "";
         ProtoReader reader = new(bytes);
@@ -286,6 +300,9 @@ internal static class StartNameReplyCodec
                 case 5:
                     version = reader.UInt64();
                     break;
+                case 10:
+                    idle = reader.Int64();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -299,6 +316,7 @@ internal static class StartNameReplyCodec
         return new StartNameReply(known, pid, text, (int)Math.Min(names, int.MaxValue))
         {
             StateVersion = (int)Math.Min(version, int.MaxValue),
+            IdleTimeout = idle > 0 ? NameOptions.ReadIdleTimeout(idle) : null,
         };
     }
 }

@@ -21,6 +21,9 @@ internal sealed record StartNameRequest
     /// <summary>The time limit for the start itself.</summary>
     public TimeSpan StartTimeout { get; init; }
 
+    /// <summary>The idle time-out of this name. Null for that of the class.</summary>
+    public TimeSpan? IdleTimeout { get; init; }
+
     /// <summary>
     /// Whether the node that starts the process takes <see cref="Restart"/>, <see cref="OnLost"/> and
     /// <see cref="StartTimeout"/> from its declaration of the class.
@@ -155,4 +158,7 @@ internal sealed record StartNameReply(StartNameOutcome Outcome, Pid Pid = defaul
 {
     /// <summary>The version of the state, if it is too new for the node. Otherwise 0.</summary>
     public int StateVersion { get; init; }
+
+    /// <summary>The idle time-out of the process, for the cache of a node that does not declare its class.</summary>
+    public TimeSpan? IdleTimeout { get; init; }
 }

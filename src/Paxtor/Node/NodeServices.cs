@@ -4,6 +4,7 @@ using Paxtor.Coordination;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Processes;
+using Paxtor.Quorum.Client;
 using Paxtor.Sessions;
 using Paxtor.Transport;
 
@@ -80,6 +81,7 @@ internal sealed class NodeServices
         Names = new NameService(LockService.Store, Sessions, Members, Processes, loggers.CreateLogger("Paxtor.Names"));
         Names.Host.Access = options.Access;
         Remoting.Activity = Activity = new ActivityExchange(Remoting, new(LockService, Processes.Metrics));
+        (store as QuorumStore)?.OnStoreSize = Names.Idle.OnStoreSize;
         Remoting.Commands = Commands = new NodeCommands(
             this,
             store.Loop,

@@ -30,6 +30,7 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
         Interleaver interleaver = cell.Interleaver!;
         try
         {
+            cell.ClusterName?.MarkUsed();
             interleaver.Running = this;
             bool isDone = hasBegun ? message.Resume(cell) : Begin();
             interleaver.Running = null;
