@@ -135,6 +135,8 @@ internal sealed class NameWatches : IDisposable
     /// <summary>The number of processes that are monitored.</summary>
     public int Count => open.Count;
 
+    public bool Has(Pid pid) => open.ContainsKey(pid);
+
     /// <summary>Returns the monitor of a process on another node. The first call starts it.</summary>
     public NameWatch Of(NamedProcessSpec spec, Pid pid)
     {

@@ -7,6 +7,10 @@ namespace Paxtor.Names;
 /// Removes the entries of a <see cref="NameCache"/> that this node has not used for the idle time-out of their process.
 /// So the cache of a node that uses ever new keys stays far below its limit. On the loop.
 /// </summary>
+/// <remarks>
+/// The entry of a process that this node monitors stays. A one-way message may be on its way to it, and without the
+/// entry a later one could find the next process and arrive first.
+/// </remarks>
 internal sealed class NameCacheExpiry : IDisposable
 {
     /// <summary>The most entries that wait. Further ones stay until their generation is dropped.</summary>
@@ -21,14 +25,16 @@ internal sealed class NameCacheExpiry : IDisposable
     private readonly PriorityQueue<(LockKey Key, NameCache.Entry Entry, long Timeout), long> waiting = new();
     private readonly EventLoop loop;
     private readonly NameCache cache;
+    private readonly NameWatches watches;
     private readonly LoopTimer timer;
     private long armedFor = long.MaxValue;
     private bool disposed;
 
-    public NameCacheExpiry(EventLoop loop, NameCache cache)
+    public NameCacheExpiry(EventLoop loop, NameCache cache, NameWatches watches)
     {
         this.loop = loop;
         this.cache = cache;
+        this.watches = watches;
         timer = loop.CreateTimer(static s => ((NameCacheExpiry)s!).Sweep(), this);
     }
 
@@ -64,7 +70,7 @@ internal sealed class NameCacheExpiry : IDisposable
             }
 
             (LockKey key, NameCache.Entry entry, long timeout) = waiting.Dequeue();
-            if (entry.TakeUse())
+            if (entry.TakeUse() || watches.Has(entry.Pid))
                 waiting.Enqueue((key, entry, timeout), now + timeout);
             else
                 cache.Drop(key, entry.Pid);

@@ -30,12 +30,12 @@ internal sealed class NameService : IClusterNames
         Claims = new NameClaims(store, sessions);
         Idle = new IdleDeactivation(this);
         Host = new NameHost(store.Loop, runtime, Claims, log) { Forwarding = new MailForwarding(this), Idle = Idle };
-        CacheExpiry = new NameCacheExpiry(store.Loop, Cache);
         HostedCounts = new HostedNameCounts(this);
         Versions = new ClusterVersions(this);
         Moves = new MethodMoves(this);
         SendQueues = new NameSendQueues(runtime);
         Watches = new NameWatches(store.Loop, runtime, Cache);
+        CacheExpiry = new NameCacheExpiry(store.Loop, Cache, Watches);
         Resolver = new NameResolver(this);
         Permanents = new PermanentNameRestarter(this);
         Waker = new ReminderWaker(this);

@@ -122,6 +122,34 @@ public sealed class IdleTimeoutTests
         });
     }
 
+    /// <summary>The sender has not heard of the exit, and must not find the next activation by another way.</summary>
+    [Fact]
+    public void MessageThatIsInTransitForLongerThanTheTimeout_IsNotOvertaken()
+    {
+        string host = "c2@sim";
+        ProcessOptions processes = new ProcessOptions().Add<Napper>(o =>
+            (o.IdleTimeout, o.Placement) = (Second, all => all.First(c => c.Member.Name == host))
+        );
+        SimulatedCluster cluster = Start(1, processes);
+        SimulatedNode node = cluster["c1@sim"];
+        INapper napper = node.Names.Get<INapper>(board.Id);
+        Run(cluster, node, async () =>
+        {
+            napper.Note("1");
+            await napper.SelfAsync();
+            cluster.Partition([node.Name], [host]);
+            napper.Note("2");
+            await node.Delay(3 * Second);
+            host = "v1@sim";
+            node.Names.Get<INapper>(board.Id).Note("3");
+            await node.Delay(Second / 5);
+            cluster.Heal();
+            await node.Delay(Idle);
+        });
+        Assert.Equal(["1", "2", "3"], board.Lines.Where(static l => l.Length == 1));
+        Assert.Equal(0, Sum(cluster, static n => n.Host.Count + n.Cache.Count));
+    }
+
     /// <summary>The option of a single name passes through the start request and the record of the reminder.</summary>
     [Fact]
     public void Reminder_StartsItAgain_WithItsOwnTimeout()
