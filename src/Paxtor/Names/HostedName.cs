@@ -102,7 +102,7 @@ internal class HostedName : SessionResource, IProcessTenure
     public Idleness Idleness { get; set; }
 
     /// <summary>Whether its process is idle, and nothing ties it to this node.</summary>
-    public bool MayDeactivate => Started is null && !IsBusy && cell is { IsIdle: true, IsTied: false };
+    public bool MayDeactivate => Started is null && !IsBusy && !IsOverdue && cell is { IsIdle: true, IsTied: false };
 
     /// <summary>Whether <see cref="TryDeactivate"/> has ended its process.</summary>
     public bool IsDeactivated { get; private set; }
@@ -241,7 +241,7 @@ internal class HostedName : SessionResource, IProcessTenure
     /// <returns>Whether it ends.</returns>
     public bool TryDeactivate(ExitReason reason, bool despiteMonitors, bool keepsForwarder)
     {
-        if (IsBusy || !cell!.TryExitIdle(reason, despiteMonitors))
+        if (IsBusy || IsOverdue || !cell!.TryExitIdle(reason, despiteMonitors))
             return false;
         (IsDeactivated, needsNoForwarder) = (true, !keepsForwarder);
         return true;
@@ -249,6 +249,9 @@ internal class HostedName : SessionResource, IProcessTenure
 
     /// <summary>Whether a move would repeat work, although the process may be idle.</summary>
     protected virtual bool IsBusy => false;
+
+    /// <summary>Whether a reminder is past its due time, so that the process would be started again at once.</summary>
+    protected virtual bool IsOverdue => false;
 
     /// <summary>See <see cref="ProcessCell.TryExitIdle"/>.</summary>
     protected bool TryExitIdle(ExitReason reason) => cell is { } process && process.TryExitIdle(reason);

@@ -62,8 +62,9 @@ public sealed record NameOptions
     /// <see cref="DurableState{T}"/> is deactivated only when the store is almost full, and any other one never.
     /// </summary>
     /// <remarks>
-    /// An actor stays active while a method or stream runs, and while it has a lock, link, monitor, timer or local
-    /// name. A permanent actor cannot have a time-out. In the options of a single name, null means that of the class.
+    /// An actor stays active while a method or stream runs, while a reminder waits for a retry, and while it has a
+    /// lock, link, monitor, timer or local name. A permanent actor cannot have a time-out. In the options of a single
+    /// name, null means that of the class.
     /// </remarks>
     public TimeSpan? IdleTimeout { get; set; }
 

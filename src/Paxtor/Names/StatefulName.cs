@@ -77,6 +77,10 @@ internal sealed class StatefulName : HostedName, IStateOwner
     /// <remarks>The next process would handle a reminder again that is not marked as handled yet.</remarks>
     protected override bool IsBusy => delivered is not null;
 
+    /// <inheritdoc/>
+    /// <remarks>The key that wakes the name stays at the due time during the pause before a retry.</remarks>
+    protected override bool IsOverdue => writer?.Record.WakeAt <= NowMs;
+
     private ReminderTurns Turns => turns ??= new ReminderTurns();
 
     private bool RemindersGoFirst => turns?.RemindersGoFirst ?? Request.IsRestart;

@@ -50,6 +50,22 @@ public sealed class ReminderRetryTests
         Assert.Empty(run.Reminders());
     }
 
+    /// <summary>Otherwise each deactivation would be followed by a start for the overdue reminder.</summary>
+    [Fact]
+    public void ActorThatWaitsForARetry_StaysActive_DespiteItsIdleTimeout()
+    {
+        using ErrandsCluster run = Failing(static o =>
+            (o.MaxReminderRetries, o.ReminderBackOff, o.IdleTimeout) = (1, Seconds(70), Seconds(1))
+        );
+        run.Call(static e => e.Context.RemindAsync("bad", Soon));
+        run.RunUntil(() => run.Script.Got.Count == 1);
+        int starts = run.Script.Starts;
+        run.RunUntil(() => run.Log.Has("is given up"));
+        Assert.Equal((2, starts + 1), (run.Script.Got.Count, run.Script.Starts));
+        run.RunFor(3);
+        Assert.Equal(0, run.Cluster.Nodes.Sum(static n => n.NameService!.Host.Count));
+    }
+
     [Fact]
     public void Success_ResetsTheCount()
     {
