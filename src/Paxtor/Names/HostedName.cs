@@ -66,7 +66,7 @@ internal class HostedName : SessionResource, IProcessTenure
     public bool MovesAtEnd { get; set; }
 
     /// <summary>The node to which it moves. Null when any node may take it.</summary>
-    public virtual string? MovesTo => null;
+    public string? MovesTo { get; protected set; }
 
     /// <summary>The version of its stored state, once that is read.</summary>
     public virtual int StateVersion => 0;
@@ -228,6 +228,15 @@ internal class HostedName : SessionResource, IProcessTenure
         if (isForced ? !AskToExit(IProcessTenure.MovesReason) : IsBusy || !TryExitIdle(IProcessTenure.MovesReason))
             return false;
         MovesAtEnd = true;
+        return true;
+    }
+
+    /// <summary>Ends the process after its running handler. Then the name moves to another node.</summary>
+    public bool TryForceMoveTo(string node)
+    {
+        if (!TryMoveAway(isForced: true))
+            return false;
+        MovesTo = node;
         return true;
     }
 

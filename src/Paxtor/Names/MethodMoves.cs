@@ -47,7 +47,7 @@ internal sealed class MethodMoves(NameService service)
             // This node may not have heard of the caller's choice yet.
             if (targets.Count == 0 && request.MovesTo is { } chosen && service.Members.Find(chosen) is not null)
                 return Refuse(NoTarget(name));
-            if (!TryMove((StatefulName)name, request.Method, targets, request.MovesTo))
+            if (!TryMove(name, request.Method, targets, request.MovesTo))
                 return Refuse("");
         }
 
@@ -59,7 +59,9 @@ internal sealed class MethodMoves(NameService service)
     private string? Obstacle(HostedName name, StartNameRequest request) =>
         service.Runtime.Declarations.Find(name.Request.Class)! switch
         {
-            { Info.StateType: null } => "its class has no DurableState, so it would lose its data",
+            // With an idle time-out, it already accepts losing its fields.
+            { Info.StateType: null } when service.Idle.TimeoutOf(name.Request) is null =>
+                "its class has no DurableState and no IdleTimeout, so it would lose its data",
             var declared when declared.Names.Stays || request.Stays => "NameOptions.Stays is set",
             _ => null,
         };
@@ -74,7 +76,7 @@ internal sealed class MethodMoves(NameService service)
         );
     }
 
-    private bool TryMove(StatefulName name, uint method, List<NameCandidate> targets, string? chosen)
+    private bool TryMove(HostedName name, uint method, List<NameCandidate> targets, string? chosen)
     {
         string type = name.Request.Class;
         // Each attempt ends an activation that serves the other callers well.

@@ -45,7 +45,6 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
     /// <summary>The time before which it gets no reminder, in milliseconds since 1970.</summary>
     private long callsUntilMs;
-    private string? movesTo;
 
     public StatefulName(NameHost host, StartNameRequest request, ProcessDeclaration declaration)
         : base(host, request)
@@ -63,9 +62,6 @@ internal sealed class StatefulName : HostedName, IStateOwner
 
     /// <summary>Why another node must start the process; null when this one can, or has not found out.</summary>
     public string? Problem { get; private set; }
-
-    /// <inheritdoc/>
-    public override string? MovesTo => movesTo;
 
     /// <inheritdoc/>
     public override int StateVersion => Math.Max(writer?.Record.Version ?? 0, external?.Record.Version ?? 0);
@@ -92,17 +88,8 @@ internal sealed class StatefulName : HostedName, IStateOwner
     {
         if (IsBusy || !TryExitIdle(ExitReason.ShutdownWith($"the actor is moving to {node}")))
             return false;
-        movesTo = node;
+        MovesTo = node;
         MovesAtEnd = true;
-        return true;
-    }
-
-    /// <summary>Ends the process after its running handler. Then the name moves to another node.</summary>
-    public bool TryForceMoveTo(string node)
-    {
-        if (!TryMoveAway(isForced: true))
-            return false;
-        movesTo = node;
         return true;
     }
 

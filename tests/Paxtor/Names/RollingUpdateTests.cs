@@ -144,6 +144,31 @@ public sealed class RollingUpdateTests
         Assert.Equal([next.Name], cluster.NodesOf<IKiosk2>(..1, static k => k.AddedAsync()));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void ActorWithoutDurableState_Moves_IfItHasAnIdleTimeout(bool isFinite)
+    {
+        TimeSpan timeout = isFinite ? TimeSpan.FromSeconds(30) : Timeout.InfiniteTimeSpan;
+        cluster.Add<MemoryKiosk1>(o => o.IdleTimeout = timeout);
+        cluster.Each<IKiosk1>(..2, static k => k.AddAsync(1).AsTask());
+        SimulatedNode next = cluster.Add<MemoryKiosk2>(o => o.IdleTimeout = timeout);
+        if (!isFinite)
+        {
+            Assert.Contains("no IdleTimeout", cluster.ErrorOf<IKiosk2>(static k => k.AddedAsync().AsTask()));
+            return;
+        }
+
+        Assert.Equal([next.Name], cluster.NodesOf<IKiosk2>(..1, static k => k.AddedAsync()));
+        cluster.Each<IKiosk2>(1..2, static async k =>
+        {
+            await k.PostAsync(2);
+            await k.NoteAsync(3);
+            Assert.Equal([2, 3], await k.ReadAsync());
+        });
+        cluster.Until(() => next.NameService!.Metrics.Deactivations == 2);
+    }
+
     [Fact]
     public void NoNodeHasTheMethod_TheErrorNamesMethodClassAndNodes_AndOtherCallsGoOn()
     {
