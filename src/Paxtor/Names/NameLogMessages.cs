@@ -161,18 +161,20 @@ internal static partial class NameLogMessages
     [LoggerMessage(
         EventId = 368,
         Level = LogLevel.Warning,
-        Message = "The store has reached {Percent}% of its limit for actors, at which no actor can start. This node "
-            + "has {Names} actors of the class {Class}, which has no IdleTimeout, so each key that was used keeps its "
-            + "actor. Set one, for example with AddProcess<…>(o => o.IdleTimeout = TimeSpan.FromMinutes(15))."
+        Message = "The store has reached {Percent}% of its limit for actors, at which no actor can start. In the "
+            + "embedded engine, states stop growing at 67%. This node has {Names} actors of the class {Class}, which "
+            + "has no IdleTimeout, so each key that was used keeps its actor. Set one, for example with "
+            + "AddProcess<…>(o => o.IdleTimeout = TimeSpan.FromMinutes(15))."
     )]
     public static partial void RoomIsLow(ILogger log, int percent, int names, string @class);
 
     [LoggerMessage(
         EventId = 369,
         Level = LogLevel.Warning,
-        Message = "The store has reached {Percent}% of its limit for actors, so this node deactivates the least "
-            + "recently used actors with durable state, beginning with one of the class {Class}. Set or shorten "
-            + "IdleTimeout to deactivate them in time. This is logged at most once an hour."
+        Message = "The store has reached {Percent}% of its limit for actors. To keep room for new states and actors, "
+            + "this node deactivates the least recently used actors with durable state, beginning with one of the "
+            + "class {Class}. Set or shorten IdleTimeout to deactivate them in time. This is logged at most once an "
+            + "hour."
     )]
     public static partial void MakesRoom(ILogger log, int percent, string @class);
 

@@ -5,8 +5,8 @@ using Paxtor.Processes;
 namespace Paxtor.Names;
 
 /// <summary>
-/// Watches the store's share for names. From half of it, it warns of classes without an idle time-out. When it is
-/// almost used up, it chooses idle processes with a durable state that make room. On the loop.
+/// Watches the store's share for names, and warns of classes without an idle time-out. When that share or the smaller
+/// one for states is almost used up, it chooses idle processes with a durable state that make room. On the loop.
 /// </summary>
 /// <remarks>
 /// Voters report how full their store is. Other engines and older voters do not. The size of an etcd database would not
@@ -18,8 +18,17 @@ internal sealed class NameRoom(NameService service)
     /// <summary>The share where the engine reports none.</summary>
     private const long AssumedLimit = 384L << 20;
 
-    /// <summary>The part of the share from which to warn. States stop growing at two thirds.</summary>
-    private const double WarnFrom = 0.5;
+    /// <summary>The part of the share up to which voters let states grow. Claims count against it too.</summary>
+    private const double StateShare = 2.0 / 3;
+
+    /// <summary>
+    /// The part of the share that claims keep beside states. Otherwise, in a store that a few large states fill, each
+    /// process would exit after a short pause and free next to nothing.
+    /// </summary>
+    private const double KeptBesideStates = 0.01;
+
+    /// <summary>The part of the share from which to warn.</summary>
+    private const double WarnFrom = 0.4;
 
     /// <summary>The part of the share that names without a time-out must take to be worth a warning.</summary>
     private const double WarnOf = 0.05;
@@ -109,15 +118,18 @@ internal sealed class NameRoom(NameService service)
             NameLogMessages.RoomIsLow(service.Log, percent, most.UntimedNames, name);
         }
 
-        if (bytes < limit * EvictFrom || chosen.Count > 0 || !HasPassed(chosenAt, ChoicePause))
+        if (chosen.Count > 0 || !HasPassed(chosenAt, ChoicePause))
+            return;
+        long durable = InCluster((name, use) => MayBeChosen(name) ? use.Bytes : 0);
+        double excess = Math.Max(
+            Excess(bytes, limit, durable),
+            reported is null ? 0 : Excess(bytes, limit * StateShare, durable - (limit * KeptBesideStates))
+        );
+        if (excess <= 0)
             return;
         chosenAt = Time.GetTimestamp();
-        long durable = InCluster((name, use) => MayBeChosen(name) ? use.Bytes : 0);
-        // In a store that something else has filled, no process that exits could start again.
-        if (durable == 0 || bytes - durable >= limit)
-            return;
         long own = classes.Sum(c => MayBeChosen(c.Key) ? c.Value.Bytes : 0);
-        Choose((long)((bytes - (limit * EvictTo)) * own / durable));
+        Choose((long)(excess * own / durable));
         if (chosen.Count > 0 && HasPassed(loggedAt, WarningPause))
         {
             loggedAt = chosenAt;
@@ -135,6 +147,14 @@ internal sealed class NameRoom(NameService service)
         return next;
     }
 
+    /// <summary>Returns the size of the claims that the cluster should release to stay below a limit.</summary>
+    /// <param name="bytes">The size of the store.</param>
+    /// <param name="limit">The limit.</param>
+    /// <param name="spare">The size of the claims that it can release.</param>
+    /// <remarks>None if something else has filled the store. At the limit for names, no process could return.</remarks>
+    private static double Excess(long bytes, double limit, double spare) =>
+        bytes < limit * EvictFrom || bytes - spare >= limit ? 0 : Math.Min(bytes - (limit * EvictTo), spare);
+
     /// <summary>Chooses the least recently used processes, until their claims have a size.</summary>
     private void Choose(long bytes)
     {
@@ -149,7 +169,7 @@ internal sealed class NameRoom(NameService service)
         {
             // References to a name with its own arguments need not say how to start it again.
             if (
-                name.Request.Restart == NameRestart.Permanent
+                name.Request is { Restart: NameRestart.Permanent } or { Stays: true }
                 || !(service.Idle.OptionOf(name.Request) is { } option ? option.Ticks > 0 : name.Request.IsOfClass)
             )
                 continue;

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Coordination;
+using Paxtor.State;
 using Paxtor.Testing;
 using static Paxtor.Tests.Names.IdleTimeoutTests;
 using static Paxtor.Tests.Names.SimulatedNameTests;
@@ -29,12 +31,14 @@ public sealed class NameRoomTests
             await node.Names.Get<IDrawer>("tied").TieAsync("timer");
             await UseAsync(0, 80);
             Assert.Empty(log.Lines);
-            await UseAsync(80, 170);
+            // Where states have a smaller share, room is made for them.
+            int warned = isReported ? 130 : 170;
+            await UseAsync(80, warned);
             Assert.True(log.Has(Warning), log.ToString());
             Assert.Equal(0, Sum(cluster, static n => n.Metrics.Evictions));
 
-            await UseAsync(170, 500);
-            Assert.InRange(Sum(cluster, static n => n.Metrics.Evictions), 200, 350);
+            await UseAsync(warned, 500);
+            Assert.InRange(Sum(cluster, static n => n.Metrics.Evictions), 200, 400);
             Assert.InRange(log.CountOf(Warning), 1, cluster.Nodes.Count);
             Assert.True(log.Has("deactivates the least recently used"), log.ToString());
             Assert.Null(await node.Names.LookupAsync<IDrawer>("saved"));
@@ -56,11 +60,52 @@ public sealed class NameRoomTests
         });
     }
 
+    [Fact]
+    public void IdleActors_MakeRoom_BeforeStatesStopFitting()
+    {
+        SimulatedCluster cluster = Begin(isReported: true);
+        SimulatedNode node = cluster["c1@sim"];
+        Run(cluster, node, async () =>
+        {
+            int saved = 0;
+            CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
+            {
+                for (; ; saved++)
+                {
+                    await node.Names.Get<IDrawer>(saved).PutAsync();
+                    await node.Delay(TimeSpan.FromMilliseconds(500));
+                }
+            });
+            Assert.Contains("states may grow only", error.Message, StringComparison.Ordinal);
+            Assert.True(log.Has(Warning), log.ToString());
+            // Those of the last 10 to 15 s.
+            Assert.InRange(Sum(cluster, static n => n.Host.Count), 1, 35);
+            Assert.InRange(saved, 100, 250);
+        });
+    }
+
+    [Fact]
+    public void StoreThatLargeStatesFill_KeepsItsFewActors()
+    {
+        SimulatedCluster cluster = Begin(isReported: true);
+        SimulatedNode node = cluster["c1@sim"];
+        Transaction fill = Transaction.Of(Operation.Put(StateKeys.OfName("large"), new byte[21_000]));
+        node.Loop!.Post(static s => _ = s.Store!.CommitAsync(s.fill).AsTask(), (node.Store, fill));
+        Run(cluster, node, async () =>
+        {
+            await node.Names.Get<IDrawer>(1).PutAsync();
+            await node.Delay(TimeSpan.FromSeconds(30));
+        });
+        Assert.InRange(cluster["v1@sim"].Voter!.Machine.StoredBytes, StoreBytes / 2 * 0.9, StoreBytes / 2);
+        Assert.Equal(0, Sum(cluster, static n => n.Metrics.Evictions));
+    }
+
     [Theory]
     [InlineData("no state")]
     [InlineData("stays")]
     [InlineData("never")]
     [InlineData("own name")]
+    [InlineData("own name that stays")]
     public void OtherActors_Stay_AndTheErrorNamesTheOption(string kind)
     {
         SimulatedCluster cluster = Begin(isReported: true, o =>
@@ -69,6 +114,8 @@ public sealed class NameRoomTests
             o.IdleTimeout = kind == "never" ? Timeout.InfiniteTimeSpan : null;
         });
         SimulatedNode node = cluster["c1@sim"];
+        NameOptions? own =
+            kind == "own name that stays" ? new() { Stays = true, IdleTimeout = TimeSpan.FromDays(1) } : null;
         Run(cluster, node, async () =>
         {
             QuorumUnavailableException error = await Assert.ThrowsAsync<QuorumUnavailableException>(async () =>
@@ -77,8 +124,10 @@ public sealed class NameRoomTests
                 {
                     if (kind == "no state")
                         await node.Names.Get<IPostbox>(new Processes.Board().Id).SignAsync("");
-                    else if (kind == "own name")
-                        await node.Processes.Get<IDrawer>(node.Names.Name(i, ProcessSpec.For<Drawer>())).SelfAsync();
+                    else if (kind.StartsWith("own name", StringComparison.Ordinal))
+                        await node
+                            .Processes.Get<IDrawer>(node.Names.Name(i, ProcessSpec.For<Drawer>(), own))
+                            .SelfAsync();
                     else
                         await node.Names.Get<IDrawer>(i).SelfAsync();
                 }
@@ -88,7 +137,7 @@ public sealed class NameRoomTests
             await node.Delay(TimeSpan.FromSeconds(30));
         });
         Assert.Equal(0, Sum(cluster, static n => n.Metrics.Evictions));
-        Assert.True(log.Has("which has no IdleTimeout"), log.ToString());
+        Assert.Equal(own is null, log.Has("which has no IdleTimeout"));
     }
 
     /// <param name="isReported">False for an engine that does not report its size, such as etcd.</param>
