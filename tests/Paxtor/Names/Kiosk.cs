@@ -35,6 +35,7 @@ public interface IKioskAdded
     ValueTask PostAsync(int item);
 }
 
+#pragma warning disable PAX011 // They are versions of one contract, each for other nodes.
 [ProcessContract("kiosk")]
 public interface IKiosk1 : IKioskBase
 {
@@ -49,6 +50,7 @@ public interface IKiosk2 : IKioskBase, IKioskAdded
 
 [ProcessContract("kiosk")]
 public interface IKiosk3 : IKioskBase, IKioskAdded;
+#pragma warning restore PAX011
 
 /// <summary>A contract that the first version lacks altogether.</summary>
 [ProcessContract("kiosk-audit")]

@@ -53,8 +53,10 @@ internal sealed class FilteredEndpoint(
             },
             CancellationToken.None
         );
+#pragma warning disable VSTHRD002 // It has completed.
         if (sent.IsCompleted)
             sent.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
         else
             _ = LogAsync(sent, TRequest.Method);
     }

@@ -124,7 +124,7 @@ internal sealed class CallContext
         }
         catch (LimitReachedException e)
         {
-            throw new WireFormatException(e.Message);
+            throw new WireFormatException(e.Message, e);
         }
 
         return context;
