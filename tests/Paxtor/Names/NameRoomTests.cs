@@ -61,27 +61,29 @@ public sealed class NameRoomTests
     }
 
     [Fact]
-    public void IdleActors_MakeRoom_BeforeStatesStopFitting()
+    public async Task IdleActors_MakeRoom_BeforeStatesStopFitting()
     {
         SimulatedCluster cluster = Begin(isReported: true);
         SimulatedNode node = cluster["c1@sim"];
-        Run(cluster, node, async () =>
-        {
-            int saved = 0;
-            CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
+        int saved = 0;
+        Task<CallFaultedException>? full = null;
+        Task done = node.Run(() =>
+            full = Assert.ThrowsAsync<CallFaultedException>(async () =>
             {
                 for (; ; saved++)
                 {
                     await node.Names.Get<IDrawer>(saved).PutAsync();
-                    await node.Delay(TimeSpan.FromMilliseconds(500));
+                    // The last tenth of this store takes only nine keys, and must last from one choice to the next.
+                    await node.Delay(TimeSpan.FromSeconds(saved < 60 ? 0 : 1.5));
                 }
-            });
-            Assert.Contains("states may grow only", error.Message, StringComparison.Ordinal);
-            Assert.True(log.Has(Warning), log.ToString());
-            // Those of the last 10 to 15 s.
-            Assert.InRange(Sum(cluster, static n => n.Host.Count), 1, 35);
-            Assert.InRange(saved, 100, 250);
-        });
+            })
+        );
+        Assert.True(cluster.Simulation.RunUntil(() => done.IsCompleted, TimeSpan.FromMinutes(10)));
+        Assert.Contains("states may grow only", (await full!).Message, StringComparison.Ordinal);
+        Assert.True(log.Has(Warning), log.ToString());
+        // Those of the last 10 to 15 s. Without evictions, 89 states fit.
+        Assert.InRange(Sum(cluster, static n => n.Host.Count), 1, 12);
+        Assert.InRange(saved, 130, 250);
     }
 
     [Fact]
