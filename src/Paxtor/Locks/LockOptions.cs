@@ -43,7 +43,7 @@ public sealed record LockOptions
     /// </summary>
     internal TimeSpan WaitedForStart { get; init; }
 
-    /// <summary>Whether the request is meant to wait, however long. Then it is not reported as a waiter.</summary>
+    /// <summary>Whether the request is meant to wait, however long. Then it is shown as a standby.</summary>
     internal bool IsStandby { get; init; }
 
     /// <summary>Returns the options of <see cref="ILocks.TryAcquireAsync"/>.</summary>

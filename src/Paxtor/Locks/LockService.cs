@@ -203,8 +203,7 @@ internal sealed class LockService
 
         waiting++;
         request.IsCounted = true;
-        if (!request.Options.IsStandby)
-            LockMetrics.WaitersChanged(1);
+        LockMetrics.WaitersChanged(1);
         if (request.Owner is { } owner && JoinOther(owner, request))
             return;
 
@@ -269,14 +268,13 @@ internal sealed class LockService
             ? $"Call {nameof(LockHandle.UpgradeAsync)}() on the handle of the lock."
             : $"Acquire the stronger mode first, or use {LockMode.Upgradeable}.";
 
-    /// <summary>Records the wait of a request that is granted. That of a standby is no delay, however long.</summary>
+    /// <summary>Records the wait of a request that is granted. The charts leave out that of a standby.</summary>
     public void Granted(LockRequest request)
     {
-        if (request.Options.IsStandby)
-            return;
         double seconds = Loop.Time.GetElapsedTime(request.AskedAt).TotalSeconds;
         LockMetrics.Waited(seconds);
-        Grants = (Grants.Count + 1, Grants.WaitSeconds + seconds);
+        if (!request.Options.IsStandby)
+            Grants = (Grants.Count + 1, Grants.WaitSeconds + seconds);
     }
 
     /// <summary>Ends the count of a request that was answered.</summary>
@@ -285,8 +283,7 @@ internal sealed class LockService
         if (!request.IsCounted)
             return;
         waiting--;
-        if (!request.Options.IsStandby)
-            LockMetrics.WaitersChanged(-1);
+        LockMetrics.WaitersChanged(-1);
     }
 
     /// <summary>

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Google.Protobuf;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
@@ -35,8 +37,19 @@ public sealed class ClusterActivityTests
     }
 
     [Fact]
-    public async Task Wait_IsThatOfTheWaiter_AndNotOfAStandby()
+    public async Task Wait_IsThatOfTheWaiter_AndNotOfAStandby_WhichOnlyTheMetricHas()
     {
+        ConcurrentQueue<double> waits = [];
+        using MeterListener meter = new()
+        {
+            InstrumentPublished = static (instrument, listener) =>
+            {
+                if (instrument.Name is "paxtor.lock.wait.duration")
+                    listener.EnableMeasurementEvents(instrument);
+            },
+        };
+        meter.SetMeasurementEventCallback<double>((_, seconds, _, _) => waits.Enqueue(seconds));
+        meter.Start();
         await using TestCluster cluster = new();
         PaxtorNode a = await cluster.StartNodeAsync("a@x");
         PaxtorNode b = await cluster.StartNodeAsync("b@x");
@@ -53,6 +66,7 @@ public sealed class ClusterActivityTests
             static read => read.Missing.Length == 0
         );
         Assert.InRange(activity.WaitMs.Max() ?? 0, 60_000, 600_000);
+        Assert.Contains(waits, static seconds => seconds >= 3_660);
     }
 
     [Fact]
