@@ -28,6 +28,18 @@ public sealed class ActorStateTests
     }
 
     [Fact]
+    public void FailedReminder_IsDueAtItsRetry()
+    {
+        Schedule hourly = Schedule.Every(TimeSpan.FromHours(1));
+        ReminderRecord failed = new ReminderRecord("failed", hourly, 1_000).Failed(2_000, TimeSpan.FromSeconds(7));
+        ActorState state = ActorState.Of(new StateRecord { Reminders = [failed, new("next", hourly, 5_000)] }, null);
+        Assert.Equal(
+            [("next", 5, 0), ("failed", 9, 1)],
+            state.Reminders.Select(static r => (r.Name, (int)r.Due.ToUnixTimeSeconds(), r.Failures))
+        );
+    }
+
+    [Fact]
     public async Task Search_FindsAKeyInAllClasses_WhateverItsType()
     {
         await using TestCluster cluster = new();

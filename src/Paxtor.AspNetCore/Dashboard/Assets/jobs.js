@@ -55,7 +55,8 @@ const outcomes = {
 /** @param {Attempt} attempt */
 function outcomeOf({ begun, ended, outcome }) {
   if (!begun) return h('span', { class: 'soft' }, 'Never');
-  const [word, level] = outcome ? outcomes[outcome] : ['Started', ''];
+  // An older node records no outcome, and a newer one may record an unknown one.
+  const [word, level] = (outcome && outcomes[outcome]) ?? ['Started', ''];
   if (outcome === 'running') return [word, ' for ', ago(begun)];
   const took = ended ? Math.max(0, Date.parse(ended) - Date.parse(begun)) : null;
   return [h('span', { class: level }, word), ' ', ago(begun), ' ago',

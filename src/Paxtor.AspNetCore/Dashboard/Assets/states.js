@@ -3,7 +3,7 @@ import { buttons, count, draw, empty, facts, h, here, now, number, plain, state,
 
 /**
  * @typedef {{ format: string, text: string, bytes: number, shownBytes: number, version: number }} StateText
- * @typedef {{ name: string, schedule: string, due: string }} Reminder
+ * @typedef {{ name: string, schedule: string, due: string, failures: number }} Reminder
  * @typedef {{ value?: StateText, store?: string, reminders: Reminder[], reminderCount: number }} ActorState
  * @typedef {{ keys: string[], isPartial: boolean }} StoredActors
  */
@@ -76,8 +76,9 @@ function drawValue({ value, store }) {
 const drawReminders = ({ reminders, reminderCount }) => h('section', null,
   h('h3', null, reminderCount === 0 ? 'No reminders' : count(reminderCount, 'reminder')),
   reminders.length < reminderCount && h('p', { class: 'soft' }, `The next ${number(reminders.length)}:`),
-  reminderCount > 0 && h('ol', { class: 'queue' }, reminders.map(({ name, schedule, due }) => h('li', null,
+  reminderCount > 0 && h('ol', { class: 'queue' }, reminders.map(({ name, schedule, due, failures }) => h('li', null,
     h('code', null, name), ' is due ', Date.parse(due) > now() ? until(due) : 'now',
+    failures > 0 && [', after ', h('span', { class: 'warn' }, count(failures, 'failed attempt'))],
     h('p', { class: 'soft' }, schedule)))));
 
 /** @param {ActorState} actor */

@@ -49,19 +49,25 @@ internal sealed record ActorState(StateText? Value, string? Store, ReminderRow[]
             store is null ? null : VisibleText.Line(store),
             [
                 .. record
-                    .Reminders.OrderBy(static r => r.DueMs)
+                    .Reminders.OrderBy(static r => Math.Max(r.DueMs, r.RetryMs))
                     .Take(MaxReminders)
                     .Select(static r => new ReminderRow(
                         VisibleText.Line(r.Name),
                         r.Schedule.ToString(),
-                        DateTimeOffset.FromUnixTimeMilliseconds(r.DueMs)
+                        DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(r.DueMs, r.RetryMs)),
+                        r.Failures
                     )),
             ],
             record.Reminders.Length
         );
 }
 
-internal sealed record ReminderRow(string Name, string Schedule, DateTimeOffset Due);
+/// <summary>A reminder of an actor.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Schedule">Its schedule.</param>
+/// <param name="Due">When it is handled next. After a failure, that is the time of the retry.</param>
+/// <param name="Failures">See <see cref="ReminderRecord.Failures"/>.</param>
+internal sealed record ReminderRow(string Name, string Schedule, DateTimeOffset Due, int Failures);
 
 /// <summary>The beginning of a state.</summary>
 /// <param name="Format">"json", "text", or "binary", whose text is hexadecimal.</param>
