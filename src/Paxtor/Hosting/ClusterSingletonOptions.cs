@@ -17,7 +17,7 @@ public sealed class ClusterSingletonOptions
     /// <summary>
     /// How long this node pauses after the service has failed on it. Other nodes may run the service during that time.
     /// Each failure that follows soon doubles the pause, up to <see cref="MaxBackOff"/>. Chance shortens each pause, at
-    /// most by a quarter. With a schedule, no node retries the run during the pause. Default 1 s.
+    /// most by a quarter. With <see cref="MaxRetries"/>, no node retries the run during the pause. Default 1 s.
     /// </summary>
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(1);
 

@@ -19,6 +19,12 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <summary>Whether another attempt follows one that has not completed.</summary>
     public bool IsRetried(JobAttempt attempt) => Retries && !IsExhausted(attempt);
 
+    /// <summary>
+    /// Whether all nodes wait for a retry. Otherwise only a node on which the job has failed pauses, as for any
+    /// singleton, and another one retries at once.
+    /// </summary>
+    public bool SharesBackOff => options.MaxRetries is not null;
+
     private bool Retries => options.WhenInterrupted == LateRun.Run;
 
     /// <summary>Returns the attempt that is ready first, and when. Null when there is none.</summary>
@@ -103,7 +109,12 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <param name="now">The present time.</param>
     public JobAttempt? After(JobAttempt attempt, TenureEndKind end, bool isShutdown, DateTimeOffset now) =>
         end == TenureEndKind.Completed ? null
-        : end == TenureEndKind.Stopped && isShutdown ? attempt with { Counted = attempt.Counted - 1, RetryAt = now }
+        : end == TenureEndKind.Stopped && isShutdown
+            ? attempt with
+            {
+                Counted = attempt.Counted - 1,
+                RetryAt = Retries ? now : null,
+            }
         : attempt with { Threw = end == TenureEndKind.Faulted, RetryAt = RetryTime(attempt, now) };
 
     /// <summary>Records the end of an attempt.</summary>
@@ -155,6 +166,13 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             ? failed
             : null;
 
+    /// <summary>Returns the start of a requested run that has just ended, and so has held up the schedule.</summary>
+    public static DateTimeOffset? DelayedSince(JobRecord job, DateTimeOffset now) =>
+        job.Runs is [{ Trigger: not ScheduledJobTrigger.Schedule } run, ..]
+        && now - run.Started - SingletonPlan.Grace <= run.Duration
+            ? run.Started
+            : null;
+
     private static JobRecord With(JobRecord job, JobAttempt attempt) =>
         attempt.Trigger == ScheduledJobTrigger.Schedule
             ? job with
@@ -167,7 +185,9 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             };
 
     private DateTimeOffset? RetryTime(JobAttempt attempt, DateTimeOffset now) =>
-        IsRetried(attempt) ? JobRecord.Cut(now + FailureBackoff.Pause(options, attempt.Counted, random)) : null;
+        !IsRetried(attempt) ? null
+        : SharesBackOff ? JobRecord.Cut(now + FailureBackoff.Pause(options, attempt.Counted, random))
+        : now;
 
     /// <summary>Returns the type and message of an exception as one line of valid Unicode, within the limit.</summary>
     private static string Describe(Exception error)

@@ -55,6 +55,7 @@ internal sealed partial class SingletonElector
                 .ConfigureAwait(false)
         )
             return TimeSpan.Zero;
+        plan.DelayedSince = JobRules.DelayedSince(journal.Record, locks.Loop.Time.GetUtcNow());
         (bool isOver, bool isPaused) = (false, false);
         while (Owns() && await journal.RefreshAsync(Owns).ConfigureAwait(false))
         {
@@ -282,7 +283,7 @@ internal sealed partial class SingletonElector
                 : null;
         }
 
-        if (end.Kind != TenureEndKind.Faulted)
+        if (end.Kind != TenureEndKind.Faulted || (rules.IsRetried(attempt) && !rules.SharesBackOff))
             return NotCompleted(hold, end);
         CountFault(end.Error);
         if (retryIn is { } pause)

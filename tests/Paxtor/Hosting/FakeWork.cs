@@ -73,6 +73,8 @@ internal sealed class FakeWork : ISingletonWork
 
     public void Complete() => node.Loop.RunNow(() => End(new TenureEnd(TenureEndKind.Completed)));
 
+    public void Fail(Exception error) => node.Loop.RunNow(() => End(new TenureEnd(TenureEndKind.Faulted, error)));
+
     public void StopElector() => node.Loop.RunNow(Elector.Stop);
 
     private void EndIfHeeding()

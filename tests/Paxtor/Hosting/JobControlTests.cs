@@ -70,10 +70,75 @@ public sealed class JobControlTests
         Assert.Equal(crashes ? [Failed] : [Succeeded, Interrupted], Info().Runs.Select(static r => r.Outcome));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void WithoutMaxRetries_AnotherNodeRetriesAtOnce(bool crashes)
+    {
+        ClusterSingletonOptions options = new() { BackOff = Ten, MaxBackOff = Ten };
+        FakeWork a = Waiting(world.A, options);
+        (a.Returns, a.Fails) = (false, crashes ? null : new IOException());
+        FakeWork b = Start(world.B, options);
+        world.Until(() => a.Began.Count == 1, 11 * Minute);
+        if (crashes)
+            Crash(world.A);
+        world.Run(5);
+        Assert.Equal(a.Due, b.Due);
+    }
+
+    [Fact]
+    public void InterruptedRun_ThatIsSkipped_AnnouncesNoRetry()
+    {
+        FakeWork a = Waiting(world.A, new() { WhenInterrupted = LateRun.Skip });
+        a.Returns = false;
+        world.Until(() => a.IsRunning, 11 * Minute);
+        a.StopElector();
+        world.Run(5);
+        Assert.Equal((Interrupted, null), (Info().Runs[0].Outcome, Info().NextRetry));
+    }
+
+    [Fact]
+    public void LongRequestedRun_ThatThrows_DoesNotMakeADueTimeMissedOnTheNextNode()
+    {
+        FakeWork a = Waiting(world.A, new() { WhenMissed = LateRun.Skip });
+        FakeWork b = Start(world.B, new() { WhenMissed = LateRun.Skip });
+        DateTimeOffset due = Info().NextDue!.Value;
+        a.Returns = false;
+        RunNow();
+        world.Run(15 * Minute);
+        a.Fail(new IOException());
+        world.Run(5);
+        Assert.Equal([due], b.Due);
+    }
+
+    [Fact]
+    public void RequestedRun_OfAnEarlierTenure_DoesNotExcuseAMissedDueTime()
+    {
+        FakeWork a = Waiting(world.A, new() { WhenMissed = LateRun.Skip, MaxRetries = 5 });
+        FakeWork b = Start(world.B, new() { WhenMissed = LateRun.Skip, MaxRetries = 5 });
+        (a.Fails, b.Returns) = (new IOException(), false);
+        DateTimeOffset requested = RunNow();
+        world.Until(() => b.IsRunning);
+        a.Fails = null;
+        world.Run(15 * Minute);
+        Crash(world.B);
+        world.Run(Minute);
+        Assert.Equal([requested, requested], a.Due);
+    }
+
     [Fact]
     public void BackOff_YieldsToTheNextDueTime_AndToARequest()
     {
-        FakeWork a = Start(world.A, new() { BackOff = TimeSpan.FromHours(1), MaxBackOff = TimeSpan.FromHours(1) });
+        TimeSpan day = TimeSpan.FromDays(1);
+        FakeWork a = Start(
+            world.A,
+            new()
+            {
+                MaxRetries = int.MaxValue,
+                BackOff = day,
+                MaxBackOff = day,
+            }
+        );
         a.Fails = new IOException();
         world.Until(() => a.Began.Count == 1, 11 * Minute);
         a.Fails = null;
@@ -293,7 +358,7 @@ public sealed class JobControlTests
     [Fact]
     public void History_KeepsTheLast20_WithShortErrorsOfOneLine()
     {
-        FakeWork a = Start(world.A);
+        FakeWork a = Start(world.A, new() { MaxRetries = 100 });
         a.Fails = new IOException("one\ntwo\ud800" + string.Concat(Enumerable.Repeat("😀", 100_000)));
         world.Until(() => a.Began.Count == 22, 30 * Minute);
         world.Run(1);

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -123,6 +124,13 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
         );
         Assert.All(left.Results, static r => Assert.Empty(r.Items));
         Assert.Empty(await node.Jobs.ListAsync());
+    }
+
+    [Fact]
+    public void Info_KeepsItsSchedule_AsTheResultOfAWebApi()
+    {
+        string json = JsonSerializer.Serialize(new ScheduledJobInfo { Key = "report", Schedule = Nightly });
+        Assert.Equal(Nightly, JsonSerializer.Deserialize<ScheduledJobInfo>(json)!.Schedule);
     }
 
     [Fact]

@@ -104,7 +104,7 @@ internal static class JobsCommand
     {
         DateTimeOffset due = await jobs.RunNowAsync(job.Key, cancellationToken).ConfigureAwait(false);
         string start =
-            job.Leader is null ? " It starts once a node that registers the job is running."
+            job.Leader is null ? " It starts once a node that registers the job takes it over."
             : job.RunningOn is not null ? " It starts after the run in progress."
             : "";
         Output.Line($"Requested a run of {job.Key}, with the due time {JobsView.Time(due)}.{start}");

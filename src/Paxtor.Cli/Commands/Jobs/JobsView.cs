@@ -99,7 +99,7 @@ internal static class JobsView
             job.RunningOn is null ? null : "running",
             job.IsPaused ? "paused" : null,
             job.IsRunRequested ? "run requested" : null,
-            job.NextRetry is { } retry ? $"retry in {Output.Ago(retry - now)}" : null,
+            job.NextRetry is { } retry ? (retry > now ? $"retry in {Output.Ago(retry - now)}" : "retry due") : null,
             job.Leader is null ? "no leader" : null,
         ];
         return string.Join(", ", parts.OfType<string>().DefaultIfEmpty(job.NextDue is null ? "finished" : "waiting"));

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Paxtor.State;
 
 namespace Paxtor;
@@ -9,6 +10,7 @@ public sealed record ScheduledJobInfo
     public required LockKey Key { get; init; }
 
     /// <summary>The schedule, as the job's last leader has recorded it.</summary>
+    [JsonConverter(typeof(ScheduleJsonConverter))]
     public required Schedule Schedule { get; init; }
 
     /// <summary>Whether the job is paused.</summary>
@@ -28,7 +30,10 @@ public sealed record ScheduledJobInfo
     /// <summary>Whether a requested run is waiting to start.</summary>
     public bool IsRunRequested { get; init; }
 
-    /// <summary>The node that owns the job and starts its runs. Null if no node that registers it is running.</summary>
+    /// <summary>
+    /// The node that owns the job and starts its runs. Null if no node that registers it is running, or all of them
+    /// back off after a failure.
+    /// </summary>
     public string? Leader { get; init; }
 
     /// <summary>The node on which a run is in progress. Null between runs.</summary>
