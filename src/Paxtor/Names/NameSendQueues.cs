@@ -83,7 +83,8 @@ internal sealed class NameSendQueues(ProcessRuntime runtime)
 
     private sealed class SendQueue(NameSendQueues owner, (LockKey Key, string Class, NameRestart? Restart) key)
         : IThreadPoolWorkItem,
-            IMailbox
+            IMailbox,
+            IRelay
     {
         private long bytes;
 
@@ -96,7 +97,9 @@ internal sealed class NameSendQueues(ProcessRuntime runtime)
 
         public int Waiting => Sends.Count;
 
-        public void Execute() => _ = RunAsync();
+        PendingReply? IRelay.Reply => Current;
+
+        public void Execute() => Awaiters.Lead(RunAsync(), this);
 
         // The awaits continue on the scheduler. In the simulator, its context ensures that.
         private async Task RunAsync()

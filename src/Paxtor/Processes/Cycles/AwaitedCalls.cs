@@ -9,7 +9,8 @@ namespace Paxtor.Processes;
 internal sealed record AwaitedCall(long Number, PendingReply Reply, long Word, object Handler, WaitTarget Target)
 {
     /// <summary>Whether the handler awaits it at this moment.</summary>
-    public bool IsAwaited => ReferenceEquals(Awaiters.HandlerOf(Reply), Handler) && Reply.Word == Word;
+    public bool IsAwaited =>
+        ReferenceEquals(Awaiters.HandlerOf(Reply), Handler) && Reply.WaitTarget is not null && Reply.Word == Word;
 }
 
 /// <summary>

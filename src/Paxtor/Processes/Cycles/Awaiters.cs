@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace Paxtor.Processes;
@@ -36,6 +37,13 @@ internal static class Awaiters
         return Follow(reply, ref steps);
     }
 
+    /// <summary>Leads the trail from a task that nothing awaits to what waits for it in another way.</summary>
+    public static void Lead(Task task, object next)
+    {
+        if (!task.IsCompleted)
+            task.ConfigureAwait(OwnContext.IsCurrent).GetAwaiter().UnsafeOnCompleted(new Signpost(next).Pass);
+    }
+
     private static object? Follow(object? step, ref int steps)
     {
         while (step is not (null or ProcessCell or InterleavedCall) && steps-- > 0)
@@ -46,8 +54,9 @@ internal static class Awaiters
             {
                 PendingReply reply => reply.Awaiter,
                 IRelay relay => relay.Reply,
+                Signpost post => post.Next,
                 Delegate action => action.Target,
-                Task task => IsWhenAny(task) ? null : Continuation?.GetValue(task),
+                Task task => IsWhenAny(task) ? null : Continuation?.GetValue(task) ?? LoopOf(task),
                 _ => Linked(step),
             };
         }
@@ -73,7 +82,29 @@ internal static class Awaiters
     private static object? Linked(object step) =>
         Array.Find(Links, f => f?.DeclaringType!.IsInstanceOfType(step) == true)?.GetValue(step);
 
+    /// <summary>Finds the task of a <c>Parallel.ForEachAsync</c> from a worker, which nothing awaits.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the fields, the trail ends.")]
+    private static object? LoopOf(Task worker) =>
+        worker.GetType().GenericTypeArguments is [_, { DeclaringType.DeclaringType: { } owner }]
+        && owner.FullName == "System.Threading.Tasks.Parallel"
+        && worker.GetType().GetField("StateMachine")?.GetValue(worker) is { } locals
+            ? locals
+                .GetType()
+                .GetFields(Private | BindingFlags.Public)
+                .Select(f => f.GetValue(locals))
+                .OfType<TaskCompletionSource>()
+                .FirstOrDefault()
+                ?.Task
+            : null;
+
     /// <summary>Another task can complete it, so it does not depend on the reply.</summary>
     private static bool IsWhenAny(Task task) =>
         task.GetType().Name is "TwoTaskWhenAnyPromise`1" or "CompleteOnInvokePromise`1";
+
+    private sealed class Signpost(object next)
+    {
+        public object Next => next;
+
+        public void Pass() => GC.KeepAlive(next);
+    }
 }

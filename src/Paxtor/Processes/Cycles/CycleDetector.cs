@@ -36,9 +36,7 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         if (slow is null)
             return;
         // All are added first, since each probe needs the others.
-        List<(AwaitedCall? Call, bool Insists)> added = slow.ConvertAll(s =>
-            (calls.Add(s.Reply, s.Word), s.Sweeps > 2)
-        );
+        List<(AwaitedCall? Call, bool Insists)> added = slow.ConvertAll(s => (Add(s), s.Sweeps > 2));
         lock (gate)
         {
             foreach ((AwaitedCall? call, bool insists) in added)
@@ -55,7 +53,7 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         }
     }
 
-    public void Execute() => _ = GuardAsync(ProbeDueAsync);
+    public void Execute() => _ = ProbeDueAsync();
 
     /// <summary>Serves the probe of another node. On the loop.</summary>
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
@@ -65,6 +63,21 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         ProcessCell? cell = number != 0 ? runtime.Find(number) : runtime.Find(name);
         ReplyAddress? call = id is { } known ? address with { Id = known } : null;
         runtime.Scheduler.Queue(new Served(this, () => ServeAsync(address, cell, call, probe)));
+    }
+
+    private AwaitedCall? Add(SlowCall slow)
+    {
+        try
+        {
+            return calls.Add(slow.Reply, slow.Word);
+        }
+#pragma warning disable CA1031 // It is logged. The sweeper must go on, so that the call times out.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            ProcessLogMessages.ProbeFailed(runtime.Log, e);
+            return null;
+        }
     }
 
     private async Task ServeAsync(ReplyAddress address, ProcessCell? cell, ReplyAddress? call, CycleProbe probe)
@@ -86,14 +99,17 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
     private async Task ProbeDueAsync()
     {
         while (TakeDue() is var (number, insists))
-        {
-            if (calls.Find(number) is not { IsAwaited: true } call)
-                continue;
-            CycleProbe probe = new(runtime.Node, number, [], CycleProbe.MaxBudget, insists);
-            IReadOnlyList<CycleStep> cycle = await FollowAsync(call, probe).ConfigureAwait(OwnContext.IsCurrent);
-            if (cycle is not [])
-                Break(call, cycle);
-        }
+            await GuardAsync(() => ProbeAsync(number, insists)).ConfigureAwait(OwnContext.IsCurrent);
+    }
+
+    private async Task ProbeAsync(long number, bool insists)
+    {
+        if (calls.Find(number) is not { IsAwaited: true } call)
+            return;
+        CycleProbe probe = new(runtime.Node, number, [], CycleProbe.MaxBudget, insists);
+        IReadOnlyList<CycleStep> cycle = await FollowAsync(call, probe).ConfigureAwait(OwnContext.IsCurrent);
+        if (cycle is not [] && call.IsAwaited)
+            Break(call, cycle);
     }
 
     private (long Number, bool Insists)? TakeDue()
@@ -248,11 +264,11 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         {
             await run().ConfigureAwait(OwnContext.IsCurrent);
         }
-#pragma warning disable CA1031 // No code of the application runs here: the node reports it and ends.
+#pragma warning disable CA1031 // It is logged. A search changes nothing, so the call is left to its timeout.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            runtime.Broken(e);
+            ProcessLogMessages.ProbeFailed(runtime.Log, e);
         }
     }
 

@@ -3,7 +3,7 @@ namespace Paxtor.Processes;
 /// <summary>What a pending reply waits for: a call to a process, or the activation of a name.</summary>
 internal sealed record WaitTarget
 {
-    /// <summary>The method. Null for an activation.</summary>
+    /// <summary>The method. Null for an activation or a start.</summary>
     public ContractMethod? Method { get; init; }
 
     /// <summary>The process, if it is on this node.</summary>

@@ -34,12 +34,13 @@ internal static class CallErrors
     public static CallCycleException Cycle(ContractMethod? method, string path) =>
         new(
             $"The call {(method is null ? "" : $"to {method} ")}would deadlock, because these actors await each other: "
-                + $"{path}. It was not handled. Make the call back one-way or do not await it"
+                + $"{path}. It was not handled. "
                 + (
                     method is null
-                        ? ": an actor handles no calls until its OnStartAsync has returned, or while it exits."
-                        : ", mark the first actor's class or method [Reentrant], or mark a read-only method "
-                            + "[AlwaysInterleave]."
+                        ? "Call back with a void method, or do not await the call: an actor receives nothing until its "
+                            + "OnStartAsync has returned, or while it exits."
+                        : "Make the call back one-way or do not await it, mark the first actor's class or method "
+                            + "[Reentrant], or mark a read-only method [AlwaysInterleave]."
                 )
         );
 

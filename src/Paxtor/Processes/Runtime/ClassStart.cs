@@ -34,6 +34,10 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
 
     internal override bool IsUsedOnce => true;
 
+    internal override bool AwaitsProcess => Loop is null;
+
+    internal override WaitTarget WaitTarget => new() { Cell = cell };
+
     /// <summary>Starts the process.</summary>
     /// <param name="process">The process.</param>
     /// <param name="timeout">The longest time for the start.</param>

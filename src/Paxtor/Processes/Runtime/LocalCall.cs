@@ -21,6 +21,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
 
     /// <summary>Redirects the call if the process has ended. Null when nothing does.</summary>
     private CallRedirect? redirect;
+    private volatile bool isRedirected;
 
     /// <summary>The caller's trace. Null for none.</summary>
     public MessageTrace? Trace { get; private set; }
@@ -29,7 +30,9 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
 
     internal override bool AwaitsProcess => true;
 
-    internal override WaitTarget? WaitTarget => cell is { } called ? new() { Method = Method, Cell = called } : null;
+    /// <summary>Null after a redirect: failing this object would not stop the next attempt.</summary>
+    internal override WaitTarget? WaitTarget =>
+        !isRedirected && cell is { } called ? new() { Method = Method, Cell = called } : null;
 
     /// <summary>Makes a call.</summary>
     /// <param name="runtime">The node's runtime.</param>
@@ -150,6 +153,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         redirect = null;
         if (error is not ProcessNotFoundException)
             return false;
+        isRedirected = true;
         WaitForEver();
         cell!.Runtime.Scheduler.Queue(new OnRedirect(next, this));
         return true;
@@ -170,6 +174,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             request = default;
             cell = null;
             redirect = null;
+            isRedirected = false;
             Trace = null;
             CallPool<LocalCall<TContract, TRequest, TResult>>.Return(this);
         }

@@ -222,7 +222,10 @@ internal sealed partial class ProcessCell
 
         if (!hasNothing)
         {
-            _ = EndAsync();
+            current = MailboxSentinel.Closed;
+            Task ending = EndAsync();
+            if (kind.HasEnd)
+                Awaiters.Lead(ending, this);
             return;
         }
 

@@ -3,7 +3,7 @@ namespace Paxtor.Processes;
 /// <summary>A continuation that completes a reply. <see cref="Awaiters"/> follows it.</summary>
 internal interface IRelay
 {
-    PendingReply Reply { get; }
+    PendingReply? Reply { get; }
 }
 
 /// <summary>Completes a redirected call with the outcome of its next attempt.</summary>

@@ -8,7 +8,10 @@ public sealed class CycleTests
         get
         {
             TheoryData<bool, string> data = [];
-            foreach (string how in (string[])["returned", "task", "all", "run", "wait", "continue", "later", "endless"])
+            foreach (
+                string how in (string[])
+                    ["returned", "task", "all", "run", "wait", "continue", "later", "endless", "each"]
+            )
             {
                 data.Add(false, how);
                 data.Add(true, how);
@@ -166,6 +169,131 @@ public sealed class CycleTests
         Assert.Contains("cart ada → stock 7 → cart ada", error.Fault.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ACallBackIntoAnExitingActor_Fails_AndDoesNotReachTheNextOne(bool isSpread)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread);
+        int handled = 0;
+        int back = shop.Step(_ => new($"{++handled}"));
+        int inStock = shop.Step(s => s.Names.Get<ICart>("ada").RunAsync(back));
+        await shop.Stock.RunAsync(inStock);
+        int exits = shop.Step(s =>
+        {
+            s.Context.Exit();
+            return s.Names.Get<IStock>(7).RunAsync(inStock);
+        });
+        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(() =>
+            shop.Cart.RunTaskAsync(exits)
+        );
+        Assert.True(error.Fault.Is<CallCycleException>(), error.ToString());
+        await shop.Stock.RunAsync(inStock);
+        Assert.Equal("3", await shop.Stock.RunAsync(inStock));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ACycleThroughOnStopAsync_Fails(bool isSpread)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread);
+        int answer = shop.Answer("");
+        int inStock = shop.Step(s => s.Names.Get<ICart>("ada").RunAsync(answer));
+        await shop.Stock.RunAsync(inStock);
+        TaskCompletionSource<Exception?> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        shop.OnStop[typeof(Cart)] = async s =>
+        {
+            failed.SetResult(await Record.ExceptionAsync(() => s.Names.Get<IStock>(7).RunTaskAsync(inStock)));
+            return "";
+        };
+        await shop.Cart.RunAsync(
+            shop.Step(static s =>
+            {
+                s.Context.Exit();
+                return new("");
+            })
+        );
+        Assert.Contains("cart ada → stock 7 → cart ada", (await failed.Task)?.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ACallBackByPidOrLocalName_Fails(bool byName)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: true);
+        int inCart = shop.Step(s =>
+        {
+            s.Context.Processes.Register("till", s.Context.Self);
+            ProcessRef cart = byName ? ProcessRef.Named("till", s.Context.Self.Node) : s.Context.Self;
+            return s.Names.Get<IStock>(7).RunAsync(shop.Step(t => t.Context.Processes.Get<ICart>(cart).RunAsync(0)));
+        });
+        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(() =>
+            shop.Cart.RunTaskAsync(inCart)
+        );
+        Assert.Contains("cart ada → stock 7 → cart ada", error.Fault.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task AChildThatCallsItsParentWhileItStarts_Fails()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: false);
+        int starts = shop.Step(static async s =>
+        {
+            s.Context.Processes.Register("parent", s.Context.Self);
+            return $"{await s.Context.Processes.StartAsync(ProcessSpec.For<Child>(), new() { Timeout = Wait.Limit })}";
+        });
+        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(() =>
+            shop.Cart.RunTaskAsync(starts)
+        );
+        Assert.Contains("each other: cart ada → child ", error.Fault.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AnAwaitedOneWayMessage_ToAnActorWhoseStartAwaitsTheSender_Fails(bool isSpread)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread);
+        int handled = 0;
+        int back = shop.Step(_ => new($"{++handled}"));
+        int inStock = shop.Step(async s =>
+            (await Record.ExceptionAsync(async () => await s.Names.Get<ICart>("ada").PostAsync(back)))?.Message ?? ""
+        );
+        string? error = null;
+        shop.OnStart[typeof(Cart)] = async s => error = await s.Names.Get<IStock>(7).RunAsync(inStock);
+        Assert.Equal("1", await shop.Cart.RunAsync(back));
+        Assert.Contains("cart ada → stock 7 → cart ada", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ACycleThatATimerOrAOneWayMessageBegins_Fails()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: true);
+        int inStock = shop.Step(static s => s.Names.Get<ICart>("ada").RunAsync(0));
+        TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        List<bool> cycles = [];
+        await shop.Cart.PostAsync(
+            shop.Step(async s =>
+            {
+                await CallAsync();
+                s.Context.StartTimer(CallAsync, TimeSpan.Zero);
+                return "";
+
+                async ValueTask CallAsync()
+                {
+                    Exception? error = await Record.ExceptionAsync(() => s.Names.Get<IStock>(7).RunTaskAsync(inStock));
+                    cycles.Add(error is CallFaultedException e && e.Fault.Is<CallCycleException>());
+                    if (cycles.Count == 2)
+                        ended.SetResult();
+                }
+            })
+        );
+        await ended.Task;
+        Assert.Equal([true, true], cycles);
+    }
+
     private static ValueTask<string> AwaitAsync(INames names, int step, string how)
     {
         ICart cart = names.Get<ICart>("ada", how == "endless" ? new() { Timeout = Timeout.InfiniteTimeSpan } : null);
@@ -177,10 +305,17 @@ public sealed class CycleTests
             "wait" => new(cart.RunTaskAsync(step).WaitAsync(Wait.Limit)),
             "continue" => new(cart.RunTaskAsync(step).ContinueWith(static t => t, TaskScheduler.Default).Unwrap()),
             "later" => LaterAsync(),
+            "each" => EachAsync(),
             _ => cart.RunAsync(step),
         };
 
         async ValueTask<string> AllAsync() => (await Task.WhenAll(cart.RunTaskAsync(step), cart.RunTaskAsync(step)))[0];
+
+        async ValueTask<string> EachAsync()
+        {
+            await Parallel.ForEachAsync([step], async (s, token) => await cart.RunTaskAsync(s, token));
+            return "";
+        }
 
         async ValueTask<string> LaterAsync()
         {

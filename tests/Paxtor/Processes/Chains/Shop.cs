@@ -16,6 +16,9 @@ internal interface IScripted
 
     void Tell(int step);
 
+    [OneWay]
+    ValueTask PostAsync(int step);
+
     IAsyncEnumerable<string> ListAsync(int step, CancellationToken cancellationToken = default);
 }
 
@@ -27,6 +30,9 @@ internal interface IStock : IScripted;
 
 [ProcessContract("chains.order")]
 internal interface IOrder : IScripted;
+
+[ProcessContract("chains.vase")]
+internal interface IVase : IScripted;
 
 [ProcessContract("chains.desk")]
 internal interface IDesk : IScripted
@@ -40,7 +46,8 @@ internal interface IDesk : IScripted
 
 internal abstract class Scripted(Shop shop, INames names, ProcessContext context, DurableState<int> state)
     : IScripted,
-        IProcessStart
+        IProcessStart,
+        IProcessStop
 {
     public INames Names => names;
 
@@ -55,6 +62,14 @@ internal abstract class Scripted(Shop shop, INames names, ProcessContext context
         if (shop.OnStart.TryGetValue(GetType(), out Func<Scripted, ValueTask<string>>? start))
             await start(this);
     }
+
+    public async ValueTask OnStopAsync(ExitReason reason)
+    {
+        if (shop.OnStop.TryRemove(GetType(), out Func<Scripted, ValueTask<string>>? stop))
+            await stop(this);
+    }
+
+    public async ValueTask PostAsync(int step) => await RunAsync(step);
 
     public ValueTask<string> RunAsync(int step) => shop.Steps[step](this);
 
@@ -104,7 +119,20 @@ internal sealed class Desk(Shop shop, INames names, ProcessContext context, Dura
     : Scripted(shop, names, context, state),
         IDesk;
 
-/// <summary>Two hosts. Stocks run on the second if the shop is spread; all other actors run on the first.</summary>
+[Process("vase", ExitOnFault = true)]
+internal sealed class Vase(Shop shop, INames names, ProcessContext context, DurableState<int> state)
+    : Scripted(shop, names, context, state),
+        IVase;
+
+/// <summary>Calls the actor that starts it.</summary>
+[Process("child")]
+internal sealed class Child(ProcessContext context) : IProcessStart
+{
+    public async ValueTask OnStartAsync(CancellationToken cancellationToken) =>
+        await context.Processes.Get<ICart>(ProcessRef.Named("parent")).RunAsync(0);
+}
+
+/// <summary>Two hosts. Stocks and vases run on the second if the shop is spread, and all others on the first.</summary>
 internal sealed class Shop : IAsyncDisposable
 {
     private readonly List<IHost> hosts = [];
@@ -117,6 +145,8 @@ internal sealed class Shop : IAsyncDisposable
     public ConcurrentDictionary<int, Func<Scripted, ValueTask<string>>> Steps { get; } = new();
 
     public ConcurrentDictionary<Type, Func<Scripted, ValueTask<string>>> OnStart { get; } = new();
+
+    public ConcurrentDictionary<Type, Func<Scripted, ValueTask<string>>> OnStop { get; } = new();
 
     public PaxtorNode Node => hosts[0].Services.GetRequiredService<PaxtorNode>();
 
@@ -133,12 +163,15 @@ internal sealed class Shop : IAsyncDisposable
         Shop shop = new();
         await shop.AddAsync("a", configure, s =>
         {
-            s.AddProcess<Cart>().AddProcess<Order>().AddProcess<Desk>();
-            _ = isSpread ? s.AddProcessClient<IStock>("stock") : s.AddProcess<Stock>();
+            s.AddProcess<Cart>().AddProcess<Order>().AddProcess<Desk>().AddProcess<Child>();
+            _ = isSpread
+                ? s.AddProcessClient<IStock>("stock").AddProcessClient<IVase>("vase")
+                : s.AddProcess<Stock>().AddProcess<Vase>();
         });
         if (isSpread)
             await shop.AddAsync("b", configure, static s =>
                 s.AddProcess<Stock>()
+                    .AddProcess<Vase>()
                     .AddProcessClient<ICart>("cart")
                     .AddProcessClient<IOrder>("order")
                     .AddProcessClient<IDesk>("desk")
