@@ -19,6 +19,9 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
 
     public bool HasBegun => hasBegun;
 
+    /// <summary>A chain id for the calls that descend from this one. 0 for none.</summary>
+    public ulong Mark { get; init; }
+
     /// <summary>The token of its handler, if that takes one. Under the cell's lock.</summary>
     public HandlerToken? Token { get; set; }
 
@@ -62,6 +65,8 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
         cell.Runtime.Metrics.Turn(1);
         if (((ICallMessage)message).Method.Interleaves)
             ReadOnly.Value = true;
+        if (Mark != 0)
+            CallContext.Current = CallContext.Empty.WithChain(Mark);
         return message.Run(cell);
     }
 }

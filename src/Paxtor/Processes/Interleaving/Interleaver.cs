@@ -17,6 +17,9 @@ internal sealed class Interleaver(ProcessCell cell)
     private ulong lastChain;
     private int callsBack;
 
+    /// <summary>Whether the handler that began the chain has returned.</summary>
+    private bool hasReturned;
+
     /// <summary>Completed when no call back runs.</summary>
     private TaskCompletionSource? calledBack;
 
@@ -39,7 +42,8 @@ internal sealed class Interleaver(ProcessCell cell)
         InterleavedCall call;
         lock (cell)
         {
-            bool isCallBack = chain != 0 && trace?.Context?.IsIn(chain) == true;
+            bool isCallBack =
+                chain != 0 && trace?.Context is { } context && context.IsIn(chain) && !context.IsIn(~chain);
             if (!isCallBack && (!method.Interleaves || cell.Phase >= ProcessPhase.Exiting))
                 return null;
             if (calls.Count >= cell.Kind.MaxMailbox)
@@ -50,7 +54,10 @@ internal sealed class Interleaver(ProcessCell cell)
 
             if (!cell.Runtime.Budget.TryAdd(cell, message, calls.Count, isSent: false))
                 return PostResult.Full;
-            calls.Add(call = new InterleavedCall(cell, message, isCallBack));
+            // A call back that arrives after the handler has returned is the last of its line. Otherwise a method that
+            // keeps calling itself without awaiting would block the mailbox forever.
+            call = new InterleavedCall(cell, message, isCallBack) { Mark = isCallBack && hasReturned ? ~chain : 0 };
+            calls.Add(call);
             callsBack += isCallBack ? 1 : 0;
             held?.Add(call);
             if (held is null)
@@ -68,7 +75,7 @@ internal sealed class Interleaver(ProcessCell cell)
         {
             lastChain = (lastChain == 0 ? Fnv1a.Hash($"{cell.Pid} {cell.Runtime.Incarnation}") : lastChain) + 1;
             lock (cell)
-                chain = lastChain;
+                (chain, hasReturned) = (lastChain, false);
             CallContext.Current = CallContext.Empty.WithChain(lastChain);
         }
 
@@ -139,6 +146,7 @@ internal sealed class Interleaver(ProcessCell cell)
                 return true;
             }
 
+            hasReturned = true;
             rest = (calledBack = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         }
 

@@ -109,7 +109,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     public ProcessPhase Phase => phase;
 
-    /// <summary>The message whose handler is pending, or the start. Thread-safe.</summary>
+    /// <summary>The message whose handler is pending, the start, or a sentinel for the end. Thread-safe.</summary>
     public ProcessMessage? Current => Volatile.Read(ref current);
 
     public Interleaver? Interleaver => kind.Interleaves ? extras!.Interleaver : null;
@@ -191,7 +191,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         if (Interleaver?.Running is { } call)
             return call.Queue;
         current = message;
-        return resume ??= QueueTurn;
+        return resume ??= kind.Interleaves ? QueueSerialTurn : QueueTurn;
     }
 
     /// <summary>Makes the process skip a call from another node. Thread-safe.</summary>
@@ -243,6 +243,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     }
 
     private void QueueTurn() => runtime.Scheduler.Queue(this);
+
+    private void QueueSerialTurn() => Interleaver!.Context.Queue(this);
 
     /// <returns>The reply whose continuation must run inline after the turn. Null for none.</returns>
     private PendingReply? RunTurn(in AmbientState ambient)

@@ -85,6 +85,35 @@ public sealed class InterleavingTests
     }
 
     [Fact]
+    public async Task AReentrantActorThatKeepsCallingItself_WithoutAwaiting_StillHandlesOtherCalls()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: false);
+        const int Most = 100;
+        int rounds = 0,
+            again = 0;
+        TaskCompletionSource entered = new(),
+            goOn = new();
+        again = shop.Step(async s =>
+        {
+            entered.TrySetResult();
+            await goOn.Task;
+            if (++rounds < Most)
+                _ = s.Names.Get<IOrder>(1).RunTaskAsync(again);
+            return "";
+        });
+        IOrder order = shop.Order;
+        await order.RunAsync(shop.Answer(""));
+        Task<string> first = order.RunTaskAsync(again);
+        await entered.Task;
+        int before = 0;
+        Task<string> other = order.RunTaskAsync(shop.Step(_ => new($"{before = rounds}")));
+        goOn.SetResult();
+        await Task.WhenAll(first, other);
+        Assert.InRange(before, 1, 5);
+        await Wait.UntilAsync(() => rounds == Most);
+    }
+
+    [Fact]
     public async Task AnExitingActor_StillTakesTheCallBackThatItsMethodAwaits()
     {
         await using Shop shop = await Shop.StartAsync(isSpread: true);
