@@ -8,7 +8,6 @@ public abstract class CallFilterContext
 {
     private readonly FilteredCall call;
     private IReadOnlyList<object?>? arguments;
-    private int next;
 
     private protected CallFilterContext(FilteredCall call) => this.call = call;
 
@@ -42,33 +41,27 @@ public abstract class CallFilterContext
     /// Runs the next filter or, after the last one, the call. For a stream it completes when the stream has ended. It
     /// may be awaited again, for a retry.
     /// </summary>
-    public async ValueTask InvokeAsync()
-    {
-        int at = next++;
-        try
-        {
-            await (TryFilter(at, out ValueTask filtered) ? filtered : call.RunAsync()).ConfigureAwait(
-                OwnContext.IsCurrent
-            );
-        }
-        finally
-        {
-            next = at;
-        }
-    }
+    public async ValueTask InvokeAsync() => await NextAsync(call).ConfigureAwait(OwnContext.IsCurrent);
 
-    /// <returns>False after the last filter.</returns>
-    private protected abstract bool TryFilter(int index, out ValueTask task);
+    /// <summary>Each filter gets a context of its own, so that attempts that overlap skip no filter.</summary>
+    private protected abstract ValueTask NextAsync(FilteredCall call);
 }
 
 /// <summary>A call that an actor of this node is about to handle.</summary>
 public sealed class IncomingCallContext : CallFilterContext
 {
     private readonly IIncomingCallFilter[] filters;
+    private readonly int next;
     private readonly ProcessCell cell;
 
-    internal IncomingCallContext(FilteredCall call, IIncomingCallFilter[] filters, ProcessCell cell)
-        : base(call) => (this.filters, this.cell, Actor) = (filters, cell, cell.Target!);
+    internal IncomingCallContext(
+        FilteredCall call,
+        IIncomingCallFilter[] filters,
+        int next,
+        ProcessCell cell,
+        object actor
+    )
+        : base(call) => (this.filters, this.next, this.cell, Actor) = (filters, next, cell, actor);
 
     /// <summary>The instance of the actor's class.</summary>
     public object Actor { get; }
@@ -77,20 +70,18 @@ public sealed class IncomingCallContext : CallFilterContext
     public override LockKey? Key =>
         cell.ClusterName is { } name ? NamedProcessSpec.OwnKey(cell.Kind.Name, name.Key) : (LockKey?)null;
 
-    private protected override bool TryFilter(int index, out ValueTask task)
-    {
-        task = index < filters.Length ? filters[index].InvokeAsync(this) : default;
-        return index < filters.Length;
-    }
+    private protected override ValueTask NextAsync(FilteredCall call) =>
+        next < filters.Length ? filters[next].InvokeAsync(new(call, filters, next + 1, cell, Actor)) : call.RunAsync();
 }
 
 /// <summary>A call that this node is about to send.</summary>
 public sealed class OutgoingCallContext : CallFilterContext
 {
     private readonly IOutgoingCallFilter[] filters;
+    private readonly int next;
 
-    internal OutgoingCallContext(FilteredCall call, IOutgoingCallFilter[] filters, ProcessRef target)
-        : base(call) => (this.filters, Target) = (filters, target);
+    internal OutgoingCallContext(FilteredCall call, IOutgoingCallFilter[] filters, int next, ProcessRef target)
+        : base(call) => (this.filters, this.next, Target) = (filters, next, target);
 
     /// <summary>The actor that is called.</summary>
     public ProcessRef Target { get; }
@@ -99,9 +90,6 @@ public sealed class OutgoingCallContext : CallFilterContext
     public override LockKey? Key =>
         Target.Key is NamedProcessSpec spec ? NamedProcessSpec.OwnKey(spec.Class, spec.Key) : (LockKey?)null;
 
-    private protected override bool TryFilter(int index, out ValueTask task)
-    {
-        task = index < filters.Length ? filters[index].InvokeAsync(this) : default;
-        return index < filters.Length;
-    }
+    private protected override ValueTask NextAsync(FilteredCall call) =>
+        next < filters.Length ? filters[next].InvokeAsync(new(call, filters, next + 1, Target)) : call.RunAsync();
 }

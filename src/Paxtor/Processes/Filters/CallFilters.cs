@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Paxtor.Processes;
@@ -5,7 +6,12 @@ namespace Paxtor.Processes;
 /// <summary>The call filters of a node. It runs handlers behind the incoming ones.</summary>
 internal sealed class CallFilters(IIncomingCallFilter[] incoming, IOutgoingCallFilter[] outgoing)
 {
+    private static readonly ConditionalWeakTable<Exception, object?> Rejections = [];
+
     public IOutgoingCallFilter[] Outgoing => outgoing;
+
+    /// <summary>Whether a filter threw it before the method of a class that exits on faults had run.</summary>
+    public static bool IsRejection(Exception error) => Rejections.TryGetValue(error, out _);
 
     /// <summary>Takes the filters from the services. Runs their constructors, so not on the loop.</summary>
     /// <returns>Null if there are none.</returns>
@@ -114,13 +120,36 @@ internal sealed class CallFilters(IIncomingCallFilter[] incoming, IOutgoingCallF
     {
         if (incoming is [] || !AppliesTo(typeof(TContract)))
             return run();
-        FilteredCall<TResult> call = new(run)
+        FilteredHandler<TResult> handler = new(method, run);
+        FilteredCall<TResult> call = new(handler.RunAsync)
         {
             Contract = typeof(TContract),
             Method = method,
             Arguments = FilteredCall.ArgumentsOf(request),
             Cancellation = cancellationToken,
         };
-        return call.FilterAsync(new IncomingCallContext(call, incoming, cell));
+        return FilterAsync(cell, call, handler);
+    }
+
+    private async ValueTask<TResult> FilterAsync<TResult>(
+        ProcessCell cell,
+        FilteredCall<TResult> call,
+        FilteredHandler<TResult> handler
+    )
+    {
+        try
+        {
+            return await call.FilterAsync(new IncomingCallContext(call, incoming, 0, cell, cell.Target!))
+                .ConfigureAwait(OwnContext.IsCurrent);
+        }
+        catch (Exception e) when (cell.Kind.ExitOnFault && !handler.HasRun)
+        {
+            Rejections.AddOrUpdate(e, null);
+            throw;
+        }
+        finally
+        {
+            await handler.CloseAsync().ConfigureAwait(OwnContext.IsCurrent);
+        }
     }
 }

@@ -90,7 +90,7 @@ internal sealed class FilteredEndpoint(
             Arguments = FilteredCall.ArgumentsOf(request),
             Cancellation = cancellationToken,
         };
-        return call.FilterAsync(new OutgoingCallContext(call, filters, process));
+        return call.FilterAsync(new OutgoingCallContext(call, filters, 0, process));
     }
 
     private async Task LogAsync(ValueTask<Nothing> sent, ContractMethod method)

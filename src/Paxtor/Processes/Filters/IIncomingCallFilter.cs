@@ -6,7 +6,7 @@ namespace Paxtor;
 /// </summary>
 /// <remarks>
 /// What a filter throws reaches the caller like an exception of the method. A one-way message that a filter rejects is
-/// logged as lost, and the actor survives. Timers, reminders and Paxtor's own messages are not filtered.
+/// logged as lost. No rejection ends the actor. Timers, reminders and Paxtor's own messages are not filtered.
 /// </remarks>
 public interface IIncomingCallFilter
 {

@@ -277,7 +277,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
         trace?.End(error);
         End(cell);
         to.Faulted(error, cell.Pid);
-        if (cell.Kind.ExitOnFault)
+        if (cell.Kind.ExitsOn(error))
             cell.Fault(error);
     }
 

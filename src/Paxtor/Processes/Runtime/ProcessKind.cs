@@ -45,6 +45,9 @@ internal sealed class ProcessKind
 
     public bool ExitOnFault { get; }
 
+    /// <summary>Whether the exception of a call or stream ends the process.</summary>
+    public bool ExitsOn(Exception error) => ExitOnFault && !CallFilters.IsRejection(error);
+
     /// <summary>Whether the class has a <see cref="ReentrantAttribute"/>.</summary>
     public bool IsReentrant { get; }
 

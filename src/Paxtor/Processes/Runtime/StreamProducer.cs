@@ -324,7 +324,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
             OnEnd(new CallInterruptedException(cell.Pid, reason));
         else
             OnEnd(error is null || IsCancelled ? null : new CallFaultedException(FaultInfo.Of(error), cell.Pid, error));
-        if (error is not null && !IsCancelled && cell.Kind.ExitOnFault)
+        if (error is not null && !IsCancelled && cell.Kind.ExitsOn(error))
             cell.Fault(error);
         lock (cell)
             cell.Streams.Remove(this);

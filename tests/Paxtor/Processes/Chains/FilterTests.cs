@@ -154,6 +154,95 @@ public sealed class FilterTests
         Assert.Equal(first, await shop.Stock.RunAsync(pid));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ARejectedCall_DoesNotEndAnActorThatExitsOnFaults(bool isSpread)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread, static s =>
+            s.AddSingleton<IIncomingCallFilter>(
+                new Filter(static c => c.Arguments is [0] ? throw new UnauthorizedAccessException() : c.InvokeAsync())
+            )
+        );
+        IVase vase = shop.Node.Names.Get<IVase>(1);
+        int pid = shop.Step(static s => new($"{s.Context.Self}"));
+        string first = await vase.RunAsync(pid);
+        await Assert.ThrowsAsync<CallFaultedException>(() => vase.RunTaskAsync(0));
+        await Assert.ThrowsAsync<CallFaultedException>(async () => await vase.ListAsync(0).ToListAsync());
+        Assert.Equal(first, await vase.RunAsync(pid));
+        int throws = shop.Step(static _ => throw new UnauthorizedAccessException());
+        await Assert.ThrowsAsync<CallFaultedException>(() => vase.RunTaskAsync(throws));
+        Assert.NotEqual(first, await vase.RunAsync(pid));
+    }
+
+    [Fact]
+    public async Task AFilterThatLeavesTheActorsContext_DoesNotTakeTheMethodAlong()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: false, static s => s.AddSingleton<IIncomingCallFilter>(
+                new Filter(static async c =>
+                {
+                    await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                    RequestContext.Set("tenant", "a");
+                    await c.InvokeAsync().ConfigureAwait(false);
+                })
+            ));
+        int place = shop.Step(static _ =>
+            new($"{SynchronizationContext.Current?.GetType().Name} {RequestContext.Get("tenant")}")
+        );
+        Assert.Equal("SerialContext a", await shop.Desk.PeekAsync(place));
+        Assert.Equal("TurnContext a", await shop.Cart.ListAsync(place).FirstAsync());
+    }
+
+    [Fact]
+    public async Task AFilterThatDoesNotAwaitTheMethod_StillKeepsOtherCallsOut()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: false, static s =>
+            s.AddSingleton<IIncomingCallFilter>(
+                new Filter(static async c =>
+                    await c.InvokeAsync()
+                        .AsTask()
+                        .WaitAsync(c.Contract == typeof(ICart) ? TimeSpan.Zero : Timeout.InfiniteTimeSpan)
+                )
+            )
+        );
+        TaskCompletionSource goOn = new();
+        string order = "";
+        ICart cart = shop.Cart;
+        await cart.RunAsync(shop.Answer(""));
+        Task<string> slow = cart.RunTaskAsync(
+            shop.Step(async _ =>
+            {
+                await goOn.Task;
+                return order += "slow ";
+            })
+        );
+        Task<string> next = cart.RunTaskAsync(shop.Step(_ => new(order += "next")));
+        await shop.SweptAsync();
+        goOn.SetResult();
+        Assert.Equal("slow next", await next);
+        Assert.IsType<TimeoutException>((await Assert.ThrowsAsync<CallFaultedException>(() => slow)).InnerException);
+    }
+
+    [Fact]
+    public async Task AttemptsThatOverlap_EachPassTheInnerFilters()
+    {
+        int passed = 0;
+        await using Shop shop = await Shop.StartAsync(isSpread: false, s =>
+            s.AddSingleton<IOutgoingCallFilter>(
+                    new Filter(static async c => await Task.WhenAll(c.InvokeAsync().AsTask(), c.InvokeAsync().AsTask()))
+                )
+                .AddSingleton<IOutgoingCallFilter>(
+                    new Filter(c =>
+                    {
+                        passed++;
+                        return c.InvokeAsync();
+                    })
+                )
+        );
+        Assert.Equal("twice", await shop.Cart.RunAsync(shop.Answer("twice")));
+        Assert.Equal(2, passed);
+    }
+
     [Fact]
     public async Task AnOutgoingFilter_CanAnswerAndRetry_ButNotLeaveAWrongResult()
     {
