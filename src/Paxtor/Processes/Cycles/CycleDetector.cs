@@ -90,7 +90,7 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
             .ConfigureAwait(OwnContext.IsCurrent);
         // Its caller is about to fail the call, so it must not run when the actor is free again.
         if (cycle is not [] && probe.Path is [] && call is { } refused)
-            cell!.Refuse(refused);
+            cell!.Refuse(refused, Describe(cycle));
         ProtoWriter writer = new(256);
         CycleProbe.WritePath(writer, cycle);
         address.Payload(writer.Written);
@@ -123,9 +123,12 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         }
     }
 
+    private static string Describe(IReadOnlyList<CycleStep> cycle) =>
+        VisibleText.Line(string.Join(" → ", cycle.Append(cycle[0]).Select(static s => s.Name)));
+
     private void Break(AwaitedCall call, IReadOnlyList<CycleStep> cycle)
     {
-        string path = VisibleText.Line(string.Join(" → ", cycle.Append(cycle[0]).Select(static s => s.Name)));
+        string path = Describe(cycle);
         if (!call.Reply.TryBreak(call.Word, CallErrors.Cycle(call.Target.Method, path)))
             return;
         Interlocked.Increment(ref broken);

@@ -91,6 +91,16 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
             }
         );
 
+    public void Cycle(string path) =>
+        Send(
+            new ReplyFrame
+            {
+                Id = Id,
+                Status = ReplyStatus.Cycle,
+                Message = path,
+            }
+        );
+
     public void Contract(string message) =>
         Send(
             new ReplyFrame

@@ -122,7 +122,7 @@ internal readonly ref struct ReplyFrame
         {
             // A status of a newer version can mean anything, also that a handler ran.
             Id = new RequestId(index, version),
-            Status = status <= (ulong)ReplyStatus.NotStarted ? (ReplyStatus)status : ReplyStatus.Interrupted,
+            Status = status <= (ulong)ReplyStatus.Cycle ? (ReplyStatus)status : ReplyStatus.Interrupted,
             Payload = payload,
             Fault = fault,
             Thrown = thrown,
@@ -156,6 +156,9 @@ internal enum ReplyStatus
 
     /// <summary>A process did not start.</summary>
     NotStarted = 6,
+
+    /// <summary>The caller's probe found the cycle that the message names. The handler did not run.</summary>
+    Cycle = 7,
 }
 
 /// <summary>Converts a reply with an error to the exception for the caller.</summary>
@@ -163,9 +166,9 @@ internal static class ReplyErrors
 {
     /// <summary>Makes the exception for a call or stream. Only the caller can name an unknown method.</summary>
     public static Exception Of(in ReplyFrame reply, Remoting remoting, RemoteTarget target, ContractMethod method) =>
-        reply.Status == ReplyStatus.Contract
-            ? CallErrors.Rejected(method, target.Whom, reply.Message ?? "")
-            : Of(reply, remoting, target.Link, target.PidOrNode, method.GetType().GenericTypeArguments[0].Assembly);
+        reply.Status == ReplyStatus.Contract ? CallErrors.Rejected(method, target.Whom, reply.Message ?? "")
+        : reply.Status == ReplyStatus.Cycle ? CallErrors.Cycle(method, reply.Message ?? "")
+        : Of(reply, remoting, target.Link, target.PidOrNode, method.GetType().GenericTypeArguments[0].Assembly);
 
     /// <param name="reply">The reply.</param>
     /// <param name="remoting">The node's remoting.</param>
@@ -196,6 +199,7 @@ internal static class ReplyErrors
                 inner
             ),
             ReplyStatus.Contract => new ContractException(text ?? $"The request was rejected by {link.Name}.", inner),
+            ReplyStatus.Cycle => CallErrors.Cycle(null, text ?? ""),
             _ => throw new InvalidOperationException($"A reply that is {reply.Status} is no failure."),
         };
     }

@@ -133,11 +133,11 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
 
     public override bool Run(ProcessCell cell)
     {
-        if (cell.IsRefused(address))
+        if (cell.TakeRefusal(address) is { } cycle)
         {
             ReplyAddress to = address;
             End(cell);
-            to.Contract("It was part of a cycle of calls.");
+            to.Cycle(cycle);
             return true;
         }
 

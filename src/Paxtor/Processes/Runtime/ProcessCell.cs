@@ -195,18 +195,19 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     }
 
     /// <summary>Makes the process skip a call from another node. Thread-safe.</summary>
-    public void Refuse(in ReplyAddress call)
+    public void Refuse(in ReplyAddress call, string cycle)
     {
         lock (this)
-            (Extras.Refused ??= []).Add(call);
+            (Extras.Refused ??= [])[call] = cycle;
     }
 
-    public bool IsRefused(in ReplyAddress call)
+    /// <summary>Returns the cycle for which a call is skipped, or null.</summary>
+    public string? TakeRefusal(in ReplyAddress call)
     {
         if (extras?.Refused is not { } refused)
-            return false;
+            return null;
         lock (this)
-            return refused.Remove(call);
+            return refused.Remove(call, out string? cycle) ? cycle : null;
     }
 
     /// <summary>Starts the process. Call it once.</summary>

@@ -81,8 +81,8 @@ internal sealed class ProcessExtras
     /// <summary>Set before the process begins.</summary>
     public Interleaver? Interleaver;
 
-    /// <summary>The calls from other nodes in the mailbox that have failed as part of a cycle.</summary>
-    public HashSet<ReplyAddress>? Refused;
+    /// <summary>The calls from other nodes in the mailbox that have failed, and their cycles.</summary>
+    public Dictionary<ReplyAddress, string>? Refused;
 
     /// <summary>
     /// Whether the process has a link, monitor, local name, lock, timer, stream or interleaved call, or another
