@@ -45,9 +45,8 @@ type CallTests() =
             use cluster = new TestCluster()
             let builder = Host.CreateEmptyApplicationBuilder null
             builder.AddPaxtor() |> ignore
-
-            builder.Services.AddTestCluster(cluster).AddProcess<Echo>().AddSingleton<IOutgoingCallFilter, TenantFilter>()
-            |> ignore
+            builder.Services.AddTestCluster(cluster).AddProcess<Echo>() |> ignore
+            builder.Services.AddSingleton<IOutgoingCallFilter, TenantFilter>() |> ignore
 
             use host = builder.Build()
             do! host.StartAsync()

@@ -408,9 +408,4 @@ internal sealed partial class ProcessCell
         source.Mark();
         runtime.Scheduler.Queue(new CancelItem(runtime, source));
     }
-
-    private sealed class CancelItem(ProcessRuntime runtime, TwoStepCancellation source) : IThreadPoolWorkItem
-    {
-        public void Execute() => runtime.Cancel(source);
-    }
 }

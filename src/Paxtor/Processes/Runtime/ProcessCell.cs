@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Paxtor.Locks;
-using Paxtor.Loop;
 using Paxtor.State;
 
 namespace Paxtor.Processes;
@@ -202,13 +201,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     }
 
     /// <summary>Returns the cycle for which a call is skipped, or null.</summary>
-    public string? TakeRefusal(in ReplyAddress call)
-    {
-        if (extras?.Refused is not { } refused)
-            return null;
-        lock (this)
-            return refused.Remove(call, out string? cycle) ? cycle : null;
-    }
+    public string? TakeRefusal(in ReplyAddress call) =>
+        extras?.Refused is { } refused && refused.TryRemove(call, out string? cycle) ? cycle : null;
 
     /// <summary>Starts the process. Call it once.</summary>
     public void Launch() => QueueTurn();
@@ -438,19 +432,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     public override IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null)
     {
-        ArgumentNullException.ThrowIfNull(callback);
-        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimerLimits.Longest);
-        if (period is { } span)
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero, nameof(period));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(span, TimerLimits.Longest, nameof(period));
-        }
-
-        if (kind.IsBody)
-            throw new InvalidOperationException(
-                $"{kind.Name} runs a single task and handles no messages, so it cannot have timers."
-            );
+        ProcessTimer.Check(kind, callback, delay, period);
         ProcessTimer timer = new(this, callback, period);
         lock (this)
         {

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Paxtor.Locks;
+using Paxtor.Loop;
 using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
@@ -82,7 +84,7 @@ internal sealed class ProcessExtras
     public Interleaver? Interleaver;
 
     /// <summary>The calls from other nodes in the mailbox that have failed, and their cycles.</summary>
-    public Dictionary<ReplyAddress, string>? Refused;
+    public ConcurrentDictionary<ReplyAddress, string>? Refused;
 
     /// <summary>
     /// Whether the process has a link, monitor, local name, lock, timer, stream or interleaved call, or another
@@ -146,6 +148,24 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
     }
 
     public override bool IsLimited => false;
+
+    /// <summary>Checks the arguments of <see cref="ProcessContext.StartTimer"/>.</summary>
+    public static void Check(ProcessKind kind, Func<ValueTask> callback, TimeSpan delay, TimeSpan? period)
+    {
+        ArgumentNullException.ThrowIfNull(callback);
+        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimerLimits.Longest);
+        if (period is { } span)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero, nameof(period));
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(span, TimerLimits.Longest, nameof(period));
+        }
+
+        if (kind.IsBody)
+            throw new InvalidOperationException(
+                $"{kind.Name} runs a single task and handles no messages, so it cannot have timers."
+            );
+    }
 
     public void Arm(TimeSpan delay) => timer.Change(delay, Timeout.InfiniteTimeSpan);
 

@@ -97,11 +97,6 @@ internal abstract class StreamProducer : ProcessMessage
             new ContinuationMessage(cell.Streams.Context, static s => ((StreamProducer)s!).Pump(), this)
         );
     }
-
-    private sealed class CancelItem(ProcessRuntime runtime, TwoStepCancellation source) : IThreadPoolWorkItem
-    {
-        public void Execute() => runtime.Cancel(source);
-    }
 }
 
 /// <summary>A <see cref="StreamProducer"/> of items of one type.</summary>

@@ -4,8 +4,8 @@ namespace Paxtor.Testing.Tests.Runs.Chains;
 
 /// <summary>
 /// One simulated run: clients send chains of calls along random routes through reentrant and other actors, and read
-/// them in between, first while nodes fail and then without faults. <see cref="ChainWorld"/> and <see cref="Hop"/> check
-/// that only real cycles are broken, that none times out, and that only calls back and reads interleave.
+/// them in between, first while nodes fail and then without faults. <see cref="ChainWorld"/> and <see cref="Hop"/>
+/// check that only real cycles are broken, that none times out, and that only calls back and reads interleave.
 /// </summary>
 internal static class ChainRun
 {

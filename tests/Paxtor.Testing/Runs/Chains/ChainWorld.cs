@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Paxtor.Testing.Tests.Runs.Chains;
 
-/// <summary>Makes the calls of a <see cref="ChainRun"/>, and compares their outcomes with its own wait-for graph.</summary>
+/// <summary>Makes the calls of a <see cref="ChainRun"/>, and checks them against its own wait-for graph.</summary>
 internal sealed class ChainWorld : IDisposable
 {
     public const int Actors = 6;
