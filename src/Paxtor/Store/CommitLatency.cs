@@ -8,7 +8,7 @@ namespace Paxtor.Store;
 /// </summary>
 internal sealed class CommitLatency
 {
-    /// <summary>The number of writes after <see cref="Restart"/> that are all measured.</summary>
+    /// <summary>The number of writes after <see cref="Reset"/> that are all measured.</summary>
     private const int FirstWrites = 16;
 
     /// <summary>A prime, so that the sample does not keep step with a caller's pattern of requests.</summary>
@@ -18,7 +18,7 @@ internal sealed class CommitLatency
     private int measured;
     private int stride = 1;
 
-    /// <summary>The number of writes that the measurements since <see cref="Restart"/> stand for.</summary>
+    /// <summary>The number of writes that the measurements since <see cref="Reset"/> stand for.</summary>
     public long Count { get; private set; }
 
     /// <summary>The estimated sum of their latencies.</summary>
@@ -43,5 +43,5 @@ internal sealed class CommitLatency
         Sum += latency * weight;
     }
 
-    public void Restart() => (Count, Sum, measured, stride) = (0, TimeSpan.Zero, 0, 1);
+    public void Reset() => (Count, Sum, measured, stride) = (0, TimeSpan.Zero, 0, 1);
 }

@@ -43,7 +43,7 @@ internal static class CodecSamples
         yield return MachineKit.Encode(w => w.EndMessage(w.BeginMessage(9)));
         yield return InTransaction(w => w.UInt64(7, 1));
         yield return InTransaction(w => Nested(w, StoreFields.TransactionThen, o => Fields(o, (1, 4UL))));
-        yield return InTransaction(w => Nested(w, StoreFields.TransactionThen, o => Fields(o, (1, 1UL), (12, 1UL))));
+        yield return InTransaction(w => Nested(w, StoreFields.TransactionThen, o => Fields(o, (1, 1UL), (13, 1UL))));
         yield return InTransaction(w => Nested(w, StoreFields.TransactionThen, o => Fields(o, (1, 1UL), (7, 5UL))));
         yield return InTransaction(w => Nested(w, StoreFields.TransactionCompare, o => Fields(o, (3, 5UL))));
         yield return InTransaction(w => Nested(w, StoreFields.TransactionCompare, o => Fields(o, (4, 4UL))));

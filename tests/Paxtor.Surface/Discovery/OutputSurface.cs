@@ -12,6 +12,8 @@ internal static class OutputSurface
         "locks",
         "locks --graph",
         "names",
+        "jobs",
+        "jobs show --value \"report\"",
         "state",
         "quorum",
         "tokens show",
@@ -46,6 +48,7 @@ internal static class OutputSurface
         List<string> items = [];
         string[] quorum = ["--quorum", cluster.Quorum];
         await RunAsync(["state", "set", "cart", "{}", .. quorum]);
+        await Wait.UntilAsync(async () => await cluster.Node.Jobs.ListAsync() is [_]);
         foreach (string command in ClusterCommands.Concat(LocalCommands))
         {
             string[] options =

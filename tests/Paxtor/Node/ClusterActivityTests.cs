@@ -95,7 +95,7 @@ public sealed class ClusterActivityTests
         int[] weights = [.. Enumerable.Range(0, 10_000).Select(_ => latency.Weigh(write))];
         Assert.InRange(weights.Count(static w => w > 0), 100, 200);
         Assert.InRange(weights.Sum(), 9_900, 10_000);
-        latency.Restart();
+        latency.Reset();
         Assert.Equal(1, latency.Weigh(write));
     }
 

@@ -12,6 +12,7 @@ public sealed class ErrorCopyTests
     private static readonly PaxtorException[] All =
     [
         new AccessDeniedException("message"),
+        new CallCycleException("message"),
         new CallFaultedException(new FaultInfo("Some.Exception", "broken"), SomePid, Cause),
         new CallInterruptedException(SomePid, ExitReason.Killed),
         new ContractException("message", Cause),

@@ -59,6 +59,6 @@ internal sealed class ActivityRecorder(LockService locks, ProcessMetrics process
         begunAt = locks.Loop.Time.GetTimestamp();
         callsBefore += ended.Calls;
         locks.Grants = default;
-        locks.Store.Latency.Restart();
+        locks.Store.Latency.Reset();
     }
 }
