@@ -30,16 +30,35 @@ internal static class NodeCalls
     private static void Host(BlockedCaller caller, TestCluster cluster)
     {
         HostApplicationBuilder builder = new(new HostApplicationBuilderSettings { DisableDefaults = true });
-        builder.AddPaxtor();
+        builder.AddPaxtor(static o => o.Processes.CallTimeout = Wait.Limit);
         builder.Services.AddClusterSingleton<Singleton>("singleton").AddTestCluster(cluster);
+        builder.Services.AddClusterSingleton<Singleton>("job", Schedule.Every(TimeSpan.FromDays(1)));
+        builder.Services.AddProcess<Account>().AddSingleton<IOutgoingCallFilter, Filter>();
         IHost host = builder.Build();
         ILocks locks = host.Services.GetRequiredService<ILocks>();
         // A request before the start waits for it.
         caller.Call("IHost.StartAsync", () =>
             Task.WhenAll(locks.AcquireAsync("b", LockMode.Shared), host.StartAsync())
         );
+        INames names = host.Services.GetRequiredService<INames>();
+        caller.Call("CallFilterContext.InvokeAsync", () => names.Get<IAccount>("filtered").SaveAsync());
+        UseJobs(caller, host.Services.GetRequiredService<IScheduledJobs>());
         caller.Call("IHost.StopAsync", () => host.StopAsync());
         caller.Run("IHost.Dispose", host.Dispose);
+    }
+
+    private static void UseJobs(BlockedCaller caller, IScheduledJobs jobs)
+    {
+        caller.Call("IScheduledJobs.ListAsync", () => jobs.ListAsync());
+        caller.Call("IScheduledJobs.GetAsync", () => jobs.GetAsync("job"));
+        caller.Call("IScheduledJobs.PauseAsync", () => jobs.PauseAsync("job"));
+        caller.Call("IScheduledJobs.ResumeAsync", () => jobs.ResumeAsync("job"));
+        caller.Call("IScheduledJobs.RunNowAsync", () => jobs.RunNowAsync("job"));
+    }
+
+    private sealed class Filter : IOutgoingCallFilter
+    {
+        public ValueTask InvokeAsync(OutgoingCallContext context) => context.InvokeAsync();
     }
 
     private sealed class Singleton : BackgroundService

@@ -18,6 +18,8 @@ public sealed class PublicCallTests : IDisposable
         ["IProcessStart"] = Callback,
         ["IProcessStop"] = Callback,
         ["IReminderHandler"] = Callback,
+        ["IIncomingCallFilter"] = Callback,
+        ["IOutgoingCallFilter"] = Callback,
         ["ICallRequest"] = Callback,
         ["ISendRequest"] = Callback,
         ["IStreamRequest"] = Callback,

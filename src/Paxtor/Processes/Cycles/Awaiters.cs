@@ -84,7 +84,7 @@ internal static class Awaiters
 
     /// <summary>Finds the task of a <c>Parallel.ForEachAsync</c> from a worker, which nothing awaits.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the fields, the trail ends.")]
-    private static Task? LoopOf(Task worker) =>
+    private static object? LoopOf(Task worker) =>
         worker.GetType().GenericTypeArguments is [_, { DeclaringType.DeclaringType: { } owner }]
         && owner.FullName == "System.Threading.Tasks.Parallel"
         && worker.GetType().GetField("StateMachine")?.GetValue(worker) is { } locals
