@@ -13,6 +13,9 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
     /// <summary>The time-out of each request.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>The time-out of the first list. Without it, members have no names, and some are missing.</summary>
+    private static readonly TimeSpan FirstListTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The age at which the members are asked again. Dashboards want to know twice a second.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
@@ -48,7 +51,8 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
             newest = Array.FindIndex(answers, static a => a.IsReached);
         if (newest >= 0)
         {
-            GrpcReply list = await CallAsync(connections[newest].Channel, GrpcMethod.MemberList, token)
+            TimeSpan limit = listed.Count == 0 ? FirstListTimeout : AnswerTimeout;
+            GrpcReply list = await CallAsync(connections[newest].Channel, GrpcMethod.MemberList, token, limit)
                 .ConfigureAwait(false);
             if (list.IsOk)
                 listed = MaintenanceCodec.ReadMembers(list.Body);
@@ -144,15 +148,15 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
 
     private static async Task<Answer> AskAsync(Uri address, GrpcChannel channel, string? token)
     {
-        GrpcReply reply = await CallAsync(channel, GrpcMethod.Status, token).ConfigureAwait(false);
+        GrpcReply reply = await CallAsync(channel, GrpcMethod.Status, token, AnswerTimeout).ConfigureAwait(false);
         return reply.IsOk
             ? new Answer(address, MaintenanceCodec.ReadStatus(reply.Body), null)
             : new Answer(address, default, reply.Message);
     }
 
-    private static async Task<GrpcReply> CallAsync(GrpcChannel channel, string method, string? token)
+    private static async Task<GrpcReply> CallAsync(GrpcChannel channel, string method, string? token, TimeSpan limit)
     {
-        using CancellationTokenSource timeout = new(AnswerTimeout, TimeProvider.System);
+        using CancellationTokenSource timeout = new(limit, TimeProvider.System);
         return await channel
             .CallAsync(method, MaintenanceCodec.Empty, token, MaxAnswerBytes, timeout.Token)
             .ConfigureAwait(false);
