@@ -20,7 +20,7 @@ type Echo(names: INames) =
     let tenant () = names.Get<IEcho>(LockKey.From "ada").Tenant()
 
     interface IEcho with
-        member _.Tenant() = Task.FromResult(RequestContext.Get "tenant")
+        member _.Tenant() = Task.FromResult(PaxtorRequestContext.Get "tenant")
 
         member _.Closed() = task { return! tenant () }
 
@@ -34,7 +34,7 @@ type TenantFilter() =
     interface IOutgoingCallFilter with
         member _.InvokeAsync call =
             if call.Method.Name = "Open" then
-                RequestContext.Set("tenant", string call.Arguments[0])
+                PaxtorRequestContext.Set("tenant", string call.Arguments[0])
 
             call.InvokeAsync()
 

@@ -5,7 +5,7 @@ using Paxtor.Foundation.Wire;
 namespace Paxtor.Processes;
 
 /// <summary>
-/// What flows from a caller to a handler: the values of <see cref="RequestContext"/>, and the ids of the
+/// What flows from a caller to a handler: the values of <see cref="PaxtorRequestContext"/>, and the ids of the
 /// <see cref="ReentrantAttribute">reentrant</see> handlers that the call descends from. Immutable.
 /// </summary>
 internal sealed class CallContext

@@ -53,7 +53,7 @@ internal sealed class ChainWorld : IDisposable
     public Task BeginAsync(SimulatedNode node)
     {
         long root = ++last;
-        RequestContext.Set("root", $"{root}");
+        PaxtorRequestContext.Set("root", $"{root}");
         int[] route = [.. Enumerable.Range(0, Random.Next(5)).Select(_ => AnyActor() * (Random.Next(5) == 0 ? -1 : 1))];
         return DetachAsync(node.Processes, node.Names, AnyActor(), root, route);
     }

@@ -22,7 +22,7 @@ internal abstract class Hop(ChainWorld world, int self, ProcessContext context, 
     public async ValueTask PassAsync(long call, long root, int[] route)
     {
         world.OnHandled(call);
-        world.Check(RequestContext.Get("root") == $"{root}", $"Call {call} has another chain's request context.");
+        world.Check(PaxtorRequestContext.Get("root") == $"{root}", $"Call {call} has another chain's request context.");
         world.Check(
             running.TrueForAll(r => r == root && this is OpenHop),
             $"Call {call} entered actor {self} during another."

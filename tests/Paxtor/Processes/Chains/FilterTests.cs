@@ -6,7 +6,7 @@ namespace Paxtor.Tests.Processes.Chains;
 public sealed class FilterTests
 {
     private static readonly Func<Scripted, ValueTask<string>> Tenant = static _ =>
-        new(RequestContext.Get("tenant") ?? "none");
+        new(PaxtorRequestContext.Get("tenant") ?? "none");
 
     [Theory]
     [InlineData(false)]
@@ -15,24 +15,24 @@ public sealed class FilterTests
     {
         await using Shop shop = await Shop.StartAsync(isSpread);
         int show = shop.Step(static _ =>
-            new(string.Join(' ', RequestContext.Entries.Select(static e => $"{e.Key}={e.Value}")))
+            new(string.Join(' ', PaxtorRequestContext.Entries.Select(static e => $"{e.Key}={e.Value}")))
         );
         int inStock = shop.Step(async s =>
         {
             await Task.Yield();
-            RequestContext.Remove("gone");
+            PaxtorRequestContext.Remove("gone");
             return await s.Names.Get<ICart>("bob").RunAsync(show);
         });
-        RequestContext.Set("tenant", "é");
-        RequestContext.Set("gone", "");
+        PaxtorRequestContext.Set("tenant", "é");
+        PaxtorRequestContext.Set("gone", "");
         int inCart = shop.Step(s =>
         {
-            RequestContext.Set("user", "");
+            PaxtorRequestContext.Set("user", "");
             return s.Names.Get<IStock>(7).RunAsync(inStock);
         });
         Assert.Equal("tenant=é user=", await shop.Cart.RunAsync(inCart));
-        Assert.Equal(["gone", "tenant"], RequestContext.Entries.Keys);
-        RequestContext.Clear();
+        Assert.Equal(["gone", "tenant"], PaxtorRequestContext.Entries.Keys);
+        PaxtorRequestContext.Clear();
         Assert.Equal("", await shop.Cart.RunAsync(show));
     }
 
@@ -45,13 +45,13 @@ public sealed class FilterTests
         ConcurrentQueue<string> seen = [];
         int records = shop.Step(s =>
         {
-            seen.Enqueue(RequestContext.Get("tenant") ?? "none");
+            seen.Enqueue(PaxtorRequestContext.Get("tenant") ?? "none");
             s.Context.Exit();
             return new("");
         });
         foreach (string? tenant in (string?[])["a", null, "b"])
         {
-            RequestContext.Set("tenant", tenant);
+            PaxtorRequestContext.Set("tenant", tenant);
             shop.Stock.Tell(records);
         }
 
@@ -66,13 +66,16 @@ public sealed class FilterTests
     {
         await using Shop shop = await Shop.StartAsync(isSpread: true);
         for (int i = 0; i < 64; i++)
-            RequestContext.Set($"{i:00}", new string('é', 63));
-        Assert.Throws<LimitReachedException>(static () => RequestContext.Set("00", new string('é', 64)));
-        Assert.Equal("64", await shop.Stock.RunAsync(shop.Step(static _ => new($"{RequestContext.Entries.Count}"))));
-        RequestContext.Set("00", "");
+            PaxtorRequestContext.Set($"{i:00}", new string('é', 63));
+        Assert.Throws<LimitReachedException>(static () => PaxtorRequestContext.Set("00", new string('é', 64)));
+        Assert.Equal(
+            "64",
+            await shop.Stock.RunAsync(shop.Step(static _ => new($"{PaxtorRequestContext.Entries.Count}")))
+        );
+        PaxtorRequestContext.Set("00", "");
         Assert.Contains(
             "65 keys",
-            Assert.Throws<LimitReachedException>(static () => RequestContext.Set("x", "")).Message,
+            Assert.Throws<LimitReachedException>(static () => PaxtorRequestContext.Set("x", "")).Message,
             StringComparison.Ordinal
         );
     }
@@ -86,7 +89,7 @@ public sealed class FilterTests
         await using Shop shop = await Shop.StartAsync(isSpread, s => s.AddSingleton<IOutgoingCallFilter>(
                     new Filter(c =>
                     {
-                        RequestContext.Set("tenant", $"{c.Key}");
+                        PaxtorRequestContext.Set("tenant", $"{c.Key}");
                         return c.InvokeAsync();
                     })
                 )
@@ -122,7 +125,7 @@ public sealed class FilterTests
             ],
             seen
         );
-        Assert.Null(RequestContext.Get("tenant"));
+        Assert.Null(PaxtorRequestContext.Get("tenant"));
     }
 
     [Fact]
@@ -131,14 +134,16 @@ public sealed class FilterTests
         await using Shop shop = await Shop.StartAsync(isSpread: true, static s =>
             s.AddSingleton<IIncomingCallFilter>(
                 new Filter(static c =>
-                    RequestContext.Get("user") is null ? throw new UnauthorizedAccessException("Who?") : c.InvokeAsync()
+                    PaxtorRequestContext.Get("user") is null
+                        ? throw new UnauthorizedAccessException("Who?")
+                        : c.InvokeAsync()
                 )
             )
         );
         int pid = shop.Step(static s => new($"{s.Context.Self}"));
-        RequestContext.Set("user", "ada");
+        PaxtorRequestContext.Set("user", "ada");
         string first = await shop.Stock.RunAsync(pid);
-        RequestContext.Clear();
+        PaxtorRequestContext.Clear();
         shop.Stock.Tell(pid);
         foreach (
             Func<Task> use in (Func<Task>[])
@@ -150,7 +155,7 @@ public sealed class FilterTests
         await shop.Log.UntilAsync(
             "a call filter rejected chains.stock.Tell with System.UnauthorizedAccessException: Who?"
         );
-        RequestContext.Set("user", "ada");
+        PaxtorRequestContext.Set("user", "ada");
         Assert.Equal(first, await shop.Stock.RunAsync(pid));
     }
 
@@ -182,12 +187,12 @@ public sealed class FilterTests
                 new Filter(static async c =>
                 {
                     await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-                    RequestContext.Set("tenant", "a");
+                    PaxtorRequestContext.Set("tenant", "a");
                     await c.InvokeAsync().ConfigureAwait(false);
                 })
             ));
         int place = shop.Step(static _ =>
-            new($"{SynchronizationContext.Current?.GetType().Name} {RequestContext.Get("tenant")}")
+            new($"{SynchronizationContext.Current?.GetType().Name} {PaxtorRequestContext.Get("tenant")}")
         );
         Assert.Equal("SerialContext a", await shop.Desk.PeekAsync(place));
         Assert.Equal("TurnContext a", await shop.Cart.ListAsync(place).FirstAsync());

@@ -11,7 +11,8 @@ namespace Paxtor;
 /// of an async method. Timers, reminders and <see cref="IProcessStart.OnStartAsync"/> begin with none. Keys are case
 /// sensitive. Any member of the cluster can send any values.
 /// </remarks>
-public static class RequestContext
+// The prefix keeps programs compiling that import a RequestContext of their own.
+public static class PaxtorRequestContext
 {
     /// <summary>The current values. The result does not change afterwards.</summary>
     public static IReadOnlyDictionary<string, string> Entries => (CallContext.Current ?? CallContext.Empty).Values;
