@@ -149,7 +149,8 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>
     /// Returns the last status that each voter has sent, in the order of the settings. It is at most about half a
     /// second old. With etcd, these are its members, as they were in the last second; one that is down delays the
-    /// answer by up to two seconds. Needs no quorum. Empty before the node has started.
+    /// answer by up to two seconds, and a slow first list of members by up to ten. Needs no quorum. Empty before the
+    /// node has started.
     /// </summary>
     /// <param name="cancellationToken">Ends the call.</param>
     public Task<IReadOnlyList<PaxtorVoterStatus>> GetVotersAsync(CancellationToken cancellationToken = default) =>
