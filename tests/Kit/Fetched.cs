@@ -1,0 +1,32 @@
+using System.Diagnostics;
+
+namespace Paxtor.Tests;
+
+/// <summary>Programs for long tests that this machine's packages do not offer. tests/fetch.sh gets them once.</summary>
+public static class Fetched
+{
+    /// <summary>The folder into which these packages of a Debian release are unpacked, without dependencies.</summary>
+    public static Task<string> DebianAsync(string suite, string architecture, params string[] packages) =>
+        FetchAsync(["debian", suite, architecture, .. packages]);
+
+    /// <summary>The folder that holds the programs of these packages of conda-forge.</summary>
+    public static async Task<string> CondaAsync(params string[] packages) =>
+        Path.Combine(await FetchAsync(["conda", .. packages]), "bin");
+
+    // Not a ChildProcess, since a download may be silent for longer than that waits.
+    private static async Task<string> FetchAsync(string[] arguments)
+    {
+        ProcessStartInfo info = new(Path.Combine(Tree.Root, "tests", "fetch.sh"), arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using Process fetch = Process.Start(info)!;
+        Task<string> errors = fetch.StandardError.ReadToEndAsync();
+        string folder = await fetch.StandardOutput.ReadToEndAsync();
+        await fetch.WaitForExitAsync();
+        return fetch.ExitCode == 0
+            ? folder.TrimEnd('\n')
+            : throw new InvalidOperationException($"tests/fetch.sh {string.Join(' ', arguments)}: {await errors}");
+    }
+}
