@@ -45,7 +45,7 @@ internal sealed partial class EndpointSet : IDisposable
 
     private readonly EventLoop loop;
     private readonly EtcdEndpoint[] endpoints;
-    private readonly (string Name, string Password)? user;
+    private readonly EtcdLogin login;
     private readonly byte[] probeFrame;
     private readonly TransactionReader reader;
     private readonly ContinuityGuard guard;
@@ -59,11 +59,6 @@ internal sealed partial class EndpointSet : IDisposable
 
     /// <summary>The last member that responded to a probe, and when that was sent.</summary>
     private (EtcdEndpoint Endpoint, long SentAt)? responder;
-
-    private string? token;
-
-    /// <summary>Whether etcd reported that its authentication is off.</summary>
-    private bool tokensUnwanted;
 
     private string loggedProblem = "";
     private long lastProof;
@@ -81,7 +76,8 @@ internal sealed partial class EndpointSet : IDisposable
     )
     {
         this.loop = loop;
-        user = settings.User;
+        login = new EtcdLogin(loop, settings.User, guard, logger, OnLoginEnded);
+        Denials = new EtcdDenials(loop, settings, logger);
         this.probeFrame = probeFrame;
         this.reader = reader;
         this.guard = guard;
@@ -97,15 +93,17 @@ internal sealed partial class EndpointSet : IDisposable
         timer = loop.CreateTimer(static s => ((EndpointSet)s!).OnTick(), this);
     }
 
-    /// <summary>The member that serves, or null while none is known to have a quorum.</summary>
-    public EtcdEndpoint? Ready => suspect || guard.IsSplit ? null : current;
+    /// <summary>The member that serves, or null while none is known to have a quorum, or etcd denies all calls.</summary>
+    public EtcdEndpoint? Ready => Denials.Total is null ? Serving : null;
+
+    public EtcdDenials Denials { get; }
 
     /// <summary>The addresses in the settings, with the connections to them.</summary>
     public (Uri Address, GrpcChannel Channel)[] Connections =>
         Array.ConvertAll(endpoints, static e => (e.Address, e.Channel));
 
     /// <summary>The user's token, which is sent with each call; null without a user.</summary>
-    public string? Token => token;
+    public string? Token => login.Token;
 
     /// <summary>The reasons why members do not serve, for messages; empty if none has failed.</summary>
     public string Problem =>
@@ -118,6 +116,11 @@ internal sealed partial class EndpointSet : IDisposable
 
     /// <summary>Called when a member begins to serve, also when it is the same one again.</summary>
     public Action? OnReady { get; set; }
+
+    /// <summary>Called when etcd has denied a probe.</summary>
+    public Action? OnDenied { get; set; }
+
+    private EtcdEndpoint? Serving => suspect || guard.IsSplit ? null : current;
 
     /// <summary>Begins to probe the members.</summary>
     public void Start()
@@ -187,11 +190,7 @@ internal sealed partial class EndpointSet : IDisposable
     /// <summary>Drops a token that was refused, so that the next probe asks for a new one.</summary>
     public void ForgetToken(string? refused)
     {
-        if (token != refused && token is not null)
-            return;
-        token = null;
-        tokensUnwanted = false;
-        if (current is not null)
+        if (login.Forget(refused) && current is not null)
             Suspect(current, "the user's auth token was rejected");
     }
 
@@ -199,6 +198,7 @@ internal sealed partial class EndpointSet : IDisposable
     {
         disposed = true;
         timer.Dispose();
+        login.Dispose();
         current = null;
         foreach (EtcdEndpoint endpoint in endpoints)
         {
@@ -241,7 +241,7 @@ internal sealed partial class EndpointSet : IDisposable
 
         if (Ready is not null)
             PollForLeader(now);
-        if (Ready is not { } serving)
+        if (Serving is not { } serving)
             ProbeAll();
         else if (serving.Probe is { } pending && now - pending.SentAt >= loop.Time.ToTimestamp(SlowAfter))
             Suspect(serving, "it is responding slowly");
@@ -264,54 +264,62 @@ internal sealed partial class EndpointSet : IDisposable
     {
         Probe probe = new(loop.Time.GetTimestamp(), guard.Expected);
         endpoint.Probe = probe;
-        bool authenticates = user is not null && token is null && !tokensUnwanted;
-        string method = authenticates ? GrpcMethod.Authenticate : GrpcMethod.Range;
-        byte[] frame = authenticates
-            ? MaintenanceCodec.WriteAuthenticate(user!.Value.Name, user.Value.Password)
-            : probeFrame;
-        _ = CallAsync(endpoint, probe, method, frame, authenticates ? null : token);
+        _ = CallAsync(endpoint, probe, Token);
     }
 
-    private async Task CallAsync(EtcdEndpoint endpoint, Probe probe, string method, byte[] frame, string? usedToken)
+    private async Task CallAsync(EtcdEndpoint endpoint, Probe probe, string? usedToken)
     {
         GrpcReply reply = await endpoint
-            .Channel.CallAsync(method, frame, usedToken, ProbeAnswerBytes, probe.Token)
+            .Channel.CallAsync(GrpcMethod.Range, probeFrame, usedToken, ProbeAnswerBytes, probe.Token)
             .ConfigureAwait(false);
         loop.Post(
             static s =>
             {
                 s.Probe.Dispose();
-                s.Set.OnReply(s.Endpoint, s.Probe, s.Method, s.Token, s.Reply);
+                s.Set.OnReply(s.Endpoint, s.Probe, s.Token, s.Reply);
             },
-            (Set: this, Endpoint: endpoint, Probe: probe, Method: method, Token: usedToken, Reply: reply)
+            (Set: this, Endpoint: endpoint, Probe: probe, Token: usedToken, Reply: reply)
         );
     }
 
-    private void OnReply(EtcdEndpoint endpoint, Probe probe, string method, string? usedToken, GrpcReply reply)
+    private void OnReply(EtcdEndpoint endpoint, Probe probe, string? usedToken, GrpcReply reply)
     {
         if (disposed || endpoint.Probe != probe)
             return;
         endpoint.Probe = null;
-        if (method == GrpcMethod.Authenticate)
-        {
-            OnToken(endpoint, reply);
-            return;
-        }
-
         reply = Check(endpoint, probeFrame, probe.Expected, reply);
 
-        // etcd refuses a read that is not permitted only after it has reached the quorum. The calls report the refusal.
-        bool proven = reply.IsOk || (reply.End == GrpcEnd.Status && reply.Code == GrpcCode.PermissionDenied);
-        if (!proven)
+        // etcd checks the token and the permission only after it has reached the quorum.
+        bool isRejected = EtcdErrors.Of(reply) == CallVerdict.NotAuthenticated;
+        if (!reply.IsOk && !isRejected && !(reply.End == GrpcEnd.Status && reply.Code == GrpcCode.PermissionDenied))
         {
-            if (EtcdErrors.Of(reply) == CallVerdict.NotAuthenticated)
-                ForgetToken(usedToken);
             OnProbeFailed(endpoint, reply.Message);
             return;
         }
 
-        if (!endpoint.IsKnown)
-            _ = AskStatusAsync(endpoint, token);
+        if (isRejected)
+            login.Forget(usedToken);
+        if (login.IsNeeded)
+        {
+            login.TryAt(endpoint);
+            if (!login.IsRefused)
+            {
+                Suspect(endpoint, "the user has not logged in yet");
+                return;
+            }
+        }
+        else if (usedToken != Token)
+        {
+            Send(endpoint);
+            return;
+        }
+
+        suspect |= Denials.Total is not null;
+        Denials.OnProbe(reply, login.IsRefused);
+        if (Denials.Total is not null)
+            OnDenied?.Invoke();
+        else if (!endpoint.IsKnown)
+            _ = AskStatusAsync(endpoint, Token);
         responder = (endpoint, probe.SentAt);
         endpoint.Failure = "";
         if (current is null)
@@ -333,34 +341,23 @@ internal sealed partial class EndpointSet : IDisposable
         Prove(endpoint, provenAt);
         bool wanted = endpoint.IsWanted;
         endpoint.IsWanted = false;
-        if (Ready is not null && !wanted)
+        if (Serving is not null && !wanted)
             return;
         if (current != endpoint)
             LogUses(logger, endpoint.Address);
         current = endpoint;
         suspect = false;
-        OnReady?.Invoke();
+        if (Denials.Total is null)
+            OnReady?.Invoke();
     }
 
-    private void OnToken(EtcdEndpoint endpoint, GrpcReply reply)
+    private void OnLoginEnded(EtcdEndpoint endpoint, string? failure)
     {
-        if (reply.IsOk && !guard.Admit(endpoint.Address, ResponseHeader.Of(reply.Body)))
-        {
-            OnProbeFailed(endpoint, "it belongs to another cluster");
-            return;
-        }
-
-        if (reply.IsOk)
-            token = MaintenanceCodec.ReadToken(reply.Body);
-        else if (reply.Message == "etcdserver: authentication is not enabled")
-            tokensUnwanted = true;
-        else
-        {
-            OnProbeFailed(endpoint, reply.Message);
-            return;
-        }
-
-        Send(endpoint);
+        // A login shows the member's cluster, even if that member goes on to reject another one's token.
+        endpoint.IsSettled |= failure is null;
+        endpoint.Failure = failure ?? "";
+        if (failure is null || login.IsRefused)
+            ProbeAll();
     }
 
     private void OnProbeFailed(EtcdEndpoint endpoint, string why)
@@ -376,7 +373,7 @@ internal sealed partial class EndpointSet : IDisposable
             return;
         lastPoll = now;
         foreach (EtcdEndpoint endpoint in endpoints)
-            _ = AskStatusAsync(endpoint, token);
+            _ = AskStatusAsync(endpoint, Token);
     }
 
     private async Task AskStatusAsync(EtcdEndpoint endpoint, string? usedToken)
@@ -473,9 +470,7 @@ internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
     }
 }
 
-/// <summary>
-/// A linearizable read that shows whether a member has a quorum, or the request for a token before it.
-/// </summary>
+/// <summary>A linearizable read that shows whether a member has a quorum.</summary>
 internal sealed class Probe(long sentAt, Expectation expected) : IDisposable
 {
     private readonly CancellationTokenSource cancellation = new();

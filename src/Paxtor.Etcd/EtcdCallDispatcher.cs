@@ -56,6 +56,7 @@ internal sealed class EtcdCallDispatcher
     /// <summary>Makes a call.</summary>
     /// <returns>The response, or a refusal that is final.</returns>
     /// <exception cref="NoQuorumException">Nothing happened, or the call only reads.</exception>
+    /// <exception cref="PermissionDeniedException">Nothing happened.</exception>
     /// <exception cref="OutcomeUnknownException">The change may have happened, or may still happen.</exception>
     public ValueTask<CallAnswer> CallAsync(string method, byte[] frame, bool writes, long deadline)
     {
@@ -63,6 +64,8 @@ internal sealed class EtcdCallDispatcher
         EtcdCall call = new(this, loop, method, frame, writes, deadline);
         if (closed)
             call.Completion.TrySetException(new NoQuorumException("The store is closed."));
+        else if (endpoints.Denials.Total is not null)
+            call.Completion.TrySetException(endpoints.Denials.OfRequest());
         else if (open.Count >= MaxCalls)
             call.Completion.TrySetException(
                 new NoQuorumException(
@@ -75,9 +78,15 @@ internal sealed class EtcdCallDispatcher
         return call.Completion.Task;
     }
 
-    /// <summary>Sends the waiting calls, if a member serves.</summary>
+    /// <summary>Sends the waiting calls if a member serves, or ends them if etcd denies all calls.</summary>
     public void Pump()
     {
+        while (endpoints.Denials.Total is not null && waiting.TryDequeue(out EtcdCall? denied))
+        {
+            if (!denied.Completion.IsCompleted)
+                Fail(denied, endpoints.Denials.OfRequest());
+        }
+
         while (waiting.Count > 0 && endpoints.Ready is { } endpoint)
         {
             EtcdCall call = waiting.Dequeue();
@@ -109,6 +118,9 @@ internal sealed class EtcdCallDispatcher
                 endpoints.ForgetToken(call.Token);
                 waiting.Enqueue(call);
                 Pump();
+                break;
+            case CallVerdict.Invalid when call.Reply.Code == GrpcCode.PermissionDenied:
+                Fail(call, endpoints.Denials.OfRequest());
                 break;
             case CallVerdict.Unknown when call.Writes:
                 endpoints.Suspect(call.Endpoint, call.Reply.Message);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Hosting;
 using Paxtor.Node;
@@ -35,13 +36,16 @@ internal sealed class EtcdEngine : StoreEngine
 
     public override void Check(string cluster) => Read(cluster, TimeSpan.Zero);
 
-    public override ICoordinationStore CreateStore(StoreEngineContext context) =>
-        new EtcdStore(
+    public override ICoordinationStore CreateStore(StoreEngineContext context)
+    {
+        ILogger logger = context.LoggerFactory.CreateLogger("Paxtor.Etcd");
+        return new EtcdStore(
             context.Loop,
-            Read(context.Cluster, context.RequestTimeout),
-            context.LoggerFactory.CreateLogger("Paxtor.Etcd"),
+            Read(context.Cluster, context.RequestTimeout, logger),
+            logger,
             context.Node is { } node ? node.LoseSession : null
         );
+    }
 
     internal override SettingOrigin ReadServers()
     {
@@ -49,12 +53,12 @@ internal sealed class EtcdEngine : StoreEngine
         return SettingOrigin.Of(options.Endpoints, options.EndpointsOrigin);
     }
 
-    private EtcdSettings Read(string cluster, TimeSpan requestTimeout)
+    private EtcdSettings Read(string cluster, TimeSpan requestTimeout, ILogger? logger = null)
     {
         EtcdOptions options = read();
         try
         {
-            return EtcdSettings.Read(options, cluster, requestTimeout);
+            return EtcdSettings.Read(options, cluster, requestTimeout, logger);
         }
         catch (PaxtorConfigurationException e) when (Setting != EtcdOptions.SectionName)
         {

@@ -1,7 +1,6 @@
-using System.Net.Security;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Node;
 
@@ -18,11 +17,11 @@ internal sealed class EtcdSettings
     /// <summary>The beginning of every key.</summary>
     public required byte[] Prefix { get; init; }
 
-    /// <summary>The user and the password, or null without a user.</summary>
-    public required (string Name, string Password)? User { get; init; }
+    /// <summary>The user, or null.</summary>
+    public required EtcdUser? User { get; init; }
 
     /// <summary>The TLS settings, or null if no endpoint is <c>https://</c>.</summary>
-    public required SslClientAuthenticationOptions? Tls { get; init; }
+    public required EtcdTls? Tls { get; init; }
 
     public required StoreLimits Limits { get; init; }
 
@@ -31,8 +30,14 @@ internal sealed class EtcdSettings
 
     /// <summary>Reads and checks the settings.</summary>
     /// <exception cref="PaxtorConfigurationException">A setting is wrong; the message says which one.</exception>
-    public static EtcdSettings Read(EtcdOptions options, string cluster, TimeSpan requestTimeout)
+    public static EtcdSettings Read(
+        EtcdOptions options,
+        string cluster,
+        TimeSpan requestTimeout,
+        ILogger? logger = null
+    )
     {
+        logger ??= NullLogger.Instance;
         Uri[] endpoints = [.. SettingText.Split(options.Endpoints).Select(ReadEndpoint).Distinct()];
         if (endpoints.Length is 0 or > MaxEndpoints)
             throw new PaxtorConfigurationException(
@@ -61,8 +66,8 @@ internal sealed class EtcdSettings
         {
             Endpoints = endpoints,
             Prefix = Encoding.UTF8.GetBytes(ReadPrefix(options) ?? cluster + "/"),
-            User = ReadUser(options),
-            Tls = tls ? ReadTls(options) : null,
+            User = ReadUser(options, logger),
+            Tls = tls ? new EtcdTls(options, logger) : null,
             Limits = options.Limits,
             RequestTimeout = requestTimeout,
         };
@@ -104,7 +109,7 @@ internal sealed class EtcdSettings
             )
             : options.Prefix;
 
-    private static (string Name, string Password)? ReadUser(EtcdOptions options)
+    private static EtcdUser? ReadUser(EtcdOptions options, ILogger logger)
     {
         // Blanks and quotes may be part of a password.
         string? password = options.Password?.TrimEnd('\r', '\n') is { Length: > 0 } text ? text : null;
@@ -123,74 +128,19 @@ internal sealed class EtcdSettings
         }
 
         if (file is not null)
-            return (name, SettingFile.ReadSecret("Paxtor:Etcd:PasswordFile", file).TrimEnd('\r', '\n'));
+            return new EtcdUser(name, ReadPasswordFile(file, logger).Read);
         return options.Password is not null
-            ? (name, password ?? "")
+            ? new EtcdUser(name, () => password ?? "")
             : throw new PaxtorConfigurationException(
                 $"Paxtor:Etcd:UserName is '{name}', and neither Paxtor:Etcd:Password nor Paxtor:Etcd:PasswordFile is set. Set one of them."
             );
     }
 
-    private static SslClientAuthenticationOptions ReadTls(EtcdOptions options)
-    {
-        SslClientAuthenticationOptions tls = new();
-        if (SettingText.CleanPath(options.AuthorityFile) is { } authorities)
-        {
-            X509ChainPolicy policy = new()
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            string pem = SettingFile.Read("Paxtor:Etcd:AuthorityFile", authorities);
-            try
-            {
-                policy.CustomTrustStore.ImportFromPem(pem);
-            }
-            catch (CryptographicException e)
-            {
-                throw new PaxtorConfigurationException(
-                    $"Paxtor:Etcd:AuthorityFile '{authorities}' contains no PEM certificate: {e.Message}",
-                    e
-                );
-            }
-
-            if (policy.CustomTrustStore.Count == 0)
-                throw new PaxtorConfigurationException(
-                    $"Paxtor:Etcd:AuthorityFile '{authorities}' contains no PEM certificate."
-                );
-            tls.CertificateChainPolicy = policy;
-        }
-
-        if (SettingText.CleanPath(options.CertificateFile) is { } certificate)
-            tls.ClientCertificates = [ReadCertificate(certificate, SettingText.CleanPath(options.CertificateKeyFile))];
-        return tls;
-    }
-
-    private static X509Certificate2 ReadCertificate(string file, string? keyFile)
-    {
-        // Without a separate file, the key is in the certificate's file, which is then a secret too.
-        string certificatePem = keyFile is null
-            ? SettingFile.ReadSecret("Paxtor:Etcd:CertificateFile", file)
-            : SettingFile.Read("Paxtor:Etcd:CertificateFile", file);
-        string keyPem = keyFile is null
-            ? certificatePem
-            : SettingFile.ReadSecret("Paxtor:Etcd:CertificateKeyFile", keyFile);
-        try
-        {
-            X509Certificate2 certificate = X509Certificate2.CreateFromPem(certificatePem, keyPem);
-            if (!OperatingSystem.IsWindows())
-                return certificate;
-
-            // TLS on Windows does not accept a key that exists in memory only.
-            using (certificate)
-                return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
-        }
-        catch (CryptographicException e)
-        {
-            throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:CertificateFile '{file}' contains no PEM certificate with its private key: {e.Message}",
-                e
-            );
-        }
-    }
+    private static RenewedFiles<string> ReadPasswordFile(string file, ILogger logger) =>
+        new(
+            "password",
+            () => [SettingFile.ReadSecret("Paxtor:Etcd:PasswordFile", file)],
+            static texts => texts[0]!.TrimEnd('\r', '\n'),
+            logger
+        );
 }

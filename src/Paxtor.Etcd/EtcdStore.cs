@@ -58,6 +58,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         members = new EtcdMembers(loop, endpoints, guard, settings);
         lastWrite = new LastWriteCheck(calls, guard, writer, reader, logger);
         endpoints.OnReady = OnReady;
+        endpoints.OnDenied = calls.Pump;
         endpoints.Start();
     }
 
@@ -74,7 +75,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     public long KnownRevision => guard.Revision;
 
     /// <inheritdoc/>
-    public string Problem => observers.HasQuorum ? "" : endpoints.Problem;
+    public string Problem => observers.HasQuorum ? endpoints.Denials.Total ?? "" : endpoints.Problem;
 
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
@@ -253,7 +254,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         {
             await calls.CallAsync(GrpcMethod.Range, probeFrame, writes: false, deadline).ConfigureAwait(false);
         }
-        catch (NoQuorumException e)
+        catch (StoreException e) when (e is NoQuorumException or PermissionDeniedException)
         {
             throw new OutcomeUnknownException($"etcd executed the transaction. {e.Message}", e);
         }

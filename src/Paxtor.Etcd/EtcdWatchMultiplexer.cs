@@ -230,11 +230,11 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
             return;
         }
 
-        bool isDenied = answer.CancelReason.Contains("permission denied", StringComparison.Ordinal);
+        bool isDenied = EtcdDenials.IsDenial(answer.CancelReason);
         if (isDenied && watch.WasDenied)
         {
             watches.Remove(watch.Id);
-            watch.Observer.OnEnded(new InvalidStoreRequestException($"etcd rejected the watch: {answer.CancelReason}"));
+            watch.Observer.OnEnded(endpoints.Denials.OfRequest());
             return;
         }
 

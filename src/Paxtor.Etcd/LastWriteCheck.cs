@@ -53,7 +53,7 @@ internal sealed partial class LastWriteCheck(
                     $"etcd was restored from a snapshot or has lost data: it lacks what this node wrote at revision {revision}."
                 );
         }
-        catch (Exception e) when (e is NoQuorumException or WireFormatException or InvalidDataException)
+        catch (Exception e) when (e is StoreException or WireFormatException or InvalidDataException)
         {
             LogNotChecked(logger, e.Message);
         }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
+using System.Net.Sockets;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd.Wire;
@@ -25,7 +26,7 @@ internal sealed class GrpcChannel : IDisposable
     private readonly ConcurrentDictionary<string, Uri> addresses = new(StringComparer.Ordinal);
 
     /// <summary>Makes a channel. It connects with the first call.</summary>
-    public GrpcChannel(Uri endpoint, SslClientAuthenticationOptions? tls, TimeSpan connectTimeout)
+    public GrpcChannel(Uri endpoint, EtcdTls? tls, TimeSpan connectTimeout)
     {
         this.endpoint = endpoint;
         SocketsHttpHandler handler = new()
@@ -44,7 +45,8 @@ internal sealed class GrpcChannel : IDisposable
             KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
         };
         if (tls is not null)
-            handler.SslOptions = tls;
+            handler.ConnectCallback = (context, cancellationToken) =>
+                ConnectAsync(context.DnsEndPoint, tls, cancellationToken);
         invoker = new HttpMessageInvoker(handler);
     }
 
@@ -128,7 +130,7 @@ internal sealed class GrpcChannel : IDisposable
                 or IOException
                 or OperationCanceledException
                 or InvalidDataException
-                or System.Net.Sockets.SocketException
+                or SocketException
                 or ObjectDisposedException
                 or System.Security.Authentication.AuthenticationException;
 
@@ -139,6 +141,27 @@ internal sealed class GrpcChannel : IDisposable
         : e.Message;
 
     public void Dispose() => invoker.Dispose();
+
+    /// <summary>Does the handshake itself, because the handler would keep its first certificates for good.</summary>
+    private async ValueTask<Stream> ConnectAsync(DnsEndPoint member, EtcdTls tls, CancellationToken cancellationToken)
+    {
+        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        SslStream? stream = null;
+        try
+        {
+            await socket.ConnectAsync(member, cancellationToken).ConfigureAwait(false);
+            stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            await stream.AuthenticateAsClientAsync(tls.OptionsFor(endpoint), cancellationToken).ConfigureAwait(false);
+            return stream;
+        }
+        catch
+        {
+            if (stream is not null)
+                await stream.DisposeAsync().ConfigureAwait(false);
+            socket.Dispose();
+            throw;
+        }
+    }
 
     private HttpRequestMessage Request(string method, HttpContent content, string? token)
     {

@@ -122,7 +122,7 @@ internal sealed class JobJournal(
         );
         try
         {
-            if (await CommitAsync(save, isWanted).ConfigureAwait(false) is not { } result)
+            if (await CommitAsync(save, isWanted, StoreRetry.ThrowDenial).ConfigureAwait(false) is not { } result)
                 return false;
             if (result.Succeeded)
                 (Record, revision, storedBytes, isRefused) = (next, result.Revision, bytes.Length, false);
@@ -141,8 +141,11 @@ internal sealed class JobJournal(
         return true;
     }
 
-    private ValueTask<TransactionResult?> CommitAsync(Transaction transaction, Func<bool> isWanted) =>
-        StoreRetry.CommitAsync(store, transaction, isWanted, static wanted => wanted(), wake);
+    private ValueTask<TransactionResult?> CommitAsync(
+        Transaction transaction,
+        Func<bool> isWanted,
+        Action<PermissionDeniedException>? onDenied = null
+    ) => StoreRetry.CommitAsync(store, transaction, isWanted, static wanted => wanted(), wake, onDenied);
 
     private void Take(KeyValue? stored)
     {

@@ -33,7 +33,7 @@ internal sealed record JobStart(string[] Nodes, long Starts, long Build)
             Operation.Get(JobKeys.Record(registration.Key))
         );
         TransactionResult? found = await StoreRetry
-            .CommitAsync(store, read, isWanted, static wanted => wanted(), wake)
+            .CommitAsync(store, read, isWanted, static wanted => wanted(), wake, StoreRetry.ThrowDenial)
             .ConfigureAwait(false);
         return found is null
             ? null

@@ -403,7 +403,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
                     first = result.Results[1].First;
                 break;
             }
-            catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+            catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 mayComeLate |= e is OutcomeUnknownException;
                 firstTry?.TrySetResult(false);

@@ -525,7 +525,10 @@ internal abstract class LockAcquisition : SessionResource
         {
             if (service.Sessions.Valid is not { } session)
             {
-                await wake.WaitAsync().ConfigureAwait(false);
+                if (service.Sessions.Denial is { } denial)
+                    Refused(denial);
+                else
+                    await wake.WaitAsync().ConfigureAwait(false);
                 continue;
             }
 

@@ -72,6 +72,7 @@ internal sealed class LockService
         quorumLostAt = Loop.Time.GetTimestamp();
         quorumRegistration = store.ObserveQuorum(QuorumChanged);
         sessions.OnEstablished = _ => WakeAll();
+        sessions.OnDenied = WakeAll;
         sessions.OnLost = SessionLost;
     }
 

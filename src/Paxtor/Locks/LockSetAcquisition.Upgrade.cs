@@ -77,6 +77,8 @@ internal sealed partial class LockSetAcquisition
     /// <inheritdoc/>
     protected override void HoldEnded() => writes.Set();
 
+    private void FailUpgrade(PermissionDeniedException denial) => asked?.Fail(StoreErrors.ToPublic(denial));
+
     private void BeginToWrite()
     {
         writes.Set();
@@ -138,7 +140,14 @@ internal sealed partial class LockSetAcquisition
     private async ValueTask<bool> TryPastSharedAsync(LockUpgrade request)
     {
         TransactionResult? result = await StoreRetry
-            .CommitAsync(Service.Store, Transaction.Of(ReadsOf(0)), request, r => IsOwner && !r.IsAnswered, writes)
+            .CommitAsync(
+                Service.Store,
+                Transaction.Of(ReadsOf(0)),
+                request,
+                r => IsOwner && !r.IsAnswered,
+                writes,
+                FailUpgrade
+            )
             .ConfigureAwait(false);
         if (result?.Results[1].First is not { } reader)
             return true;
@@ -206,7 +215,7 @@ internal sealed partial class LockSetAcquisition
         {
             int attempts = 0;
             TransactionResult? result = await StoreRetry
-                .CommitAsync(Service.Store, transaction, this, a => a.IsOwner && ++attempts > 0, writes)
+                .CommitAsync(Service.Store, transaction, this, a => a.IsOwner && ++attempts > 0, writes, FailUpgrade)
                 .ConfigureAwait(false);
             if (attempts > 1)
                 unsettledAt = modRevision;

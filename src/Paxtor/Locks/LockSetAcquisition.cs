@@ -266,7 +266,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
                 await Service.Store.CommitAsync(removal).ConfigureAwait(false);
                 break;
             }
-            catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+            catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 mayComeLate |= e is OutcomeUnknownException;
                 firstTry?.TrySetResult(false);

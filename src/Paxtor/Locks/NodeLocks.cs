@@ -169,7 +169,7 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
         {
             return await read().ConfigureAwait(false);
         }
-        catch (NoQuorumException e)
+        catch (StoreException e) when (StoreErrors.HasPublic(e))
         {
             throw StoreErrors.ToPublic(
                 e,

@@ -20,6 +20,13 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
 
     public ICoordinationStore Store => store;
 
+    /// <exception cref="AccessDeniedException">The store denies this node a session.</exception>
+    public void ThrowIfDenied()
+    {
+        if (sessions.Denial is { } denial)
+            throw StoreErrors.ToPublic(denial);
+    }
+
     /// <summary>Claims a name for a process that does not run yet.</summary>
     /// <param name="key">The name.</param>
     /// <param name="restart">Its kind.</param>
@@ -51,6 +58,7 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
         {
             if (sessions.Valid is not { } session)
             {
+                ThrowIfDenied();
                 await new LoopAutoResetEvent(loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
                 continue;
             }

@@ -67,6 +67,7 @@ internal sealed class NameResolver(NameService service)
                 else
                 {
                     // All nodes were asked. Begin again.
+                    service.Claims.ThrowIfDenied();
                     resolution.Tried.Clear();
                 }
             }

@@ -301,6 +301,16 @@ internal sealed class NameService : IClusterNames
         {
             address.Limit(e.Message);
         }
+        catch (AccessDeniedException e)
+        {
+            // Another node may have the rights that this one lacks.
+            ProtoWriter writer = new(128);
+            StartNameReplyCodec.Write(
+                writer,
+                new StartNameReply(StartNameOutcome.Leaving, Text: e.Message, Names: Host.Count)
+            );
+            address.Payload(writer.Written);
+        }
         catch (PaxtorException e)
         {
             if (e.InnerException is null)

@@ -50,7 +50,7 @@ internal sealed class PermanentNameRestarter
     {
         this.service = service;
         checkTimer = Loop.CreateTimer(static s => ((PermanentNameRestarter)s!).Check(), this);
-        mirror = new StoreMirror(service.Store, NameKeys.Permanents, Replace, OnEvents);
+        mirror = new StoreMirror(service.Store, NameKeys.Permanents, service.ForeignRecords, Replace, OnEvents);
     }
 
     /// <summary>The names whose starts fail again and again, each with the reason. Thread-safe.</summary>

@@ -68,7 +68,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
             {
                 await CheckAsync().ConfigureAwait(false);
             }
-            catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+            catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 // The next look comes soon.
             }

@@ -623,7 +623,14 @@ internal sealed class StatefulName : HostedName, IStateOwner
         );
         TransactionResult? result = await new LoopCall<Transaction, TransactionResult?>(
             Host.Loop,
-            r => Store.StoreRetry.CommitAsync(writer!.Store, r, this, static n => n.IsHeld),
+            r =>
+                Store.StoreRetry.CommitAsync(
+                    writer!.Store,
+                    r,
+                    this,
+                    static n => n.IsHeld,
+                    onDenied: static e => throw Store.StoreErrors.ToPublic(e)
+                ),
             record
         )
             .RunAsync(Host.Runtime, cancellationToken)

@@ -478,7 +478,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                 "",
                 store!.HasQuorum,
                 status?.KnownRevision ?? 0,
-                status?.Problem ?? ""
+                status?.Problem is { Length: > 0 } problem ? problem : services?.Sessions.Denial?.Message ?? ""
             )
         );
     }

@@ -127,7 +127,8 @@ internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive
                 Transaction.Of(Operation.Get(SessionRecord.KeyOf(lease))),
                 (loop.Time, Until: until),
                 static s => s.Time.GetTimestamp() < s.Until,
-                timer
+                timer,
+                StoreRetry.ThrowDenial
             )
             .ConfigureAwait(false);
         return read?.Results[0].First is { } key ? SessionRecord.Decode(key.Value.Span) : null;

@@ -28,6 +28,12 @@ internal sealed class SessionFactory(
     private readonly TimeSpan extension = options.LeaseExtension + options.PauseAllowance;
     private bool closed;
 
+    /// <summary>The store's denial of the last attempt, until the next one begins; otherwise null.</summary>
+    public PermissionDeniedException? Denial { get; private set; }
+
+    /// <summary>Called when <see cref="Denial"/> has been set.</summary>
+    public Action? OnDenied { get; set; }
+
     /// <summary>Ends the attempts.</summary>
     public void Close() => closed = true;
 
@@ -39,6 +45,7 @@ internal sealed class SessionFactory(
         while (!closed)
         {
             LeaseId lease = new(loop.Random.NextInt64(1, long.MaxValue));
+            Denial = null;
             try
             {
                 if (await GrantAsync(lease).ConfigureAwait(false) is not { } grant)
@@ -52,6 +59,9 @@ internal sealed class SessionFactory(
             catch (InvalidStoreRequestException e)
             {
                 SessionLogMessages.Refused(log, e.Message);
+                Denial = e as PermissionDeniedException;
+                if (Denial is not null)
+                    OnDenied?.Invoke();
                 await wake.WaitAsync(ForeignValuePause).ConfigureAwait(false);
             }
         }

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
+using Paxtor.Store;
 
 namespace Paxtor.Sessions;
 
@@ -180,7 +181,7 @@ internal sealed class SessionFence
             {
                 OnKeyRemoved?.Invoke(session);
             }
-            catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+            catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 await wake.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }

@@ -3,6 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Loop;
+using Paxtor.Store;
 
 namespace Paxtor.Sessions;
 
@@ -57,7 +58,10 @@ internal sealed class SessionManager
         wake = new LoopAutoResetEvent(loop);
         ended = new LoopCompletion<bool>(loop);
         record = new SessionRecord(node, incarnation);
-        factory = new SessionFactory(store, () => record.Encode(), options, wake, log);
+        factory = new SessionFactory(store, () => record.Encode(), options, wake, log)
+        {
+            OnDenied = () => OnDenied?.Invoke(),
+        };
         quorumRegistration = store.ObserveQuorum(_ => wake.Set());
     }
 
@@ -69,6 +73,12 @@ internal sealed class SessionManager
 
     /// <summary>The session, if there is one and its deadline has not passed. Thread-safe.</summary>
     public Session? Valid => Volatile.Read(ref current) is { IsValid: true } session ? session : null;
+
+    /// <summary>Why the store denies this node a session, or null. Requests fail with it instead of waiting.</summary>
+    public PermissionDeniedException? Denial => factory.Denial;
+
+    /// <summary>Called on the loop when the store has denied a session.</summary>
+    public Action? OnDenied { get; set; }
 
     /// <summary>Called on the loop when a session is established.</summary>
     public Action<Session>? OnEstablished { get; set; }
@@ -239,9 +249,20 @@ internal sealed class SessionManager
         if (AnnouncesLeave && session.Loss == SessionLoss.Closed && store.HasQuorum)
             await AnnounceLeaveAsync(session).ConfigureAwait(false);
         long retryUntil = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(session.TimeToLive);
-        RevocationOutcome outcome = await LeaseRevocation
-            .TryAsync(store, session.Lease, timer, () => !closing || (isLast && loop.Time.GetTimestamp() < retryUntil))
-            .ConfigureAwait(false);
+        RevocationOutcome outcome;
+        try
+        {
+            outcome = await LeaseRevocation
+                .TryAsync(store, session.Lease, timer, () =>
+                    !closing || (isLast && loop.Time.GetTimestamp() < retryUntil)
+                )
+                .ConfigureAwait(false);
+        }
+        catch (PermissionDeniedException)
+        {
+            outcome = RevocationOutcome.LeftToExpire;
+        }
+
         if (outcome == RevocationOutcome.LeftToExpire)
             SessionLogMessages.NotRevoked(log, session.Lease);
         OnRevoked?.Invoke(session);
@@ -321,7 +342,7 @@ internal sealed class SessionManager
             {
                 manager.Lose(session);
             }
-            catch (NoQuorumException)
+            catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 nextAt = Math.Min(
                     nextAt,

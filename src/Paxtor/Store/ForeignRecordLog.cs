@@ -27,6 +27,24 @@ internal sealed partial class ForeignRecordLog(EventLoop loop, ILogger log) : IF
         count = 0;
     }
 
+    /// <summary>Logs that the store rejects a read, for instance because a value exceeds the limit of a response.</summary>
+    public void NotRead(StoreKey prefix, string reason)
+    {
+        long now = loop.Time.GetTimestamp();
+        if (now < nextLineAt)
+            return;
+        nextLineAt = now + loop.Time.ToTimestamp(LineInterval);
+        LogNotRead(log, prefix.ToString(), reason);
+    }
+
+    [LoggerMessage(
+        EventId = 140,
+        Level = LogLevel.Error,
+        Message = "The store keys under {Prefix} cannot be read; the node keeps trying. Check that the engine's limits "
+            + "match those of the servers. {Reason}"
+    )]
+    private static partial void LogNotRead(ILogger log, string prefix, string reason);
+
     [LoggerMessage(
         EventId = 104,
         Level = LogLevel.Error,

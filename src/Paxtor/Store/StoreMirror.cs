@@ -13,11 +13,13 @@ namespace Paxtor.Store;
 /// </remarks>
 /// <param name="store">The store.</param>
 /// <param name="prefix">The prefix of the keys.</param>
+/// <param name="foreign">Logs that the keys cannot be read.</param>
 /// <param name="onRead">Called with all keys, and the revision of the first page. Other keys are deleted.</param>
 /// <param name="onEvents">Called with the changes after that revision.</param>
 internal sealed class StoreMirror(
     ICoordinationStore store,
     StoreKey prefix,
+    ForeignRecordLog foreign,
     Action<IReadOnlyDictionary<StoreKey, KeyValue>, long> onRead,
     Action<IReadOnlyList<WatchEvent>> onEvents
 ) : IWatchObserver, IDisposable
@@ -89,8 +91,11 @@ internal sealed class StoreMirror(
                     watch = store.Watch(new WatchRequest(KeyRange.Prefix(prefix), revision + 1), this);
                 return;
             }
-            catch (NoQuorumException)
+            catch (StoreException e)
             {
+                // The engine logs a missing quorum, and a denial.
+                if (!StoreErrors.MayPass(e))
+                    foreign.NotRead(prefix, e.Message);
                 await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }
         }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using Paxtor.Coordination;
 using Paxtor.Loop;
 
@@ -7,15 +8,19 @@ namespace Paxtor.Store;
 /// <summary>Repeats transactions until the store answers. On the loop.</summary>
 internal static class StoreRetry
 {
+    /// <summary>Passes a denial to the caller of <see cref="CommitAsync"/>.</summary>
+    public static readonly Action<PermissionDeniedException> ThrowDenial = ExceptionDispatchInfo.Throw;
+
     /// <summary>
-    /// Commits a transaction, and repeats it while there is no quorum or its outcome is unknown. So it must do no harm
-    /// when it is committed twice, or late: it reads, or compares a revision that its own change ends.
+    /// Commits a transaction, and repeats it while there is no quorum, its outcome is unknown, or it is denied. So it
+    /// must do no harm when it is committed twice, or late: it reads, or compares a revision that its own change ends.
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="transaction">The transaction.</param>
     /// <param name="state">The argument of <paramref name="isWanted"/>.</param>
     /// <param name="isWanted">Asked before each attempt.</param>
     /// <param name="wake">Ends a pause between two attempts when it is set; null for none.</param>
+    /// <param name="onDenied">Called with each denial; null for none.</param>
     /// <returns>The result, or null when the transaction is not wanted any more.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public static async ValueTask<TransactionResult?> CommitAsync<TState>(
@@ -23,7 +28,8 @@ internal static class StoreRetry
         Transaction transaction,
         TState state,
         Func<TState, bool> isWanted,
-        LoopAutoResetEvent? wake = null
+        LoopAutoResetEvent? wake = null,
+        Action<PermissionDeniedException>? onDenied = null
     )
     {
         RetryBackoff backoff = new(store.Loop.Random);
@@ -33,8 +39,10 @@ internal static class StoreRetry
             {
                 return await store.CommitAsync(transaction).ConfigureAwait(false);
             }
-            catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+            catch (StoreException e) when (StoreErrors.MayPass(e))
             {
+                if (e is PermissionDeniedException denial)
+                    onDenied?.Invoke(denial);
                 wake ??= new LoopAutoResetEvent(store.Loop);
                 await wake.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }

@@ -142,7 +142,7 @@ public sealed class ConfigurationTests(OneMember etcd)
             ExactPrefix = true,
         };
         EtcdSettings settings = EtcdSettings.Read(options, "paxtor", Wait.Limit);
-        Assert.Equal(("me", " pass "), settings.User);
+        Assert.Equal(("me", " pass "), (settings.User!.Name, settings.User.ReadPassword()));
         Assert.Equal("app/\r"u8.ToArray(), settings.Prefix);
     }
 

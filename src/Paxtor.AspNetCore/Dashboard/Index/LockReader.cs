@@ -39,7 +39,7 @@ internal static class LockReader
                     ];
                     read = await store.CommitAsync(Transaction.Of(queries)).ConfigureAwait(false);
                 }
-                catch (InvalidStoreRequestException) when (limit > 1)
+                catch (InvalidStoreRequestException e) when (limit > 1 && e is not PermissionDeniedException)
                 {
                     // The answer would be too large.
                     limit /= 2;

@@ -32,7 +32,7 @@ internal sealed class LockQueueView : IDisposable
     {
         this.foreign = foreign;
         KeyRange queue = LockQueueKeys.QueueOf(key);
-        mirror = new StoreMirror(store, queue.Start, Read, Changed)
+        mirror = new StoreMirror(store, queue.Start, foreign, Read, Changed)
         {
             PageKeys = pageKeys,
             LastRead = Operation.Get(LockQueueKeys.PartOf(queue, shared: false), SortTarget.CreateRevision, limit: 1),

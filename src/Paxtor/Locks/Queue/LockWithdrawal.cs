@@ -44,7 +44,8 @@ internal static class LockWithdrawal
                         acquisition.ReadBlockers(),
                         acquisition,
                         static a => a.AnyoneTries && !a.IsLost,
-                        wake
+                        wake,
+                        StoreRetry.ThrowDenial
                     )
                     .ConfigureAwait(false);
             }

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Files;
 
@@ -6,6 +7,8 @@ namespace Paxtor.Node;
 /// <summary>Reads the files that settings name.</summary>
 internal static class SettingFile
 {
+    private const int MaxCharacters = 4 << 20;
+
     /// <summary>Reads a file that is not secret.</summary>
     /// <exception cref="PaxtorConfigurationException">The file cannot be read.</exception>
     public static string Read(string setting, string path) => Read(setting, path, static (_, _) => { });
@@ -30,7 +33,15 @@ internal static class SettingFile
             using FileStream file = File.OpenRead(path);
             check(path, file.SafeFileHandle);
             using StreamReader reader = new(file);
-            return reader.ReadToEnd();
+            StringBuilder text = new();
+            Span<char> part = stackalloc char[4096];
+            for (int count; (count = reader.Read(part)) > 0; text.Append(part[..count]))
+            {
+                if (text.Length + count > MaxCharacters)
+                    throw new IOException($"It is longer than {MaxCharacters >> 20} MiB. Check the path.");
+            }
+
+            return text.ToString();
         }
         catch (Exception e) when (IsUnreadable(e))
         {

@@ -39,7 +39,7 @@ internal sealed class MemberList
     {
         this.store = store;
         foreign = new ForeignRecordLog(store.Loop, log);
-        mirror = new StoreMirror(store, SessionRecord.Prefix, Replace, OnEvents);
+        mirror = new StoreMirror(store, SessionRecord.Prefix, foreign, Replace, OnEvents);
     }
 
     /// <summary>The members, by name. Any thread.</summary>
