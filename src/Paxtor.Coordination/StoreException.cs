@@ -57,4 +57,8 @@ public class InvalidStoreRequestException(string message) : StoreException(messa
 
 /// <summary>The credential of this node does not allow the request. It did nothing.</summary>
 /// <param name="message">The request, and the role that may make it.</param>
-public sealed class PermissionDeniedException(string message) : InvalidStoreRequestException(message);
+public sealed class PermissionDeniedException(string message) : InvalidStoreRequestException(message)
+{
+    /// <summary>Whether the credential itself sets the limit, so that no operator can lift it on the server.</summary>
+    internal bool IsFinal { get; init; }
+}

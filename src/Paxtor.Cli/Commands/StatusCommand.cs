@@ -88,6 +88,9 @@ internal static class StatusCommand
         using PeriodicTimer timer = new(PollInterval);
         while (true)
         {
+            // If the problem is that the engine denies this node access, a read ends the command with the reason.
+            if (node.Engine is not null && node.Status is { HasQuorum: true, Problem: not null })
+                await ReadCredentialsAsync(node).ConfigureAwait(false);
             IReadOnlyList<PaxtorVoterStatus> voters = await node.GetVotersAsync(cancellationToken)
                 .ConfigureAwait(false);
             bool complete =

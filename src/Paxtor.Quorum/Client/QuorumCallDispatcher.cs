@@ -149,6 +149,9 @@ internal sealed class QuorumCallDispatcher
                 Fail(
                     call,
                     new PermissionDeniedException(response.Message ?? "This node's credential does not permit this.")
+                    {
+                        IsFinal = true,
+                    }
                 );
                 break;
             default:

@@ -122,7 +122,7 @@ internal sealed class JobJournal(
         );
         try
         {
-            if (await CommitAsync(save, isWanted, StoreRetry.ThrowDenial).ConfigureAwait(false) is not { } result)
+            if (await CommitAsync(save, isWanted, ThrowIfFinal).ConfigureAwait(false) is not { } result)
                 return false;
             if (result.Succeeded)
                 (Record, revision, storedBytes, isRefused) = (next, result.Revision, bytes.Length, false);
@@ -139,6 +139,12 @@ internal sealed class JobJournal(
         }
 
         return true;
+    }
+
+    private static void ThrowIfFinal(PermissionDeniedException denial)
+    {
+        if (denial.IsFinal)
+            StoreRetry.ThrowDenial(denial);
     }
 
     private ValueTask<TransactionResult?> CommitAsync(

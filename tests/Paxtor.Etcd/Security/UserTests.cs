@@ -1,7 +1,5 @@
 using Paxtor.Coordination;
 using Paxtor.Etcd.Tests.Servers;
-using Paxtor.Etcd.Wire;
-using Paxtor.Foundation.Wire;
 using Paxtor.Tests.Conformance;
 
 namespace Paxtor.Etcd.Tests.Security;
@@ -59,10 +57,22 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
         EtcdStore store = await host.ConnectAsync(Options("app", "secret", "others/"));
         await host.OnLoop(async () =>
             {
-                await Assert.ThrowsAsync<InvalidStoreRequestException>(() => PutAsync(store, "a"));
-                WatchRecorder watch = new(store, new WatchRequest(KeyRange.Single(StoreKey.FromText("a")), 1));
+                await Assert.ThrowsAsync<PermissionDeniedException>(() => PutAsync(store, "a"));
+            })
+            .WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
+    public async Task Watch_BeyondThePermittedKeys_IsDenied()
+    {
+        etcd.Control("role grant-permission app read part/ part/u");
+        await using StoreHost host = new();
+        EtcdStore store = await host.ConnectAsync(Options("app", "secret", "part/"));
+        await host.OnLoop(async () =>
+            {
+                WatchRecorder watch = new(store, new WatchRequest(KeyRange.Single(StoreKey.FromText("z")), 1));
                 await watch.AwaitEnd(Wait.Limit);
-                Assert.IsType<InvalidStoreRequestException>(watch.Ended);
+                Assert.IsType<PermissionDeniedException>(watch.Ended);
             })
             .WaitAsync(Wait.Limit);
     }
@@ -73,8 +83,8 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
     public async Task WrongPasswordOrNoUser_GetsNothing(string? user, string? password)
     {
         await using StoreHost host = new();
-        EtcdStore store = await host.MakeAsync(Options(user, password, "app/"), StoreHost.Usual);
-        await host.OnLoop(async () => await Assert.ThrowsAsync<NoQuorumException>(() => PutAsync(store, "a")))
+        EtcdStore store = await host.MakeAsync(Options(user, password, "app/"), TestOptions.RequestTimeout);
+        await host.OnLoop(async () => await Assert.ThrowsAsync<PermissionDeniedException>(() => PutAsync(store, "a")))
             .WaitAsync(Wait.Limit);
     }
 
@@ -89,52 +99,13 @@ public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etc
         return options;
     }
 
-    /// <summary>
-    /// One member with the users root and app; app may use the keys of app/. Its password hashes are cheap: on a busy
-    /// machine a normal one takes longer than a member may take to respond.
-    /// </summary>
-    public sealed class Etcd() : EtcdCluster(1, "http", "--bcrypt-cost", "4"), IAsyncLifetime
+    /// <summary>One member with a user who may use the keys of app/.</summary>
+    public sealed class Etcd() : EtcdCluster(1, "http", "--bcrypt-cost=4"), IAsyncLifetime
     {
-        public async ValueTask InitializeAsync()
-        {
-            await using StoreHost host = new();
-            await host.ConnectAsync(this.Options());
-            using GrpcChannel channel = new(new Uri(Members[0].ClientUrl), null, TimeSpan.FromSeconds(30));
-            await Ask("UserAdd", ("root", "rootpassword"));
-            await Ask("UserGrantRole", ("root", "root"));
-            await Ask("UserAdd", ("app", "secret"));
-            await Ask("RoleAdd", ("app", ""));
-            ProtoWriter permission = new();
-            permission.String(1, "app");
-            int mark = permission.BeginMessage(2);
-            permission.Int64(1, 2);
-            permission.String(2, "app/");
-            permission.String(3, "app0");
-            permission.EndMessage(mark);
-            await Send("RoleGrantPermission", permission);
-            await Ask("UserGrantRole", ("app", "app"));
-            await Send("AuthEnable", new ProtoWriter());
+        /// <summary>Runs etcdctl as root.</summary>
+        public void Control(string command) => Members[0].Control(["--user=root:root", .. command.Split(' ')]);
 
-            Task Ask(string method, (string First, string Second) fields)
-            {
-                ProtoWriter writer = new();
-                writer.String(1, fields.First);
-                writer.String(2, fields.Second);
-                return Send(method, writer);
-            }
-
-            async Task Send(string method, ProtoWriter message)
-            {
-                GrpcReply reply = await channel.CallAsync(
-                    "etcdserverpb.Auth/" + method,
-                    GrpcFrame.Of(message),
-                    null,
-                    1 << 16,
-                    CancellationToken.None
-                );
-                Assert.True(reply.IsOk, $"{method}: {reply.Message}");
-            }
-        }
+        public async ValueTask InitializeAsync() => await AddLimitedUserAsync();
 
         public ValueTask DisposeAsync()
         {

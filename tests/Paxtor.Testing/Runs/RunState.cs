@@ -118,5 +118,6 @@ internal sealed class RunState
     }
 
     /// <summary>Whether an exception is one of those a store answers when it cannot do what was asked.</summary>
-    public static bool IsOutage(StoreException e) => e is NoQuorumException or OutcomeUnknownException;
+    public static bool IsOutage(StoreException e) =>
+        e is NoQuorumException or PermissionDeniedException or OutcomeUnknownException;
 }

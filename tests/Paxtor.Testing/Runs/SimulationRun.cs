@@ -71,12 +71,19 @@ internal sealed class SimulationRun
     public static RunResult ExecuteWithOperator(int seed, Action<string>? listener = null) =>
         Execute(RunPlan.WithOperator(seed), listener);
 
-    private static RunResult Execute(RunPlan plan, Action<string>? listener)
+    /// <summary>Runs a seed in which the store also denies requests.</summary>
+    /// <inheritdoc cref="Execute(int, Action{string}?)"/>
+    public static RunResult ExecuteWithDenials(int seed, Action<string>? listener = null) =>
+        Execute(RunPlan.Of(seed), listener, denies: true);
+
+    private static RunResult Execute(RunPlan plan, Action<string>? listener, bool denies = false)
     {
         SimulationRun? running = null;
         try
         {
             running = new SimulationRun(plan, listener);
+            if (denies)
+                DenyingStore.AddTo(running.run.Cluster, plan.SafetyPhase, running.run.Counts);
             running.Execute();
             return new RunResult(
                 running.run.Simulation.TraceHash,

@@ -137,7 +137,9 @@ internal sealed class FakeStore(Simulation simulation, SimulatedLoop loop, FakeD
 
         if (fault == Fault.Denied)
         {
-            simulation.After(Delay(), () => Answer(completion, new PermissionDeniedException("not allowed")));
+            simulation.After(Delay(), () =>
+                Answer(completion, new PermissionDeniedException("not allowed") { IsFinal = true })
+            );
             return completion.Task;
         }
 

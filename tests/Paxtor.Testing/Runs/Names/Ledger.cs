@@ -64,7 +64,13 @@ internal sealed class Ledger : ILedger, IReminderHandler
         {
             await state.SaveAsync(new LedgerState([.. state.Value?.Ids ?? [], id]), reminder);
         }
-        catch (Exception e) when (e is QuorumUnavailableException or LimitReachedException or StateStoreException)
+        catch (Exception e)
+            when (e
+                    is QuorumUnavailableException
+                        or AccessDeniedException
+                        or LimitReachedException
+                        or StateStoreException
+            )
         {
             audit.Refused(tenure, id);
             throw;

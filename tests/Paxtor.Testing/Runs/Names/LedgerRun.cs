@@ -79,12 +79,25 @@ internal sealed class LedgerRun
     public static RunResult ExecuteWithIdleTimeout(int seed, Action<string>? listener = null) =>
         Execute(seed, seed % 4 == 0, listener, isIdle: true);
 
-    private static RunResult Execute(int seed, bool hasStateStore, Action<string>? listener, bool isIdle = false)
+    /// <summary>Runs one seed in which the store also denies requests.</summary>
+    /// <exception cref="SimulationFailure">Something went wrong.</exception>
+    public static RunResult ExecuteWithDenials(int seed, Action<string>? listener = null) =>
+        Execute(seed, seed % 3 == 0, listener, isIdle: seed % 2 == 0, denies: true);
+
+    private static RunResult Execute(
+        int seed,
+        bool hasStateStore,
+        Action<string>? listener,
+        bool isIdle = false,
+        bool denies = false
+    )
     {
         LedgerRun? run = null;
         try
         {
             run = new LedgerRun(seed, hasStateStore, listener) { isIdle = isIdle };
+            if (denies)
+                Faults.DenyingStore.AddTo(run.cluster, Safety, run.audit.Counts);
             run.Execute();
             Simulation simulation = run.cluster.Simulation;
             return new RunResult(simulation.TraceHash, simulation.EventCount, simulation.Now, run.audit.Counts);

@@ -67,12 +67,22 @@ internal sealed class ScheduleRun
 
     /// <summary>Runs one seed.</summary>
     /// <exception cref="SimulationFailure">Something went wrong.</exception>
-    public static RunResult Execute(int seed, Action<string>? listener = null)
+    public static RunResult Execute(int seed, Action<string>? listener = null) =>
+        Execute(seed, listener, denies: false);
+
+    /// <summary>Runs one seed in which the store also denies requests.</summary>
+    /// <exception cref="SimulationFailure">Something went wrong.</exception>
+    public static RunResult ExecuteWithDenials(int seed, Action<string>? listener = null) =>
+        Execute(seed, listener, denies: true);
+
+    private static RunResult Execute(int seed, Action<string>? listener, bool denies)
     {
         ScheduleRun? run = null;
         try
         {
             run = new ScheduleRun(seed, listener);
+            if (denies)
+                Faults.DenyingStore.AddTo(run.cluster, Safety, run.counts);
             run.Execute();
             Simulation simulation = run.cluster.Simulation;
             return new RunResult(simulation.TraceHash, simulation.EventCount, simulation.Now, run.counts);

@@ -112,7 +112,7 @@ internal sealed class LockWorkload(RunState run)
                         ).Count;
                     QueuesAreEmpty = places == 0;
                 }
-                catch (NoQuorumException)
+                catch (StoreException e) when (e is NoQuorumException or PermissionDeniedException)
                 {
                     run.Counts.Add("late refusals");
                 }
@@ -220,7 +220,13 @@ internal sealed class LockWorkload(RunState run)
         {
             result = await request.Task.ConfigureAwait(false);
         }
-        catch (Exception e) when (e is TimeoutException or OperationCanceledException or QuorumUnavailableException)
+        catch (Exception e)
+            when (e
+                    is TimeoutException
+                        or OperationCanceledException
+                        or QuorumUnavailableException
+                        or AccessDeniedException
+            )
         {
             run.Counts.Add($"locks: {e.GetType().Name}");
             if (e is QuorumUnavailableException)
@@ -316,7 +322,11 @@ internal sealed class LockWorkload(RunState run)
         while (!upgrade.IsCompleted)
             await RunState.Pause(loop, TimeSpan.FromMilliseconds(10)).ConfigureAwait(false);
         run.Counts.Add($"upgrades: {upgrade.Exception?.InnerException?.GetType().Name ?? "done"}");
-        if (upgrade.Exception?.InnerException is { } error and not (TimeoutException or LockLostException))
+        if (
+            upgrade.Exception?.InnerException
+            is { } error
+                and not (TimeoutException or LockLostException or AccessDeniedException)
+        )
             throw error;
         if (!upgrade.IsCompletedSuccessfully)
             return;

@@ -143,8 +143,8 @@ internal sealed class StoreWorkload(RunState run)
         catch (StoreException e) when (RunState.IsOutage(e))
         {
             // "No quorum" promises that nothing happened, and that nothing will.
-            pending.NeverHappened = e is NoQuorumException;
-            run.Counts.Add(e is NoQuorumException ? "transactions refused" : "transactions unknown");
+            pending.NeverHappened = e is not OutcomeUnknownException;
+            run.Counts.Add(pending.NeverHappened ? "transactions refused" : "transactions unknown");
             run.Note(node, TraceKind.Return, 0, pending.Invoked, e.GetType().Name);
         }
     }
