@@ -64,7 +64,12 @@ internal sealed partial class MembershipLeader(
     private bool Leads => raft.Role == RaftRole.Leader;
 
     /// <summary>The number of voters that may still fail without a loss of the quorum. Only for the leader.</summary>
-    public int Spare
+    public int Spare => Math.Max(0, Heard - raft.Configuration.QuorumSize);
+
+    /// <summary>The number of voters that do not answer. Only for the leader.</summary>
+    public int Down => raft.Configuration.Voters.Length - Heard;
+
+    private int Heard
     {
         get
         {
@@ -75,7 +80,7 @@ internal sealed partial class MembershipLeader(
                     heard++;
             }
 
-            return Math.Max(0, heard - raft.Configuration.QuorumSize);
+            return heard;
         }
     }
 

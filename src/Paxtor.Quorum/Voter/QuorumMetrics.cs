@@ -95,4 +95,16 @@ internal static class QuorumMetrics
         "{request}",
         "Requests that this voter has accepted and not yet responded to."
     );
+
+    /// <summary>Starts the counters at 0.</summary>
+    public static void Publish() => CounterBaselines.Register(AddZeros);
+
+    private static void AddZeros()
+    {
+        Elections.Add(0);
+        LeaderChanges.Add(0);
+        Proposals.Add(0);
+        Refusals.Add(0);
+        Snapshots.Add(0);
+    }
 }

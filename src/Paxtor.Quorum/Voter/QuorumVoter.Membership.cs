@@ -14,6 +14,9 @@ internal sealed partial class QuorumVoter
     public int? SpareVoters =>
         driver is { Raft: { Role: RaftRole.Leader, Configuration.Voters.Length: > 1 } } ? membership!.Spare : null;
 
+    /// <summary>The number of voters that do not answer. Null unless this voter leads others.</summary>
+    public int? DownVoters => SpareVoters is null ? null : membership!.Down;
+
     /// <summary>
     /// Signs commands that change the members. Null while this node is no member of a quorum.
     /// </summary>

@@ -128,6 +128,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
     )
     {
         options.Validate();
+        QuorumMetrics.Publish();
         int needed =
             Math.Max(Math.Max(options.MaxBatchBytes, options.Limits.MaxRequestBytes), options.Limits.MaxResponseBytes)
             + 1024;

@@ -40,6 +40,7 @@ public sealed class TcpNetwork : INodeNetwork
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(logger);
         options.Validate();
+        TransportMetrics.Publish();
         this.loop = loop;
         this.options = options;
         log = new TransportLogMessages(logger, options.LocalName, loop.Time);

@@ -67,4 +67,17 @@ internal static class TransportMetrics
         "{connection}",
         "Connections rejected or lost before both sides had authenticated."
     );
+
+    /// <summary>Starts the counters at 0.</summary>
+    public static void Publish() => CounterBaselines.Register(AddZeros);
+
+    private static void AddZeros()
+    {
+        FramesSent.Add(0);
+        FramesReceived.Add(0);
+        FramesDropped.Add(0);
+        BytesSent.Add(0);
+        BytesReceived.Add(0);
+        HandshakeFailures.Add(0);
+    }
 }

@@ -55,6 +55,11 @@ internal static class SingletonMetrics
 
     private static readonly ConcurrentDictionary<SingletonRegistration, DateTimeOffset> NextDue = new();
 
+    /// <summary>The keys of all singletons that this program has had. Exporters do not forget a series either.</summary>
+    private static readonly ConcurrentDictionary<string, KeyValuePair<string, object?>> Tags = new(
+        StringComparer.Ordinal
+    );
+
     static SingletonMetrics() =>
         Meter.CreateObservableGauge(
             "paxtor.singleton.due",
@@ -63,6 +68,13 @@ internal static class SingletonMetrics
             "The earliest due time without a completed run, as Unix time in seconds. Reported only by the node that "
                 + "owns the singleton."
         );
+
+    /// <summary>Starts the counters of a singleton at 0, also on a node where it is only a standby.</summary>
+    public static void Publish(SingletonRegistration registration)
+    {
+        Tags.TryAdd(registration.Key.ToString(), Tag(registration));
+        CounterBaselines.Register(AddZeros);
+    }
 
     /// <summary>Sets the due time of the present or next run; null when this node does not own the singleton.</summary>
     public static void DueAt(SingletonRegistration registration, DateTimeOffset? due)
@@ -105,6 +117,16 @@ internal static class SingletonMetrics
     public static void Faulted(SingletonRegistration registration) => Faults.Add(1, Tag(registration));
 
     public static void Exhausted(SingletonRegistration registration) => GivenUp.Add(1, Tag(registration));
+
+    private static void AddZeros()
+    {
+        foreach (KeyValuePair<string, object?> tag in Tags.Values)
+        {
+            Starts.Add(0, tag);
+            Faults.Add(0, tag);
+            GivenUp.Add(0, tag);
+        }
+    }
 
     private static KeyValuePair<string, object?> Tag(SingletonRegistration registration) =>
         new("paxtor.singleton.key", registration.Key.ToString());

@@ -8,6 +8,17 @@ internal static class LockMetrics
 {
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
+    private static readonly string[] Outcomes =
+    [
+        "acquired",
+        "held",
+        "timeout",
+        "no_quorum",
+        "cancelled",
+        "limit",
+        "error",
+    ];
+
     /// <summary>Locks are held for milliseconds and for days.</summary>
     private static readonly InstrumentAdvice<double> LongSeconds = new()
     {
@@ -70,6 +81,9 @@ internal static class LockMetrics
         "Locks lost with a session."
     );
 
+    /// <summary>Starts the counters at 0.</summary>
+    public static void Publish() => CounterBaselines.Register(AddZeros);
+
     public static void Waited(double seconds) => WaitDuration.Record(seconds);
 
     public static void Held(double seconds) => HoldDuration.Record(seconds);
@@ -109,6 +123,13 @@ internal static class LockMetrics
 
     public static void Lost() => LocksLost.Add(1);
 
-    private static void Count(string outcome) =>
-        Requests.Add(1, new KeyValuePair<string, object?>("paxtor.lock.outcome", outcome));
+    private static void AddZeros()
+    {
+        LocksLost.Add(0);
+        foreach (string outcome in Outcomes)
+            Count(outcome, 0);
+    }
+
+    private static void Count(string outcome, int requests = 1) =>
+        Requests.Add(requests, new KeyValuePair<string, object?>("paxtor.lock.outcome", outcome));
 }

@@ -59,6 +59,7 @@ internal sealed class LockService
     {
         options.Validate();
         store.Loop.AssertCurrent();
+        LockMetrics.Publish();
         Store = new AdmittingStore(store, log);
         Admission = new AdmissionGate(Store);
         Sessions = sessions;

@@ -50,10 +50,16 @@ internal static class NodeGauges
         );
         Meter.CreateObservableGauge(
             "paxtor.quorum.spare",
-            MeasureSpare,
+            static () => MeasureVoters(static n => n.SpareVoters),
             "{node}",
             "Voters that can still fail without losing the quorum. Reported only by the leader of a cluster with "
                 + "several voters."
+        );
+        Meter.CreateObservableGauge(
+            "paxtor.quorum.voters.down",
+            static () => MeasureVoters(static n => n.DownVoters),
+            "{node}",
+            "Voters that do not answer the leader. Reported only by the leader of a cluster with several voters."
         );
         Meter.CreateObservableGauge(
             "paxtor.certificate.remaining",
@@ -92,12 +98,12 @@ internal static class NodeGauges
         }
     }
 
-    private static IEnumerable<Measurement<int>> MeasureSpare()
+    private static IEnumerable<Measurement<int>> MeasureVoters(Func<NodeRuntime, int?> read)
     {
         foreach ((NodeRuntime node, KeyValuePair<string, object?>[] tags) in Nodes)
         {
-            if (node.SpareVoters is { } spare)
-                yield return new Measurement<int>(spare, tags);
+            if (read(node) is { } voters)
+                yield return new Measurement<int>(voters, tags);
         }
     }
 

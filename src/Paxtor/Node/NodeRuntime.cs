@@ -46,6 +46,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     private NodeState nodeState = new(VoterRoleNames.Client, "", HasQuorum: false, 0, "");
     private PaxtorVoterStatus? localVoter;
     private int spareVoters = -1;
+    private int downVoters = -1;
     private int stopping;
 
     public NodeRuntime(
@@ -121,6 +122,9 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     /// See <see cref="QuorumVoter.SpareVoters"/>. Null when this node does not lead. Thread-safe.
     /// </summary>
     public int? SpareVoters => Volatile.Read(ref spareVoters) is var spare and >= 0 ? spare : null;
+
+    /// <summary>See <see cref="QuorumVoter.DownVoters"/>. Thread-safe.</summary>
+    public int? DownVoters => Volatile.Read(ref downVoters) is var down and >= 0 ? down : null;
 
     /// <summary>See <see cref="QuorumVoter.Signer"/>. Null when this node does not vote. On the loop.</summary>
     public MemberSigner? MemberSigner => embeddedEngine?.Voter?.Signer;
@@ -464,6 +468,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         {
             Volatile.Write(ref localVoter, embedded.ReadLocalVoter());
             Volatile.Write(ref spareVoters, embedded.Voter?.SpareVoters ?? -1);
+            Volatile.Write(ref downVoters, embedded.Voter?.DownVoters ?? -1);
             Volatile.Write(ref nodeState, embedded.ReadState());
             if (nodeState.IsSplit)
                 LoseSession(); // the other cluster does not wait for the time to live

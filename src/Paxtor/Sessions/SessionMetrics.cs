@@ -27,22 +27,22 @@ internal static class SessionMetrics
         "Sessions of crashed nodes that this node has revoked."
     );
 
-    /// <summary>Creates the instruments, so that collectors know them before the first renewal.</summary>
-    public static void Publish() => _ = SessionsLost.Enabled;
+    /// <summary>Starts the counters at 0.</summary>
+    public static void Publish() => CounterBaselines.Register(AddZeros);
 
     public static void Renewed(double seconds) => RenewalDuration.Record(seconds);
 
     public static void Crashed() => SessionsRevoked.Add(1);
 
-    public static void Lost(SessionLoss loss)
+    public static void Lost(SessionLoss loss) => SessionsLost.Add(1, Tag(loss));
+
+    private static void AddZeros()
     {
-        if (SessionsLost.Enabled)
-            SessionsLost.Add(
-                1,
-                new KeyValuePair<string, object?>(
-                    "paxtor.session.loss",
-                    loss == SessionLoss.Expired ? "expired" : "lease_gone"
-                )
-            );
+        SessionsRevoked.Add(0);
+        SessionsLost.Add(0, Tag(SessionLoss.Expired));
+        SessionsLost.Add(0, Tag(SessionLoss.LeaseGone));
     }
+
+    private static KeyValuePair<string, object?> Tag(SessionLoss loss) =>
+        new("paxtor.session.loss", loss == SessionLoss.Expired ? "expired" : "lease_gone");
 }

@@ -65,14 +65,23 @@ internal static class ProcessGauges
     }
 
     /// <summary>Adds a node to the metrics.</summary>
-    public static void Add(ProcessRuntime node, string cluster) =>
+    public static void Add(ProcessRuntime node, string cluster)
+    {
         Nodes[node] = [new("paxtor.node.name", node.Node), new("paxtor.cluster.name", cluster)];
+        CounterBaselines.Register(AddZeros);
+    }
 
     /// <summary>Removes a node that has stopped.</summary>
     public static void Remove(ProcessRuntime node) => Nodes.TryRemove(node, out _);
 
     public static void Lost(ProcessRuntime node, int count) =>
         LostCounter.Add(count, new("paxtor.node.name", node.Node), new("paxtor.cluster.name", node.Cluster));
+
+    private static void AddZeros()
+    {
+        foreach (ProcessRuntime node in Nodes.Keys)
+            Lost(node, 0);
+    }
 
     private static void Counter(string name, string unit, string description, Func<ProcessRuntime, long> read) =>
         Meter.CreateObservableCounter(name, () => Measure(read), unit, description);
@@ -89,8 +98,8 @@ internal static class ProcessGauges
         {
             foreach (ExitKind kind in Enum.GetValues<ExitKind>())
             {
-                if (node.Metrics.ExitedAs(kind) is > 0 and long count)
-                    yield return new Measurement<long>(count, [.. tags, new("paxtor.exit.kind", Text(kind))]);
+                long count = node.Metrics.ExitedAs(kind);
+                yield return new Measurement<long>(count, [.. tags, new("paxtor.exit.kind", Text(kind))]);
             }
         }
     }

@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Reflection;
+
+namespace Paxtor.Foundation;
+
+/// <summary>Makes the series of counters exist, at 0, before their first event. Thread-safe.</summary>
+/// <remarks>
+/// An exporter creates a series at its first measurement, and Prometheus' <c>increase</c> ignores the value with which
+/// a series appears. Adding 0 once would miss an exporter that subscribes later, and nothing announces a subscriber.
+/// But every exporter reads the observable instruments before it exports, so one of those adds the zeros each time.
+/// </remarks>
+internal static class CounterBaselines
+{
+    private static readonly Meter Meter = PaxtorTelemetry.Meter;
+    private static readonly ConcurrentDictionary<Action, bool> Sources = new();
+
+    static CounterBaselines() =>
+        Meter.CreateObservableGauge("paxtor.build.info", Observe, "{build}", "Always 1, with the version of Paxtor.");
+
+    /// <summary>Calls a method now, and whenever metrics are collected.</summary>
+    /// <param name="addZeros">A static method that adds 0 to counters. Passing it again only calls it.</param>
+    public static void Register(Action addZeros)
+    {
+        Sources.TryAdd(addZeros, true);
+        addZeros();
+    }
+
+    private static Measurement<int> Observe()
+    {
+        foreach (Action addZeros in Sources.Keys)
+            addZeros();
+        string? version = typeof(CounterBaselines)
+            .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
+            ?.InformationalVersion;
+        return new Measurement<int>(1, new KeyValuePair<string, object?>("paxtor.build.version", version));
+    }
+}
