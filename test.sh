@@ -67,7 +67,7 @@ command -v dotnet >/dev/null 2>&1 || { echo "The .NET SDK 10 is needed: https://
 # What each of the tests calls, as COMMAND or COMMAND:PACKAGE of Debian.
 declare -A needs=(
     [Bugs]='patch'
-    [Cli]='etcd:etcd-server fish mksh parallel script:bsdutils strace tcsh zsh'
+    [Cli]='etcd:etcd-server fish mksh parallel promtool:prometheus script:bsdutils strace tcsh zsh'
     [Contexts]='postgres:postgresql'
     [Dashboard]='chromium etcd:etcd-server'
     [EntityFrameworkCore]='postgres:postgresql'

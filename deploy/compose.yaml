@@ -4,13 +4,14 @@
 #   (umask 077; echo "PAXTOR_SECRET=$(docker run --rm paxtor secret new)" >deploy/.env)
 #   docker compose -f deploy/compose.yaml up --detach
 #   docker compose -f deploy/compose.yaml exec voter1 paxtor status
+#   docker compose -f deploy/compose.yaml --profile monitoring up --detach      # Prometheus at 127.0.0.1:9090
 # On one machine, this survives the loss of a container, but not that of the machine or its disk.
 name: paxtor
 
 x-voter: &voter
   image: paxtor
   pull_policy: never # Remove this once the image is in your own registry.
-  command: [node]
+  command: [node, --health, "*:4701"] # Probes and /metrics, for the containers of this network only.
   restart: unless-stopped
   cap_drop: [ALL]
 
@@ -52,6 +53,16 @@ services:
       ConnectionStrings__paxtor: Quorum=v1@voter1:4700,v2@voter2:4700,v3@voter3:4700;Secret=${PAXTOR_SECRET}
     ports: ["127.0.0.1::8080"]
     depends_on: [voter1, voter2, voter3] # The replicas then stop first, while they can still release their actors.
+
+  # Scrapes the voters and evaluates the alerts.
+  prometheus:
+    image: prom/prometheus:v3.5.0
+    profiles: [monitoring]
+    restart: unless-stopped
+    volumes:
+      - ./prometheus.yaml:/etc/prometheus/prometheus.yml:ro
+      - ./helm/paxtor/files/alerts.yaml:/etc/prometheus/helm/paxtor/files/alerts.yaml:ro
+    ports: ["127.0.0.1:9090:9090"]
 
 volumes:
   voter1:

@@ -49,6 +49,16 @@ public sealed partial class ComposeTests(ContainerImage image)
     }
 
     [Fact]
+    public void Prometheus_ScrapesEachVoter_AndMountsFilesThatExist()
+    {
+        string scraped = string.Join(", ", Voters.Select(static v => Services.At($"{v}.command.2").Replace("*", v)));
+        Assert.Contains($"targets: [{scraped}]", Tree.Read("deploy/prometheus.yaml"), StringComparison.Ordinal);
+        Assert.All(Services.Find("prometheus.volumes")!.AsArray(), static volume =>
+            Assert.NotEmpty(Tree.Read($"deploy/{volume!.ToString().Split(':')[0]}"))
+        );
+    }
+
+    [Fact]
     [Trait("Run", "Long")]
     public async Task Voters_FormAQuorum_AndAReplicaUsesIt()
     {
@@ -72,9 +82,16 @@ public sealed partial class ComposeTests(ContainerImage image)
         await using (LockHandle held = await request.WaitAsync(Wait.Limit))
             Assert.True(held.Token > 0);
         await host.StopAsync();
+        using HttpClient http = new() { BaseAddress = new Uri($"http://{AddressOf("voter1")}:4701") };
+        await Probe.UntilSaysAsync(http, "/metrics", "paxtor_quorum_term{");
 
         ChildProcess Start(string voter) =>
-            image.Run(Services[voter]!["command"]!.AsArray().Select(static a => a!.ToString()), EnvironmentOf(voter));
+            image.Run(
+                Services[voter]!["command"]!.AsArray().Select(a => a!.ToString().Replace("*", AddressOf(voter))),
+                EnvironmentOf(voter)
+            );
+
+        string AddressOf(string voter) => $"127.{own / 256}.{own % 256}.{voter[^1]}";
 
         Dictionary<string, string> EnvironmentOf(string service) =>
             Services[service]!["environment"]!

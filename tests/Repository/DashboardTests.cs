@@ -25,6 +25,7 @@ public sealed partial class DashboardTests
         "paxtor_singleton_key",
         "paxtor_singleton_outcome",
         "paxtor_exit_kind",
+        "paxtor_build_version",
     ];
 
     private static readonly Dictionary<string, Instrument> Series = MakeSeries();
@@ -68,21 +69,6 @@ public sealed partial class DashboardTests
     {
         HashSet<Instrument> shown = [.. Queries().SelectMany(SeriesIn).Select(static s => Series[s])];
         Assert.Empty(Series.Values.Distinct().Where(i => !shown.Contains(i)).Select(static i => i.Name));
-    }
-
-    [Fact]
-    public void EachAlertOfTheGuide_AsksForSeriesThatThereAre()
-    {
-        string guide = Tree.Read("docs/monitoring.md");
-        string alerts = guide[
-            guide.IndexOf("## Alerts", StringComparison.Ordinal)..guide.IndexOf("## Traces", StringComparison.Ordinal)
-        ];
-        string[] asked = [.. Name().Matches(alerts).Select(static m => m.Value).Except(Labels)];
-        Assert.True(asked.Length >= 5);
-        // A quantile is spoken of by the name of the histogram, without the ending of its buckets.
-        Assert.All(asked, static name =>
-            Assert.True(Series.ContainsKey(name) || Series.ContainsKey(name + "_bucket"), name)
-        );
     }
 
     /// <summary>The series that a query asks for; fails when one of them is none.</summary>

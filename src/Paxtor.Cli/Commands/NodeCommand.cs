@@ -56,8 +56,8 @@ internal static class NodeCommand
         Option<string?> health = new("--health")
         {
             Description =
-                "Serve the HTTP health probes /live and /ready at this address, without authentication. "
-                + "'*' means all addresses.",
+                "Serve the HTTP health probes /live and /ready, and /metrics for Prometheus, at this address, without "
+                + "authentication. '*' means all addresses.",
             HelpName = "address:port",
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Information);

@@ -3,12 +3,15 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Paxtor.Cli.Metrics;
+using Paxtor.Foundation;
 using Paxtor.Hosting;
 
 namespace Paxtor.Cli.Running;
 
 /// <summary>
 /// Answers the probes of a node over HTTP: <c>/live</c> and <c>/ready</c>, with status 200 or 503 and a sentence.
+/// <c>/metrics</c> has the metrics of this process, for Prometheus.
 /// </summary>
 /// <remarks>
 /// .NET's <see cref="HttpListener"/> refuses a request whose host name is not the configured one, and on all addresses
@@ -23,10 +26,14 @@ internal sealed class HealthServer : IDisposable
 
     private readonly Socket socket;
     private readonly CancellationTokenSource stopping = new();
+    private readonly MetricCollector metrics = new(PaxtorTelemetry.Meter.Name);
 
     private HealthServer(Socket socket) => this.socket = socket;
 
-    /// <summary>Takes the port. Connections are refused until <see cref="Start"/>.</summary>
+    /// <summary>
+    /// Takes the port and begins to measure, so call it before the node starts. Connections are refused until
+    /// <see cref="Start"/>.
+    /// </summary>
     /// <param name="endpoint">An IP address, or <c>*</c> for all addresses, and a port. Null for no server.</param>
     /// <exception cref="PaxtorConfigurationException">The endpoint is malformed or cannot be used.</exception>
     public static HealthServer? Open(string? endpoint)
@@ -70,6 +77,7 @@ internal sealed class HealthServer : IDisposable
     {
         stopping.Cancel();
         socket.Dispose();
+        metrics.Dispose();
     }
 
     private async Task RunAsync(LiveCheck live, ReadyCheck ready)
@@ -94,7 +102,7 @@ internal sealed class HealthServer : IDisposable
         }
     }
 
-    private static async Task AnswerAsync(
+    private async Task AnswerAsync(
         NetworkStream stream,
         LiveCheck live,
         ReadyCheck ready,
@@ -112,14 +120,28 @@ internal sealed class HealthServer : IDisposable
         }
 
         string[] line = Encoding.ASCII.GetString(request, 0, request.AsSpan().IndexOf((byte)'\r')).Split(' ');
-        IHealthCheck? check = line.ElementAtOrDefault(1) switch
+        string? path = line.ElementAtOrDefault(1)?.Split('?')[0];
+        IHealthCheck? check = path switch
         {
             "/live" => live,
             "/ready" => ready,
             _ => null,
         };
-        (string status, string text) = ("404 Not Found", "Not found. Use /live or /ready.");
-        if (check is not null)
+        (string status, string text) = ("404 Not Found", "Not found. Use /live, /ready or /metrics.\n");
+        string type = "text/plain; charset=utf-8";
+        if (path == "/metrics")
+        {
+            try
+            {
+                (status, text, type) = ("200 OK", metrics.Scrape(), PrometheusText.ContentType);
+            }
+            catch (AggregateException e)
+            {
+                // Otherwise a broken gauge would end the loops that answer the probes, and so restart a healthy voter.
+                (status, text) = ("500 Internal Server Error", $"A metric cannot be read: {e.Message}\n");
+            }
+        }
+        else if (check is not null)
         {
             HealthCheckContext context = new()
             {
@@ -127,13 +149,13 @@ internal sealed class HealthServer : IDisposable
             };
             HealthCheckResult result = await check.CheckHealthAsync(context, cancellationToken).ConfigureAwait(false);
             status = result.Status == HealthStatus.Unhealthy ? "503 Service Unavailable" : "200 OK";
-            text = $"{result.Status}: {result.Description}";
+            text = $"{result.Status}: {result.Description}\n";
         }
 
-        byte[] body = Encoding.UTF8.GetBytes(text + "\n");
+        byte[] body = Encoding.UTF8.GetBytes(text);
         string head = string.Create(
             CultureInfo.InvariantCulture,
-            $"HTTP/1.1 {status}\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n"
+            $"HTTP/1.1 {status}\r\nContent-Type: {type}\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n"
         );
         await stream.WriteAsync(Encoding.ASCII.GetBytes(head), cancellationToken).ConfigureAwait(false);
         if (line[0] != "HEAD")

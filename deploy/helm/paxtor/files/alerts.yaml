@@ -22,31 +22,38 @@ groups:
           summary: No voter of cluster {{ $labels.paxtor_cluster_name }} reports metrics.
           runbook_url: docs/runbook.md#no-quorum
 
+      # "and": OpenTelemetry before 1.15.1 keeps exporting the last value of a former leader, here and in the next rule.
       - alert: PaxtorVoterDown
-        expr: max by (namespace, paxtor_cluster_name, paxtor_voter_name) (paxtor_quorum_voter_healthy) == 0
+        expr: max by (namespace, paxtor_cluster_name) (paxtor_quorum_voters_down and paxtor_quorum_leader == 1) > 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: Voter {{ $labels.paxtor_voter_name }} of cluster {{ $labels.paxtor_cluster_name }} is down.
+          summary: A voter of cluster {{ $labels.paxtor_cluster_name }} does not answer the leader.
           runbook_url: docs/runbook.md#a-voter-is-down
 
       - alert: PaxtorNoFaultTolerance
-        expr: min by (namespace, paxtor_cluster_name) (paxtor_quorum_spare) == 0
+        expr: min by (namespace, paxtor_cluster_name) (paxtor_quorum_spare and paxtor_quorum_leader == 1) == 0
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: One more failure will make cluster {{ $labels.paxtor_cluster_name }} unavailable.
           runbook_url: docs/runbook.md#no-fault-tolerance-left
 
+      # The term, because a voter that restarts counts a leader change without any election.
       - alert: PaxtorFrequentElections
-        expr: max by (namespace, job) (increase(paxtor_quorum_leader_changes_total[10m])) > 3
+        expr: |
+          max by (namespace, paxtor_cluster_name) (paxtor_quorum_term)
+            - max by (namespace, paxtor_cluster_name) (paxtor_quorum_term offset 10m) > 3
         labels: { severity: warning }
         annotations:
-          summary: The leader has changed more than three times in ten minutes.
+          summary: Cluster {{ $labels.paxtor_cluster_name }} has had more than three elections in ten minutes.
           runbook_url: docs/runbook.md#frequent-elections
 
+      # "unless" finds events before a process was first scraped, which "increase" does not count.
       - alert: PaxtorLimitsReached
-        expr: increase(paxtor_quorum_refusals_total[5m]) > 0
+        expr: |
+          increase(paxtor_quorum_refusals_total[5m]) > 0
+            or (paxtor_quorum_refusals_total > 0 unless last_over_time(paxtor_quorum_refusals_total[1h] offset 5m))
         labels: { severity: warning }
         annotations:
           summary: Voter {{ $labels.instance }} rejects requests because a limit is reached.
@@ -66,7 +73,9 @@ groups:
           runbook_url: docs/runbook.md#a-node-is-partitioned
 
       - alert: PaxtorSessionLost
-        expr: increase(paxtor_session_lost_total[5m]) > 0
+        expr: |
+          increase(paxtor_session_lost_total[5m]) > 0
+            or (paxtor_session_lost_total > 0 unless last_over_time(paxtor_session_lost_total[1h] offset 5m))
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has lost its session, and with it its locks and actors."
@@ -83,7 +92,7 @@ groups:
         expr: increase(paxtor_transport_handshake_failures_total[5m]) > 10
         labels: { severity: warning }
         annotations:
-          summary: More than ten handshakes with {{ $labels.instance }} have failed in five minutes.
+          summary: Handshakes with {{ $labels.instance }} keep failing.
           runbook_url: docs/runbook.md#failed-handshakes
 
       - alert: PaxtorSlowDisk
@@ -104,15 +113,23 @@ groups:
 
   - name: paxtor-applications
     rules:
+      # Not "> 3": "increase" extrapolates, so three faults count as slightly more.
       - alert: PaxtorSingletonFails
-        expr: sum by (namespace, paxtor_singleton_key) (increase(paxtor_singleton_faults_total[10m])) > 3
+        expr: sum by (namespace, paxtor_singleton_key) (increase(paxtor_singleton_faults_total[10m])) >= 4
         labels: { severity: warning }
         annotations:
           summary: Singleton {{ $labels.paxtor_singleton_key }} has failed more than three times in ten minutes.
           runbook_url: docs/runbook.md#a-singleton-fails
 
       - alert: PaxtorRunGivenUp
-        expr: sum by (namespace, paxtor_singleton_key) (increase(paxtor_singleton_retries_exhausted_total[10m])) > 0
+        expr: |
+          sum by (namespace, paxtor_singleton_key) (
+            increase(paxtor_singleton_retries_exhausted_total[10m]) > 0
+              or (
+                paxtor_singleton_retries_exhausted_total > 0
+                  unless last_over_time(paxtor_singleton_retries_exhausted_total[1h] offset 10m)
+              )
+          )
         labels: { severity: warning }
         annotations:
           summary: A run of job {{ $labels.paxtor_singleton_key }} was given up at MaxRetries.
