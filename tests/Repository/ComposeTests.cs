@@ -51,7 +51,7 @@ public sealed partial class ComposeTests(ContainerImage image)
     [Fact]
     public void Prometheus_ScrapesEachVoter_AndMountsFilesThatExist()
     {
-        string scraped = string.Join(", ", Voters.Select(static v => Services.At($"{v}.command.2").Replace("*", v)));
+        string scraped = string.Join(", ", Voters.Select(static v => Services.At($"{v}.command.2")!.Replace("*", v)));
         Assert.Contains($"targets: [{scraped}]", Tree.Read("deploy/prometheus.yaml"), StringComparison.Ordinal);
         Assert.All(Services.Find("prometheus.volumes")!.AsArray(), static volume =>
             Assert.NotEmpty(Tree.Read($"deploy/{volume!.ToString().Split(':')[0]}"))

@@ -55,7 +55,7 @@ internal static class SingletonMetrics
 
     private static readonly ConcurrentDictionary<SingletonRegistration, DateTimeOffset> NextDue = new();
 
-    /// <summary>The keys of all singletons that this program has had. Exporters do not forget a series either.</summary>
+    /// <summary>Of all singletons that this program has had. Exporters do not forget a series either.</summary>
     private static readonly ConcurrentDictionary<string, KeyValuePair<string, object?>> Tags = new(
         StringComparer.Ordinal
     );

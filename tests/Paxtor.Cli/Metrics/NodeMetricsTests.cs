@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Paxtor.Cli.Tests.Metrics;
 
-/// <summary><c>/metrics</c> of <c>paxtor node --health</c>, in a process where no other node has counted anything.</summary>
+/// <summary><c>/metrics</c> of <c>paxtor node --health</c>, where no other test has counted anything.</summary>
 public sealed class NodeMetricsTests
 {
     [Fact]
