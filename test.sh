@@ -79,6 +79,7 @@ declare -A needs=(
     [PostgreSql]='postgres:postgresql'
     [Quorum]='etcd:etcd-server'
     [Repository]='curl systemd-analyze:systemd'
+    [Transport]='openssl'
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
     needs[Cli]+=' git ip:iproute2'

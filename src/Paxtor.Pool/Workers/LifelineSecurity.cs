@@ -40,6 +40,7 @@ internal sealed class LifelineSecurity(TransportSecurity security, string name, 
         try
         {
             tls.AuthenticateAsClient(identity.Value.ClientOptions(master));
+            TlsPolicy.Check(tls);
             return tls;
         }
         catch
@@ -78,6 +79,7 @@ internal sealed class LifelineSecurity(TransportSecurity security, string name, 
                 )
                 .GetAwaiter()
                 .GetResult();
+            TlsPolicy.Check(tls);
             return tls;
         }
 #pragma warning restore VSTHRD002

@@ -1,23 +1,31 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Transport;
 
 /// <summary>The socket of a connection during its handshake. Dispose closes it, unless the loop has taken it.</summary>
-internal sealed class HandshakeAttempt(Socket socket) : IDisposable
+internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDisposable
 {
     private SwitchingStream? raw;
     private Stream? stream;
     private byte[]? binding;
     private bool taken;
 
+    /// <summary>Whether the TLS handshake is between the ClientHello and the check of the peer's certificate.</summary>
+    private bool isNegotiating;
+    private bool mayRequireTls13 = true;
+
     public Socket Socket => socket;
 
     public Stream Stream => stream ?? throw new InvalidOperationException("The connection is not secured yet.");
 
     public bool IsSecured => stream is not null;
+
+    /// <summary>Whether the connection is secured with TLS 1.2.</summary>
+    public bool UsesTls12 => stream is SslStream { SslProtocol: SslProtocols.Tls12 };
 
     /// <summary>The certificate of the peer; null without TLS.</summary>
     public X509Certificate2? PeerCertificate => (stream as SslStream)?.RemoteCertificate as X509Certificate2;
@@ -54,11 +62,7 @@ internal sealed class HandshakeAttempt(Socket socket) : IDisposable
                 ? null
                 : tls =>
                     tls.AuthenticateAsServerAsync(
-                        (_, hello, _, _) =>
-                            ValueTask.FromResult(
-                                admit(hello.ServerName)
-                                    .ServerOptions(proven => Proof = proven, why => CertificateProblem = why)
-                            ),
+                        (_, hello, _, _) => ValueTask.FromResult(ServerOptions(admit(hello.ServerName), hello)),
                         state: null,
                         cancellationToken
                     ),
@@ -81,13 +85,49 @@ internal sealed class HandshakeAttempt(Socket socket) : IDisposable
         SecureAsync(
             identity is null
                 ? null
-                : tls =>
-                    tls.AuthenticateAsClientAsync(
-                        identity.ClientOptions(target, proven => Proof = proven, why => CertificateProblem = why, next),
-                        cancellationToken
-                    ),
+                : tls => tls.AuthenticateAsClientAsync(ClientOptions(identity, target, next), cancellationToken),
             proof is null ? null : raw => proof.ProveAsDialerAsync(socket, raw, cancellationToken)
         );
+
+    private SslServerAuthenticationOptions ServerOptions(TlsIdentity identity, SslClientHelloInfo hello)
+    {
+        mayRequireTls13 = hello.SslProtocols.HasFlag(SslProtocols.Tls13);
+        SslServerAuthenticationOptions options = identity.ServerOptions(
+            proven => Proof = proven,
+            why => CertificateProblem = why,
+            policy
+        );
+        options.RemoteCertificateValidationCallback = NegotiateUntil(options.RemoteCertificateValidationCallback!);
+        return options;
+    }
+
+    private SslClientAuthenticationOptions ClientOptions(
+        TlsIdentity identity,
+        string target,
+        IEnumerable<TlsIdentity> next
+    )
+    {
+        SslClientAuthenticationOptions options = identity.ClientOptions(
+            target,
+            proven => Proof = proven,
+            why => CertificateProblem = why,
+            next,
+            policy
+        );
+        options.RemoteCertificateValidationCallback = NegotiateUntil(options.RemoteCertificateValidationCallback!);
+        return options;
+    }
+
+    /// <summary>Sets <see cref="isNegotiating"/>, and returns a check of certificates that clears it.</summary>
+    private RemoteCertificateValidationCallback NegotiateUntil(RemoteCertificateValidationCallback verify)
+    {
+        isNegotiating = true;
+        return (sender, certificate, chain, errors) =>
+        {
+            isNegotiating = false;
+            return verify(sender, certificate, chain, errors);
+        };
+    }
 
     private async Task SecureAsync(Func<SslStream, Task>? authenticate, Func<Stream, Task<byte[]>>? prove)
     {
@@ -104,7 +144,12 @@ internal sealed class HandshakeAttempt(Socket socket) : IDisposable
         try
         {
             await authenticate(tls).ConfigureAwait(false);
+            TlsPolicy.Check(tls);
             stream = tls;
+        }
+        catch (AuthenticationException e) when (isNegotiating)
+        {
+            throw policy.Explain(e, mayRequireTls13);
         }
         finally
         {

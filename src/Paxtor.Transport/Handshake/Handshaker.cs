@@ -27,7 +27,7 @@ internal sealed class Handshaker(
     {
         using var timeout = new CancellationTokenSource(options.HandshakeTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
-        using var attempt = new HandshakeAttempt(place.Socket);
+        using var attempt = new HandshakeAttempt(place.Socket, options.Tls);
         try
         {
             SocketSettings.Apply(place.Socket, options);
@@ -89,7 +89,8 @@ internal sealed class Handshaker(
                 using var attempt = new HandshakeAttempt(
                     await Connector
                         .ConnectAsync(endpoint, all.Count == 0, options.HandshakeTimeout, time, either.Token)
-                        .ConfigureAwait(false)
+                        .ConfigureAwait(false),
+                    options.Tls
                 );
                 SocketSettings.Apply(attempt.Socket, options);
                 await attempt
@@ -156,7 +157,7 @@ internal sealed class Handshaker(
 
         using var timeout = new CancellationTokenSource(options.HandshakeTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, dial.Cancelled);
-        using var attempt = new HandshakeAttempt(socket);
+        using var attempt = new HandshakeAttempt(socket, options.Tls);
         try
         {
             gate.Remember(HandshakeGate.KeyOf(SocketSettings.RemoteOf(socket)));
@@ -345,7 +346,11 @@ internal sealed class Handshaker(
             identities.All.FirstOrDefault(),
             options
         );
-        return refusal is null ? hello : throw new HandshakeFailedException(refusal, byPeer: false);
+        if (refusal is not null)
+            throw new HandshakeFailedException(refusal, byPeer: false);
+        if (attempt.UsesTls12)
+            log.UsesTls12(hello.Node);
+        return hello;
     }
 
     private static async Task<ulong> ReadDecisionAsync(HandshakeAttempt attempt, CancellationToken cancellationToken)
@@ -390,6 +395,9 @@ internal sealed class Handshaker(
                 break;
             case HandshakeFailedException refused:
                 log.Refused(remote, refused.Refusal.Text);
+                break;
+            case TlsMismatchException:
+                log.HandshakeFailed(remote, failure.Message);
                 break;
             case AuthenticationException when certificateProblem is not null:
                 log.HandshakeFailed(remote, certificateProblem);

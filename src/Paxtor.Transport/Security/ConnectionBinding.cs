@@ -5,7 +5,7 @@ namespace Paxtor.Transport;
 
 /// <summary>Calculates <see cref="PeerInfo.Binding"/>.</summary>
 /// <remarks>
-/// In TLS 1.3 each side proves that it has the private key of its certificate. So a node between two others cannot show
+/// In TLS each side proves that it has the private key of its certificate. So a node between two others cannot show
 /// to one of them the certificate of the other, and its two connections have different bindings. The hash of the whole
 /// handshake (<c>tls-unique</c>) would differ for each connection of the same two nodes, too. But .NET does not offer
 /// it on each operating system for TLS 1.3, and both ends must calculate the same.

@@ -120,9 +120,8 @@ internal static class LeafCertificate
         if (!OperatingSystem.IsWindows())
             return whole;
 
-        // SChannel does not accept a key that is only in memory, so export and load it as PKCS #12.
         using (whole)
-            return X509CertificateLoader.LoadPkcs12(whole.Export(X509ContentType.Pkcs12), password: null);
+            return WindowsKeys.Store(whole);
     }
 
     // A certificate must not begin before that of its issuer, nor end after it. An issuer may be years old, or be made

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Paxtor.Transport;
 
 /// <summary>
@@ -13,15 +15,22 @@ internal sealed class TlsIdentities(IReadOnlyList<TlsIdentity> first) : IDisposa
 {
     private const char Separator = '.';
 
+    /// <summary>Replaced identities, kept until the end: on Windows and macOS their keys are files.</summary>
+    private readonly ConcurrentQueue<TlsIdentity> retired = new();
     private volatile IReadOnlyList<TlsIdentity> all = first;
 
     /// <summary>The identities at this moment.</summary>
     public IReadOnlyList<TlsIdentity> All => all;
 
     /// <summary>
-    /// Uses others from now on. The old ones are not disposed, because a handshake may still use them.
+    /// Uses others from now on. The old ones are not disposed yet, because a handshake may still use them.
     /// </summary>
-    public void Replace(IReadOnlyList<TlsIdentity> others) => all = others;
+    public void Replace(IReadOnlyList<TlsIdentity> others)
+    {
+        foreach (TlsIdentity identity in all.Where(static i => i.OwnsCertificate))
+            retired.Enqueue(identity);
+        all = others;
+    }
 
     /// <summary>Whether a peer that has proven this would be accepted now, apart from dates.</summary>
     public bool Accept(PeerProof proof) => all.Any(identity => identity.Accepts(proof));
@@ -63,7 +72,7 @@ internal sealed class TlsIdentities(IReadOnlyList<TlsIdentity> first) : IDisposa
 
     public void Dispose()
     {
-        foreach (TlsIdentity identity in all)
+        foreach (TlsIdentity identity in all.Concat(retired))
             identity.Dispose();
     }
 }

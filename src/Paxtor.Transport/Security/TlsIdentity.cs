@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -40,6 +39,9 @@ internal sealed class TlsIdentity : IDisposable
     /// <summary>This node's certificate.</summary>
     public X509Certificate2 Certificate => leaf;
 
+    /// <summary>Whether the node has issued the certificate itself, and must dispose it.</summary>
+    public bool OwnsCertificate => ownsLeaf;
+
     /// <summary>Recognizes members before the TLS handshake; null with certificates of the operator.</summary>
     public GateToken? Token { get; init; }
 
@@ -60,15 +62,18 @@ internal sealed class TlsIdentity : IDisposable
 
     /// <param name="proven">Called with what the client has proven, before the handshake ends.</param>
     /// <param name="refused">Called with the reason, if this node refuses a certificate that TLS accepts.</param>
+    /// <param name="policy">The versions and cipher suites; null for those of this platform.</param>
     public SslServerAuthenticationOptions ServerOptions(
         Action<PeerProof>? proven = null,
-        Action<string>? refused = null
+        Action<string>? refused = null,
+        TlsPolicy? policy = null
     ) =>
         new()
         {
             ServerCertificateContext = context,
             ClientCertificateRequired = true,
-            EnabledSslProtocols = SslProtocols.Tls13,
+            EnabledSslProtocols = (policy ?? TlsPolicy.Platform).Versions,
+            CipherSuitesPolicy = (policy ?? TlsPolicy.Platform).Suites,
             AllowRenegotiation = false,
             AllowTlsResume = false,
             EncryptionPolicy = EncryptionPolicy.RequireEncryption,
@@ -81,18 +86,21 @@ internal sealed class TlsIdentity : IDisposable
     /// <param name="proven">Called with what the server has proven, before the handshake ends.</param>
     /// <param name="refused">Called with the reason, if this node refuses a certificate that TLS accepts.</param>
     /// <param name="next">The other identities that can be tried.</param>
+    /// <param name="policy">The versions and cipher suites; null for those of this platform.</param>
     public SslClientAuthenticationOptions ClientOptions(
         string target,
         Action<PeerProof>? proven = null,
         Action<string>? refused = null,
-        IEnumerable<TlsIdentity>? next = null
+        IEnumerable<TlsIdentity>? next = null,
+        TlsPolicy? policy = null
     ) =>
         new()
         {
             // Certificates name nodes, not hosts. The name is compared after the hello of the peer.
             TargetHost = TlsIdentities.ServerName([this, .. next ?? []], target),
             ClientCertificateContext = context,
-            EnabledSslProtocols = SslProtocols.Tls13,
+            EnabledSslProtocols = (policy ?? TlsPolicy.Platform).Versions,
+            CipherSuitesPolicy = (policy ?? TlsPolicy.Platform).Suites,
             AllowRenegotiation = false,
             AllowTlsResume = false,
             EncryptionPolicy = EncryptionPolicy.RequireEncryption,

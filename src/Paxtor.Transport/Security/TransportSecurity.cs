@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// The authentication and encryption between nodes: TLS 1.3 with a shared secret or with certificates of the operator.
+/// The authentication and encryption between nodes: TLS with a shared secret or with certificates of the operator.
 /// Without either, only loopback addresses are allowed.
 /// </summary>
 /// <remarks>
@@ -167,7 +167,7 @@ internal sealed class NoSecurity : TransportSecurity
 
 /// <summary>
 /// TLS with a shared secret. Every node derives the same authority key from the secret, and issues itself a
-/// certificate, which is only in memory. So a certificate of that authority proves that its owner knows the secret.
+/// certificate at each start. So a certificate of that authority proves that its owner knows the secret.
 /// </summary>
 internal sealed class SecretSecurity(IReadOnlyList<ClusterSecret> secrets) : TransportSecurity
 {
@@ -306,9 +306,10 @@ internal sealed class CertificateSecurity : TransportSecurity
             );
         }
 
+        X509Certificate2 usable = OperatingSystem.IsWindows() ? WindowsKeys.Share(certificate) : certificate;
         return
         [
-            new TlsIdentity(certificate, ownsLeaf: false, authorities, Skew, time, CertificateNames.HasAny)
+            new TlsIdentity(usable, ownsLeaf: false, authorities, Skew, time, CertificateNames.HasAny)
             {
                 Revoked = revoked,
                 Intermediates = intermediates,

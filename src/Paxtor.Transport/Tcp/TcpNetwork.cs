@@ -6,7 +6,7 @@ using Paxtor.Foundation.Loop;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// The network of a real node, over TCP and TLS 1.3. Without a secret or certificates there is no TLS, and only
+/// The network of a real node, over TCP and TLS. Without a secret or certificates there is no TLS, and only
 /// loopback addresses are allowed. A node has one port, and one connection to each other node.
 /// </summary>
 /// <remarks>

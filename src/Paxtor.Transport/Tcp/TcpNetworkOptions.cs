@@ -26,6 +26,9 @@ public sealed record TcpNetworkOptions
     /// </summary>
     public TransportSecurity Security { get; init; } = TransportSecurity.None;
 
+    /// <summary>The TLS versions and cipher suites. Tests set those of other platforms.</summary>
+    internal TlsPolicy Tls { get; init; } = TlsPolicy.Platform;
+
     /// <summary>
     /// The names of the voters. Only a peer with the role <see cref="AccessRole.Operator"/> may use one.
     /// </summary>

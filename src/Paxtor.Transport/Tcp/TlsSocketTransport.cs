@@ -100,7 +100,10 @@ internal sealed class TlsSocketTransport : SocketTransport
 
     private async Task EndSendAsync()
     {
-        await stream.ShutdownAsync().ConfigureAwait(false);
+        // The connection must stay readable until the peer has read all and closes it, but in TLS 1.2 a close_notify
+        // ends both directions (RFC 5246, 7.2.1). Frames have lengths, so a truncated one is noticed without it.
+        if (stream.SslProtocol == SslProtocols.Tls13)
+            await stream.ShutdownAsync().ConfigureAwait(false);
         Socket.Shutdown(SocketShutdown.Send);
     }
 

@@ -17,6 +17,7 @@ internal sealed partial class TransportLogMessages(ILogger logger, string node, 
     private readonly LogLimiter accept = new(time);
     private readonly LogLimiter tooLarge = new(time);
     private readonly LogLimiter connection = new(time);
+    private readonly LogLimiter tls12 = new(time);
     private readonly LogLimiter defect = new(time);
 
     public void Refused(string remote, string reason)
@@ -90,6 +91,12 @@ internal sealed partial class TransportLogMessages(ILogger logger, string node, 
     {
         if (MayLog(connection, LogLevel.Information))
             LogConnected(node, peer, remote);
+    }
+
+    public void UsesTls12(string peer)
+    {
+        if (MayLog(tls12, LogLevel.Information))
+            LogUsesTls12(node, peer);
     }
 
     public void Lost(string peer, string reason)
@@ -171,6 +178,9 @@ internal sealed partial class TransportLogMessages(ILogger logger, string node, 
         "{Node} cannot reach {Peer} at {Endpoint}: the name does not resolve ({Reason}). Check the endpoint in the settings, and the DNS."
     )]
     private partial void LogUnresolved(string node, string peer, string endpoint, string reason);
+
+    [LoggerMessage(15, LogLevel.Information, "{Node} uses TLS 1.2 with {Peer}, because one of them has no TLS 1.3")]
+    private partial void LogUsesTls12(string node, string peer);
 }
 
 /// <summary>Limits the rate of a kind of log line, so that strangers cannot fill the disk. Thread-safe.</summary>

@@ -178,6 +178,7 @@ internal static partial class NodeStart
             ClusterName = settings.Cluster,
             ListenEndpoint = settings.Listen,
             Security = settings.Security,
+            Tls = settings.LacksTls13 ? TlsPolicy.Platform.WithoutTls13 : TlsPolicy.Platform,
             OperatorNames = settings.Voters.Select(static v => v.Name).ToHashSet(StringComparer.Ordinal),
         };
         return settings.Pauses.AwaitsOthers

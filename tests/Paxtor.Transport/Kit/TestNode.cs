@@ -8,6 +8,9 @@ namespace Paxtor.Transport.Tests;
 /// </summary>
 public sealed class TestNode : INetworkHandler, IAsyncDisposable
 {
+    /// <summary>With this environment variable, nodes behave as on a platform without TLS 1.3.</summary>
+    public const string WithoutTls13 = "PAXTOR_TEST_WITHOUT_TLS13";
+
     private static int incarnations;
 
     private readonly List<(Func<TestNode, bool> Condition, TaskCompletionSource Done)> waits = [];
@@ -33,6 +36,8 @@ public sealed class TestNode : INetworkHandler, IAsyncDisposable
             PingInterval = TimeSpan.FromMinutes(1),
             DeadAfter = TimeSpan.FromMinutes(5),
         };
+        if (Environment.GetEnvironmentVariable(WithoutTls13) is not null)
+            Options = Options with { Tls = Options.Tls.WithoutTls13 };
         if (change is not null)
             Options = change(Options);
         Network = new TcpNetwork(Loop, Options, Log);

@@ -41,7 +41,7 @@ public abstract class ConnectionTests : IDisposable
         await using TestNode a = Node("a@x");
         await using TestNode b = Node("b@x");
         await using TestNode other = Node("c@x");
-        await a.OpenAsync("b@x", $"127.0.0.1:1,{other.Endpoint},{b.Endpoint}");
+        await a.OpenAsync("b@x", $"127.0.0.1:{OwnPorts.Take()},{other.Endpoint},{b.Endpoint}");
         await a.UntilConnectedAsync("b@x");
     }
 
@@ -118,7 +118,7 @@ public abstract class ConnectionTests : IDisposable
     public async Task Nothing_is_sent_to_a_peer_that_is_not_connected()
     {
         await using TestNode a = Node("a@x");
-        PeerId peer = await a.OpenAsync("b@x", "127.0.0.1:1");
+        PeerId peer = await a.OpenAsync("b@x", $"127.0.0.1:{OwnPorts.Take()}");
         Assert.False(await a.SendAsync(peer, "lost"));
         Assert.False(await a.RunAsync(n => n.Network.IsConnected(peer)));
         Assert.Equal("b@x", await a.RunAsync(n => n.Network.NameOf(peer)));

@@ -70,6 +70,8 @@ internal sealed class NodeSettings
 
     public required int SnapshotEntries { get; init; }
 
+    public bool LacksTls13 { get; init; }
+
     public required TimeSpan RequestTimeout { get; init; }
 
     public required TimeSpan StopTimeout { get; init; }
@@ -196,6 +198,7 @@ internal sealed class NodeSettings
             Heartbeat = options.Heartbeat,
             ElectionTimeout = options.ElectionTimeout,
             SnapshotEntries = options.SnapshotEntries,
+            LacksTls13 = options.LacksTls13,
             RequestTimeout = options.RequestTimeout,
             StopTimeout = options.StopTimeout,
             Locks = options.Locks,

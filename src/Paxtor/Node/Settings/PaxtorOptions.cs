@@ -123,6 +123,9 @@ public sealed class PaxtorOptions
     /// </summary>
     internal int SnapshotEntries { get; set; } = QuorumVoterOptions.DefaultSnapshotEntries;
 
+    /// <summary>Whether the node behaves as on a platform without TLS 1.3. Set by tests.</summary>
+    internal bool LacksTls13 { get; set; }
+
     /// <summary>How often the files with credentials are read again. Set by tests.</summary>
     internal TimeSpan CredentialInterval { get; set; } = TimeSpan.FromSeconds(10);
 
