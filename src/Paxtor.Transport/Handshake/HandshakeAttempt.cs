@@ -16,7 +16,6 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
 
     /// <summary>Whether the TLS handshake is between the ClientHello and the check of the peer's certificate.</summary>
     private bool isNegotiating;
-    private bool mayRequireTls13 = true;
 
     public Socket Socket => socket;
 
@@ -62,7 +61,7 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
                 ? null
                 : tls =>
                     tls.AuthenticateAsServerAsync(
-                        (_, hello, _, _) => ValueTask.FromResult(ServerOptions(admit(hello.ServerName), hello)),
+                        (_, hello, _, _) => ValueTask.FromResult(ServerOptions(admit(hello.ServerName))),
                         state: null,
                         cancellationToken
                     ),
@@ -89,9 +88,8 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
             proof is null ? null : raw => proof.ProveAsDialerAsync(socket, raw, cancellationToken)
         );
 
-    private SslServerAuthenticationOptions ServerOptions(TlsIdentity identity, SslClientHelloInfo hello)
+    private SslServerAuthenticationOptions ServerOptions(TlsIdentity identity)
     {
-        mayRequireTls13 = hello.SslProtocols.HasFlag(SslProtocols.Tls13);
         SslServerAuthenticationOptions options = identity.ServerOptions(
             proven => Proof = proven,
             why => CertificateProblem = why,
@@ -149,7 +147,7 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
         }
         catch (AuthenticationException e) when (isNegotiating)
         {
-            throw policy.Explain(e, mayRequireTls13);
+            throw policy.Explain(e);
         }
         finally
         {

@@ -62,16 +62,14 @@ internal readonly record struct TlsPolicy(SslProtocols Versions, bool LimitsSuit
     /// Explains a handshake that failed before the peer's certificate arrived. Each platform reports a mismatch of
     /// versions or suites with other errors, so the moment of the failure is what they have in common.
     /// </summary>
-    /// <param name="failure">The error of the platform.</param>
-    /// <param name="mayRequireTls13">False if the peer is known to offer no TLS 1.3.</param>
-    public TlsMismatchException Explain(AuthenticationException failure, bool mayRequireTls13) =>
+    public TlsMismatchException Explain(AuthenticationException failure) =>
         new(
             $"TLS failed before the peer showed a certificate ({failure.GetBaseException().Message}); "
                 + (
-                    !HasTls13 && mayRequireTls13
-                        ? "this platform has only TLS 1.2, and older releases of Paxtor require TLS 1.3: upgrade the "
-                            + "peer, or run this node on Linux, Windows 11 or Windows Server 2022"
-                        : $"both machines must allow {Requirement}"
+                    HasTls13
+                        ? $"both machines must allow {Requirement}"
+                        : "this platform has only TLS 1.2, and older releases of Paxtor require TLS 1.3: upgrade the "
+                            + $"peer. If it is up to date, both machines must allow {Requirement}"
                 ),
             failure
         );
@@ -91,7 +89,7 @@ internal readonly record struct TlsPolicy(SslProtocols Versions, bool LimitsSuit
 
         public static CipherSuitesPolicy? OfTls12 => field ??= Of(Tls12);
 
-        /// <summary>A list without suites of TLS 1.3 would turn that version off. These are OpenSSL's default.</summary>
+        /// <summary>A list without suites of TLS 1.3 would turn it off. These are OpenSSL's default.</summary>
         public static CipherSuitesPolicy? OfBoth =>
             field ??= Of([
                 TlsCipherSuite.TLS_AES_256_GCM_SHA384,

@@ -65,8 +65,8 @@ internal static class WindowsKeys
 
     private static bool IsOnlyInMemory(X509Certificate2 certificate)
     {
-        using AsymmetricAlgorithm? key =
-            (AsymmetricAlgorithm?)certificate.GetECDsaPrivateKey() ?? certificate.GetRSAPrivateKey();
+        using AsymmetricAlgorithm? key = (AsymmetricAlgorithm?)certificate.GetECDsaPrivateKey()
+            ?? certificate.GetRSAPrivateKey();
         return key is ECDsaCng { Key.IsEphemeral: true } or RSACng { Key.IsEphemeral: true };
     }
 }

@@ -53,13 +53,15 @@ public sealed class OpenSslPeerTests : IDisposable
     public async Task A_server_gets_a_hello_only_with_a_strong_suite(string platform, string suites, bool isStrong)
     {
         string endpoint = $"127.0.0.1:{OwnPorts.Take()}";
-        await using ChildProcess server = OpenSsl($"s_server -accept {endpoint} -Verify 1 -quiet -tls1_2 -cipher {suites}");
+        await using ChildProcess server = OpenSsl(
+            $"s_server -accept {endpoint} -Verify 1 -quiet -tls1_2 -cipher {suites}"
+        );
         await using TestNode node = Start(platform);
         await node.OpenAsync(Peer, endpoint);
         if (isStrong)
         {
-            // The magic number of a hello ends with a line break.
-            Assert.EndsWith("PAXTOR", await server.LineAsync(), StringComparison.Ordinal);
+            // The magic number of a hello is a text with a line break.
+            await Wait.ForAsync(server.LineAsync, static line => line.EndsWith("PAXTOR", StringComparison.Ordinal));
             return;
         }
 

@@ -69,7 +69,13 @@ public sealed class TlsVersionTests
         await using TestNode a = Node("a@x", "macOS", Security);
         await using TestNode b = Node("b@x", "Windows 10", Security);
         await TalkAsync(a, b, b.Endpoint);
-        foreach (ClusterSecret[] secrets in (ClusterSecret[][])[[secret, next], [next]])
+        foreach (
+            ClusterSecret[] secrets in (ClusterSecret[][])
+                [
+                    [secret, next],
+                    [next],
+                ]
+        )
         {
             a.Network.Use(TransportSecurity.FromSecrets(secrets));
             b.Network.Use(TransportSecurity.FromSecrets(secrets));
@@ -127,7 +133,7 @@ public sealed class TlsVersionTests
         Assert.Equal("DOWNGRD\u0001"u8.ToArray(), answer[^8..]);
     }
 
-    /// <summary>On Windows and macOS their keys are files, which nothing else deletes before the process exits.</summary>
+    /// <summary>On Windows and macOS their keys are files, which would outlast the process.</summary>
     [Fact]
     public void Replaced_identities_are_disposed_with_the_last_ones()
     {
@@ -145,7 +151,17 @@ public sealed class TlsVersionTests
     [Trait("Run", "Long")]
     public async Task The_tests_of_connections_and_credentials_pass_without_TLS_13()
     {
-        string[] classes = ["Certificate", "ConnectionBinding", "GateToken", "Move", "Notice", "Role", "SecretChange", "TlsConnection"];
+        string[] classes =
+        [
+            "Certificate",
+            "ConnectionBinding",
+            "GateToken",
+            "Move",
+            "Notice",
+            "Role",
+            "SecretChange",
+            "TlsConnection",
+        ];
         await using ChildProcess tests = ChildProcess.Start(
             typeof(TlsVersionTests).Assembly.GetName().Name!,
             ["-noColor", .. classes.SelectMany(static name => new[] { "-class", $"*.{name}Tests" })],
@@ -168,5 +184,6 @@ public sealed class TlsVersionTests
         Assert.Equal((await InfoAsync(dialer)).Binding.ToArray(), (await InfoAsync(listener)).Binding.ToArray());
     }
 
-    private static Task<PeerInfo> InfoAsync(TestNode node) => node.RunAsync(static n => n.Network.InfoOf(new PeerId(0)));
+    private static Task<PeerInfo> InfoAsync(TestNode node) =>
+        node.RunAsync(static n => n.Network.InfoOf(new PeerId(0)));
 }
