@@ -7,6 +7,9 @@ public class EtcdCluster : IDisposable
     private readonly string initialCluster;
 
     public EtcdCluster(int members, string scheme = "http", params IReadOnlyList<string> arguments)
+        : this("etcd", members, scheme, arguments) { }
+
+    public EtcdCluster(string program, int members, string scheme, params IReadOnlyList<string> arguments)
     {
         Members =
         [
@@ -15,6 +18,7 @@ public class EtcdCluster : IDisposable
                 .Select(i => new EtcdMember($"m{i}", folder[$"m{i}"], OwnPorts.Take(), OwnPorts.Take(), arguments)
                 {
                     Scheme = scheme,
+                    Program = program,
                 }),
         ];
         initialCluster = string.Join(',', Members.Select(static m => $"{m.Name}={m.PeerUrl}"));
@@ -23,6 +27,24 @@ public class EtcdCluster : IDisposable
     }
 
     public IReadOnlyList<EtcdMember> Members { get; }
+
+    /// <summary>
+    /// Turns authentication on. The user app, with the password secret, may use the keys of app/. The user root has the
+    /// password root.
+    /// </summary>
+    /// <param name="flags">The flags that etcdctl needs to connect.</param>
+    public async Task AddLimitedUserAsync(params string[] flags)
+    {
+        await Wait.RetryAsync(() => ControlAsync("get a"), static e => e is InvalidOperationException);
+        await ControlAsync("user add root:root");
+        await ControlAsync("user add app:secret");
+        await ControlAsync("role add app");
+        await ControlAsync("role grant-permission app readwrite app/ --prefix");
+        await ControlAsync("user grant-role app app");
+        await ControlAsync("auth enable");
+
+        Task ControlAsync(string command) => Task.Run(() => Members[0].Control([.. flags, .. command.Split(' ')]));
+    }
 
     /// <summary>Saves a snapshot for <see cref="RestoreSnapshot"/>.</summary>
     public void SaveSnapshot() => Members[0].SaveSnapshot(folder["snapshot"]);

@@ -14,6 +14,9 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
 
     public string Scheme { get; init; } = "http";
 
+    /// <summary>The program that <see cref="Start"/> runs.</summary>
+    public string Program { get; init; } = "etcd";
+
     public int ClientPort { get; set; } = clientPort;
 
     public string ClientUrl => $"{Scheme}://127.0.0.1:{ClientPort}";
@@ -35,7 +38,7 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
     /// <summary>Starts the member, with the data of its last run if there was one.</summary>
     public void Start(string initialCluster)
     {
-        ProcessStartInfo start = new("etcd") { RedirectStandardError = true, RedirectStandardOutput = true };
+        ProcessStartInfo start = new(Program) { RedirectStandardError = true, RedirectStandardOutput = true };
         string[] arguments =
         [
             "--name",
@@ -58,7 +61,6 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
             "zap",
             "--log-level",
             "error",
-            "--enable-v2=false",
             .. more,
         ];
         // With more threads, a member spends much of its processor time looking for work.
@@ -88,14 +90,20 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
     }
 
     /// <summary>Saves a snapshot with etcdctl.</summary>
-    public void SaveSnapshot(string file) => Control("--endpoints", ClientUrl, "snapshot", "save", file);
+    public void SaveSnapshot(string file) => Control("snapshot", "save", file);
+
+    /// <summary>Runs etcdctl against the member, and returns its output.</summary>
+    /// <exception cref="InvalidOperationException">It has failed.</exception>
+    public string Control(params string[] arguments) =>
+        Run("etcdctl", ["--endpoints", ClientUrl, "--dial-timeout=30s", "--command-timeout=60s", .. arguments]);
 
     /// <summary>Kills the member and replaces its data. The token decides the id of the cluster.</summary>
     public void RestoreSnapshot(string file, string initialCluster, string token)
     {
         Kill();
         Directory.Delete(directory, recursive: true);
-        Control(
+        Run(
+            Restorer(),
             "snapshot",
             "restore",
             file,
@@ -115,15 +123,26 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
 
     public void Dispose() => Kill();
 
-    private static void Control(params string[] arguments)
+    /// <summary>etcd 3.4 has no etcdutl, and since 3.6 etcdctl restores no snapshots.</summary>
+    private static string Restorer() =>
+        Environment
+            .GetEnvironmentVariable("PATH")!
+            .Split(Path.PathSeparator)
+            .Where(static folder => File.Exists(Path.Combine(folder, "etcd")))
+            .Take(1)
+            .Select(static folder => Path.Combine(folder, "etcdutl"))
+            .FirstOrDefault(File.Exists) ?? "etcdctl";
+
+    private static string Run(string program, params string[] arguments)
     {
         using Process control = Process.Start(
-            new ProcessStartInfo("etcdctl", arguments) { RedirectStandardError = true, RedirectStandardOutput = true }
+            new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true }
         )!;
+        // The output of the commands that tests use fits into the pipe.
         string errors = control.StandardError.ReadToEnd();
+        string printed = control.StandardOutput.ReadToEnd();
         control.WaitForExit();
-        if (control.ExitCode != 0)
-            throw new InvalidOperationException($"etcdctl has failed: {errors}");
+        return control.ExitCode == 0 ? printed : throw new InvalidOperationException($"{program} has failed: {errors}");
     }
 
     private void Signal(int signal)

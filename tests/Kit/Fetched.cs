@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Paxtor.Tests;
 
@@ -12,6 +13,13 @@ public static class Fetched
     /// <summary>The folder that holds the programs of these packages of conda-forge.</summary>
     public static async Task<string> CondaAsync(params string[] packages) =>
         Path.Combine(await FetchAsync(["conda", .. packages]), "bin");
+
+    /// <summary>The program of the newest etcd that Debian has. Its tools are in the same folder.</summary>
+    public static async Task<string> NewestEtcdAsync()
+    {
+        string architecture = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64";
+        return Path.Combine(await DebianAsync("sid", architecture, "etcd-server", "etcd-client"), "usr", "bin", "etcd");
+    }
 
     // Not a ChildProcess, since a download may be silent for longer than that waits.
     private static async Task<string> FetchAsync(string[] arguments)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Paxtor;
+using Paxtor.Etcd;
 
 // A node of the process tests whose application blocks the thread pool: NAME QUORUM SECRET|none TIME-TO-LIVE. It tells
 // on standard output
@@ -9,6 +10,8 @@ using Paxtor;
 // while other work waited and more came.
 //     The locks are still held, and others could be acquired and released all the time.
 //   LOST: a lock was lost.
+// QUORUM may be the URL of etcd. Then SECRET is the password of its user app, and for https:// the files of the
+// authority, the certificate and its key follow.
 // It ends when its standard input closes. Nothing here awaits: the code behind an await may need the thread pool.
 const int Locks = 100;
 TimeSpan timeToLive = TimeSpan.FromSeconds(double.Parse(args[3], CultureInfo.InvariantCulture));
@@ -16,11 +19,30 @@ PaxtorOptions options = new()
 {
     Name = args[0],
     SessionTimeToLive = timeToLive,
-    Durability = DurabilityMode.Memory,
 };
-options.Quorum.Add(args[1]);
-if (args[2] != "none")
-    options.Secret = args[2];
+string? secret = args[2] == "none" ? null : args[2];
+if (args[1].StartsWith("http", StringComparison.Ordinal))
+{
+    options.UseEtcd(
+        new EtcdOptions
+        {
+            Endpoints = { args[1] },
+            Prefix = "app/",
+            UserName = secret is null ? null : "app",
+            Password = secret,
+            AuthorityFile = args.ElementAtOrDefault(4),
+            CertificateFile = args.ElementAtOrDefault(5),
+            CertificateKeyFile = args.ElementAtOrDefault(6),
+        }
+    );
+}
+else
+{
+    options.Durability = DurabilityMode.Memory;
+    options.Quorum.Add(args[1]);
+    options.Secret = secret;
+}
+
 using ILoggerFactory logging = LoggerFactory.Create(static l =>
     l.SetMinimumLevel(LogLevel.Warning).AddConsole(static o => o.LogToStandardErrorThreshold = LogLevel.Trace)
 );
