@@ -52,6 +52,7 @@ internal sealed partial class EndpointSet : IDisposable
     private readonly QuorumObservers observers;
     private readonly ILogger logger;
     private readonly LoopTimer timer;
+    private readonly ProxyCheck proxies;
     private EtcdEndpoint? current;
 
     /// <summary>Whether the current member has failed since its last proof.</summary>
@@ -68,6 +69,7 @@ internal sealed partial class EndpointSet : IDisposable
     private string loggedProblem = "";
     private long lastProof;
     private long lastPoll = long.MinValue / 2;
+    private bool usesOwnThreads;
     private bool disposed;
 
     public EndpointSet(
@@ -92,17 +94,21 @@ internal sealed partial class EndpointSet : IDisposable
         [
             .. settings.Endpoints.Select(address => new EtcdEndpoint(address, () =>
                 new GrpcChannel(address, address.Scheme == Uri.UriSchemeHttps ? settings.Tls : null, AbandonAfter)
+                {
+                    Threaded = usesOwnThreads ? new ThreadedChannel(address, () => settings.Tls) : null,
+                }
             )),
         ];
+        proxies = new ProxyCheck(loop, new WatchCodec(new KeySpace(settings.Prefix), reader));
         timer = loop.CreateTimer(static s => ((EndpointSet)s!).OnTick(), this);
     }
 
     /// <summary>The member that serves, or null while none is known to have a quorum.</summary>
     public EtcdEndpoint? Ready => suspect || guard.IsSplit ? null : current;
 
-    /// <summary>The addresses in the settings, with the connections to them.</summary>
-    public (Uri Address, GrpcChannel Channel)[] Connections =>
-        Array.ConvertAll(endpoints, static e => (e.Address, e.Channel));
+    /// <summary>The addresses in the settings, with the connections to them and their last failures.</summary>
+    public (Uri Address, GrpcChannel Channel, string Failure)[] Connections =>
+        Array.ConvertAll(endpoints, static e => (e.Address, e.Channel, e.Failure));
 
     /// <summary>The user's token, which is sent with each call; null without a user.</summary>
     public string? Token => token;
@@ -195,6 +201,20 @@ internal sealed partial class EndpointSet : IDisposable
             Suspect(current, "the user's auth token was rejected");
     }
 
+    /// <summary>Replaces all connections by ones on dedicated threads, or on the thread pool.</summary>
+    public void UseOwnThreads(bool uses)
+    {
+        usesOwnThreads = uses;
+        foreach (EtcdEndpoint endpoint in endpoints)
+        {
+            endpoint.Probe?.Cancel();
+            endpoint.Probe = null;
+            endpoint.Reconnect();
+        }
+
+        ProbeAll();
+    }
+
     public void Dispose()
     {
         disposed = true;
@@ -274,9 +294,10 @@ internal sealed partial class EndpointSet : IDisposable
 
     private async Task CallAsync(EtcdEndpoint endpoint, Probe probe, string method, byte[] frame, string? usedToken)
     {
-        GrpcReply reply = await endpoint
-            .Channel.CallAsync(method, frame, usedToken, ProbeAnswerBytes, probe.Token)
-            .ConfigureAwait(false);
+        Task<GrpcReply> call = endpoint.Channel.CallAsync(method, frame, usedToken, ProbeAnswerBytes, probe.Token);
+        if (method == GrpcMethod.Range && !endpoint.IsMember)
+            call = proxies.RunAsync(endpoint, call, usedToken, probe.Token);
+        GrpcReply reply = await call.ConfigureAwait(false);
         loop.Post(
             static s =>
             {
@@ -310,7 +331,7 @@ internal sealed partial class EndpointSet : IDisposable
             return;
         }
 
-        if (!endpoint.IsKnown)
+        if (!endpoint.IsKnown && !endpoint.DeniesStatus)
             _ = AskStatusAsync(endpoint, token);
         responder = (endpoint, probe.SentAt);
         endpoint.Failure = "";
@@ -375,21 +396,29 @@ internal sealed partial class EndpointSet : IDisposable
         if (now - lastPoll < loop.Time.ToTimestamp(PollInterval) || endpoints.Length < 2)
             return;
         lastPoll = now;
-        foreach (EtcdEndpoint endpoint in endpoints)
+        foreach (EtcdEndpoint endpoint in endpoints.Where(static e => !e.DeniesStatus))
             _ = AskStatusAsync(endpoint, token);
     }
 
     private async Task AskStatusAsync(EtcdEndpoint endpoint, string? usedToken)
     {
         using CancellationTokenSource timeout = new(AbandonAfter, TimeProvider.System);
-        GrpcReply reply = await endpoint
-            .Channel.CallAsync(GrpcMethod.Status, MaintenanceCodec.Empty, usedToken, ProbeAnswerBytes, timeout.Token)
+        GrpcChannel channel = endpoint.Channel;
+        GrpcReply reply = await channel
+            .CallAsync(GrpcMethod.Status, MaintenanceCodec.Empty, usedToken, ProbeAnswerBytes, timeout.Token)
             .ConfigureAwait(false);
         if (reply.IsOk)
             loop.Post(
                 static s => s.Set.OnStatus(s.Endpoint, s.Status),
                 (Set: this, Endpoint: endpoint, Status: MaintenanceCodec.ReadStatus(reply.Body))
             );
+        if (!reply.IsDenied)
+            return;
+        loop.Post(static e => e.DeniesStatus = true, endpoint);
+        loop.Post(
+            static s => s.Set.OnStatus(s.Endpoint, new EtcdMemberStatus(default, s.Version, Leader: 0)),
+            (Set: this, Endpoint: endpoint, Version: await VersionPage.ReadAsync(channel).ConfigureAwait(false))
+        );
     }
 
     private void OnStatus(EtcdEndpoint endpoint, EtcdMemberStatus status)
@@ -459,6 +488,12 @@ internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
 
     /// <summary>Whether the member's version is known.</summary>
     public bool IsKnown { get; set; }
+
+    /// <summary>Whether only root may ask for the member's status. Then it is not polled.</summary>
+    public bool DeniesStatus { get; set; }
+
+    /// <summary>Whether it has passed the <see cref="ProxyCheck"/>.</summary>
+    public bool IsMember { get; set; }
 
     /// <summary>Whether the member leads. Then it serves as soon as it has responded to a probe.</summary>
     public bool IsWanted { get; set; }

@@ -50,6 +50,9 @@ internal sealed class EtcdCallDispatcher
         busyTimer = loop.CreateTimer(static s => ((EtcdCallDispatcher)s!).Pump(), this);
     }
 
+    /// <summary>Told of the calls that a full etcd rejects.</summary>
+    public required QuotaAlarm Quota { get; init; }
+
     /// <summary>The deadline of a call that is made now: a timestamp of the loop's clock.</summary>
     public long Deadline => loop.Time.GetTimestamp() + timeout;
 
@@ -109,6 +112,9 @@ internal sealed class EtcdCallDispatcher
                 endpoints.ForgetToken(call.Token);
                 waiting.Enqueue(call);
                 Pump();
+                break;
+            case CallVerdict.Unknown when QuotaAlarm.IsIn(call.Reply):
+                Fail(call, Quota.Rejected(call.Writes));
                 break;
             case CallVerdict.Unknown when call.Writes:
                 endpoints.Suspect(call.Endpoint, call.Reply.Message);

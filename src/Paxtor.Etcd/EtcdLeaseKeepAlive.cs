@@ -87,6 +87,9 @@ internal sealed class EtcdLeaseKeepAlive
             stream.Reset();
     }
 
+    /// <summary>Sends pending keep-alives again, on a new stream.</summary>
+    public void Reconnect() => stream.Reset();
+
     /// <summary>Ends the stream and all pending renewals.</summary>
     public void Close()
     {

@@ -2,12 +2,29 @@ using System.Globalization;
 using Paxtor.Etcd.Wire;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
+using Paxtor.Node;
 
 namespace Paxtor.Etcd;
 
 /// <summary>Reads the state of etcd's members, for people.</summary>
-internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, ContinuityGuard guard, EtcdSettings settings)
+/// <remarks>
+/// In etcd 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11, only root may ask for a member's status. Other users learn from the
+/// list of members that a member responds, from a linearizable read that it has a quorum, and from the list of alarms
+/// that it is full. They cannot learn who leads.
+/// </remarks>
+internal sealed class EtcdMembers(
+    EventLoop loop,
+    EndpointSet endpoints,
+    ContinuityGuard guard,
+    EtcdSettings settings,
+    byte[] probeFrame
+)
 {
+    private const string Learner =
+        "It is a learner, which neither votes nor serves requests. List the client URLs of the voting members.";
+
+    private const string Proxy = $"Paxtor does not use it: {ProxyCheck.Refusal}.";
+
     private const int MaxAnswerBytes = 1 << 20;
 
     /// <summary>The time-out of each request.</summary>
@@ -19,11 +36,17 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
     /// <summary>The age at which the members are asked again. Dashboards want to know twice a second.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
+    /// <summary>The age at which the list of alarms is read again. Each read is an entry in etcd's Raft log.</summary>
+    private static readonly TimeSpan MaxAlarmAge = TimeSpan.FromSeconds(5);
+
     private Task<IReadOnlyList<PaxtorVoterStatus>>? last;
     private long lastAt;
 
     /// <summary>The members, as etcd last listed them. Used by one task at a time.</summary>
     private IReadOnlyList<ListedMember> listed = [];
+
+    /// <summary>The list of alarms, and the timestamp at which it was read. Used by one task at a time.</summary>
+    private (IReadOnlyList<string> All, long At)? listedAlarms;
 
     /// <summary>Reads the members that vote. On the loop. The task completes on another thread.</summary>
     public Task<IReadOnlyList<PaxtorVoterStatus>> ReadAsync()
@@ -39,14 +62,14 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
     }
 
     private async Task<IReadOnlyList<PaxtorVoterStatus>> ReadAsync(
-        (Uri Address, GrpcChannel Channel)[] connections,
+        (Uri Address, GrpcChannel Channel, string Failure)[] connections,
         string? token
     )
     {
-        Answer[] answers = await Task.WhenAll(connections.Select(c => AskAsync(c.Address, c.Channel, token)))
+        Answer[] answers = await Task.WhenAll(connections.Select(c => AskAsync(c.Address, c.Channel, token, c.Failure)))
             .ConfigureAwait(false);
         // A member without a leader may have an old list.
-        int newest = Array.FindIndex(answers, static a => a.Status.Leader != 0);
+        int newest = Array.FindIndex(answers, static a => a.HasQuorum);
         if (newest < 0)
             newest = Array.FindIndex(answers, static a => a.IsReached);
         if (newest >= 0)
@@ -54,20 +77,32 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
             TimeSpan limit = listed.Count == 0 ? FirstListTimeout : AnswerTimeout;
             GrpcReply list = await CallAsync(connections[newest].Channel, GrpcMethod.MemberList, token, limit)
                 .ConfigureAwait(false);
-            if (list.IsOk)
+            // A proxy that is not recognized yet lists itself, without a header.
+            if (list.IsOk && ResponseHeader.Of(list.Body).Cluster != 0)
                 listed = MaintenanceCodec.ReadMembers(list.Body);
         }
+        else if (Array.TrueForAll(answers, static a => a.Failure == Proxy))
+        {
+            listed = [];
+        }
+
+        IReadOnlyList<string> alarms =
+            newest >= 0 && answers[newest] is { IsLimited: true, HasQuorum: true }
+                ? await ReadAlarmsAsync(connections[newest].Channel, token).ConfigureAwait(false)
+                : [.. answers.SelectMany(static a => a.Status.Errors ?? [])];
 
         // The list is missing if no member has answered yet, or if the user may not read it.
         bool isSplit =
             answers.Where(static a => a.IsReached).DistinctBy(static a => a.Status.Header.Cluster).Count() > 1;
-        IReadOnlyList<ListedMember> members =
-            listed.Count > 0 && !isSplit ? listed : Array.ConvertAll(answers, static a => a.Member);
+        bool hasVoter = Array.Exists(answers, static a => a.Failure != Learner);
+        ListedMember[] members =
+            listed.Count > 0 && !isSplit
+                ? [.. listed.Where(static m => !m.IsLearner)]
+                : [.. answers.Where(a => a.Failure != Learner || !hasVoter).Select(static a => a.Member)];
         PaxtorVoterStatus[] voters = await Task.WhenAll(
                 members
-                    .Where(static m => !m.IsLearner)
                     .OrderBy(static m => m.Name, StringComparer.Ordinal)
-                    .Select(m => DescribeAsync(m, members, answers, token))
+                    .Select(m => DescribeAsync(m, members, answers, alarms, token))
             )
             .ConfigureAwait(false);
         string problem = guard.Problem;
@@ -88,6 +123,7 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
         ListedMember member,
         IReadOnlyList<ListedMember> members,
         Answer[] answers,
+        IReadOnlyList<string> alarms,
         string? token
     )
     {
@@ -112,16 +148,17 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
             IsReached = isReached,
             Role =
                 !isReached ? ""
+                : answer!.IsLimited ? VoterRoleNames.Unknown
                 : status.Leader == member.Id ? "leader"
                 : "follower",
             Leader = status.Leader == 0 ? null : members.FirstOrDefault(m => m.Id == status.Leader)?.Name,
-            HasQuorum = status.Leader != 0,
+            HasQuorum = isReached && answer!.HasQuorum,
             Term = status.Term,
             Revision = status.Header.Revision,
             CommitIndex = status.CommitIndex,
             AppliedIndex = status.AppliedIndex,
             ClusterId = isReached ? status.Header.Cluster.ToString("x", CultureInfo.InvariantCulture) : null,
-            Problem = AlarmOf(member, answers) ?? answer?.Failure,
+            Problem = AlarmOf(member, members, alarms) ?? answer?.Failure,
         };
     }
 
@@ -132,33 +169,95 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
             ? address
             : null;
 
-    /// <summary>Finds the alarm of a member. Each member reports those of all.</summary>
-    private static string? AlarmOf(ListedMember member, Answer[] answers)
+    /// <summary>
+    /// Finds the alarm of a member. That of a learner or a removed member stops all writes too, so it counts for all.
+    /// </summary>
+    private static string? AlarmOf(ListedMember member, IReadOnlyList<ListedMember> voters, IReadOnlyList<string> errors)
     {
-        string id = string.Create(CultureInfo.InvariantCulture, $"memberID:{member.Id} ");
-        string? alarm = answers
-            .SelectMany(static a => a.Status.Errors ?? [])
-            .FirstOrDefault(e => e.Contains(id, StringComparison.Ordinal));
+        string? alarm = errors.FirstOrDefault(e =>
+            e.Contains("alarm:", StringComparison.Ordinal) && (Names(e, member) || !voters.Any(v => Names(e, v)))
+        );
         return alarm is null ? null
-            : alarm.Contains("NOSPACE", StringComparison.Ordinal)
-                ? "Its database has reached its quota, so etcd rejects writes. Compact and defragment it, then run "
-                    + "'etcdctl alarm disarm'."
-            : $"It has raised an alarm: {alarm.Trim()}.";
+            : alarm.Contains("NOSPACE", StringComparison.Ordinal) ? QuotaAlarm.Advice
+            : $"etcd has raised an alarm: {alarm.Trim()}.";
+
+        static bool Names(string error, ListedMember named) =>
+            error.Contains(
+                string.Create(CultureInfo.InvariantCulture, $"memberID:{named.Id} "),
+                StringComparison.Ordinal
+            );
     }
 
-    private static async Task<Answer> AskAsync(Uri address, GrpcChannel channel, string? token)
+    private async Task<IReadOnlyList<string>> ReadAlarmsAsync(GrpcChannel channel, string? token)
     {
-        GrpcReply reply = await CallAsync(channel, GrpcMethod.Status, token, AnswerTimeout).ConfigureAwait(false);
-        return reply.IsOk
-            ? new Answer(address, MaintenanceCodec.ReadStatus(reply.Body), null)
-            : new Answer(address, default, reply.Message);
+        if (listedAlarms is { } known && loop.Time.GetElapsedTime(known.At) < MaxAlarmAge)
+            return known.All;
+        TimeSpan limit = listedAlarms is null ? FirstListTimeout : AnswerTimeout;
+        GrpcReply reply = await CallAsync(channel, GrpcMethod.Alarm, token, limit).ConfigureAwait(false);
+        IReadOnlyList<string> alarms = reply.IsOk ? MaintenanceCodec.ReadAlarms(reply.Body) : listedAlarms?.All ?? [];
+        listedAlarms = (alarms, loop.Time.GetTimestamp());
+        return alarms;
     }
 
-    private static async Task<GrpcReply> CallAsync(GrpcChannel channel, string method, string? token, TimeSpan limit)
+    /// <param name="address">The member.</param>
+    /// <param name="channel">The connections to it.</param>
+    /// <param name="token">The user's token, or null.</param>
+    /// <param name="failure">Why the last probe of it failed, or empty.</param>
+    private async Task<Answer> AskAsync(Uri address, GrpcChannel channel, string? token, string failure = "")
+    {
+        if (failure == ProxyCheck.Refusal)
+            return new Answer(address, default, Proxy);
+        GrpcReply reply = await CallAsync(channel, GrpcMethod.Status, token, AnswerTimeout).ConfigureAwait(false);
+        if (reply.IsDenied)
+            return await AskWithoutStatusAsync(address, channel, token).ConfigureAwait(false);
+        if (EtcdErrors.Of(reply) == CallVerdict.NotAuthenticated)
+            return new Answer(
+                address,
+                default,
+                $"It responds, but this node is not logged in: {(failure.Length > 0 ? failure : reply.Message)}"
+            );
+        if (!reply.IsOk)
+            return new Answer(address, default, reply.Message);
+        EtcdMemberStatus status = MaintenanceCodec.ReadStatus(reply.Body);
+        return status.IsLearner
+            ? new Answer(address, default, Learner)
+            : new Answer(address, status, null) { HasQuorum = status.Leader != 0 };
+    }
+
+    private async Task<Answer> AskWithoutStatusAsync(Uri address, GrpcChannel channel, string? token)
+    {
+        GrpcReply[] replies = await Task.WhenAll(
+                CallAsync(channel, GrpcMethod.MemberList, token, AnswerTimeout),
+                CallAsync(channel, GrpcMethod.Range, token, AnswerTimeout, probeFrame)
+            )
+            .ConfigureAwait(false);
+        (GrpcReply list, GrpcReply read) = (replies[0], replies[1]);
+        if (!list.IsOk && !read.IsOk)
+        {
+            bool isLearner = list.Message == "etcdserver: rpc not supported for learner";
+            return new Answer(address, default, isLearner ? Learner : list.Message);
+        }
+
+        // etcd denies a read only after it has reached the quorum.
+        ResponseHeader header = ResponseHeader.Of(read.IsOk ? read.Body : list.Body);
+        return new Answer(address, new EtcdMemberStatus(header, "", Leader: 0) { Term = (long)header.Term }, null)
+        {
+            IsLimited = true,
+            HasQuorum = read.IsOk || read.IsDenied,
+        };
+    }
+
+    private static async Task<GrpcReply> CallAsync(
+        GrpcChannel channel,
+        string method,
+        string? token,
+        TimeSpan limit,
+        byte[]? frame = null
+    )
     {
         using CancellationTokenSource timeout = new(limit, TimeProvider.System);
         return await channel
-            .CallAsync(method, MaintenanceCodec.Empty, token, MaxAnswerBytes, timeout.Token)
+            .CallAsync(method, frame ?? MaintenanceCodec.Empty, token, MaxAnswerBytes, timeout.Token)
             .ConfigureAwait(false);
     }
 
@@ -169,6 +268,11 @@ internal sealed class EtcdMembers(EventLoop loop, EndpointSet endpoints, Continu
     private sealed record Answer(Uri Address, EtcdMemberStatus Status, string? Failure)
     {
         public bool IsReached => Failure is null;
+
+        public bool HasQuorum { get; init; }
+
+        /// <summary>Whether the member denied its status, so that only the header and the term are known.</summary>
+        public bool IsLimited { get; init; }
 
         /// <summary>The address, as etcd writes it.</summary>
         public string Url => Address.GetLeftPart(UriPartial.Authority);

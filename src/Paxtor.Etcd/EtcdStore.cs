@@ -52,10 +52,11 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         probeFrame = writer.Write(TokenKeys.Read);
         guard = new ContinuityGuard(logger) { OnChanged = OnContinuityChanged, OnFloorMissing = OnFloorMissing };
         endpoints = new EndpointSet(loop, settings, probeFrame, reader, guard, observers, logger);
-        calls = new EtcdCallDispatcher(loop, endpoints, guard, settings);
+        calls = new EtcdCallDispatcher(loop, endpoints, guard, settings) { Quota = new QuotaAlarm(loop.Time, logger) };
         leases = new EtcdLeaseKeepAlive(loop, endpoints, guard, calls, leaseCodec, probeFrame);
         watches = new EtcdWatchMultiplexer(loop, endpoints, guard, Limits, new WatchCodec(keys, reader), logger);
-        members = new EtcdMembers(loop, endpoints, guard, settings);
+        members = new EtcdMembers(loop, endpoints, guard, settings, probeFrame);
+        Pool = new PoolMonitor(loop, logger, OnPoolChanged);
         lastWrite = new LastWriteCheck(calls, guard, writer, reader, logger);
         endpoints.OnReady = OnReady;
         endpoints.Start();
@@ -74,7 +75,10 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     public long KnownRevision => guard.Revision;
 
     /// <inheritdoc/>
-    public string Problem => observers.HasQuorum ? "" : endpoints.Problem;
+    public string Problem => observers.HasQuorum ? calls.Quota.Problem : endpoints.Problem;
+
+    /// <summary>Decides whether the connections use the thread pool.</summary>
+    internal PoolMonitor Pool { get; }
 
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
@@ -109,6 +113,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
                     throw new OutcomeUnknownException(guard.Problem);
                 TransactionResult result = Read(transaction, answer.Body, writes);
                 lastWrite.Record(transaction, result, epoch);
+                calls.Quota.Executed(transaction, result);
                 return result;
             case CallVerdict.LeaseNotFound:
                 throw new LeaseNotFoundException(await FindMissingAsync(transaction, deadline).ConfigureAwait(false));
@@ -196,6 +201,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         if (disposed)
             return ValueTask.CompletedTask;
         disposed = true;
+        Pool.Dispose();
         calls.Close();
         leases.Close();
         watches.Close();
@@ -225,6 +231,13 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         calls.Pump();
         leases.OnReady();
         watches.OnReady();
+    }
+
+    private void OnPoolChanged()
+    {
+        endpoints.UseOwnThreads(Pool.IsStarved);
+        leases.Reconnect();
+        watches.Reconnect();
     }
 
     private void ThrowIfBlocked()

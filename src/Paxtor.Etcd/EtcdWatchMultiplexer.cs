@@ -120,6 +120,14 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         Open();
     }
 
+    /// <summary>Moves the watches to a new stream.</summary>
+    public void Reconnect()
+    {
+        stream?.Close();
+        stream = null;
+        Open();
+    }
+
     /// <summary>Ends all watches.</summary>
     public void Close()
     {
@@ -156,6 +164,15 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         long id = answer.WatchId;
         if (answer.IsCreated && creating.TryDequeue(out long asked))
             id = asked;
+        if (id != answer.WatchId && !answer.IsCanceled)
+        {
+            // A proxy has taken the place of the member since it was checked.
+            endpoint.IsMember = false;
+            from.Close();
+            OnEnded(from, GrpcReply.Broken(ProxyCheck.Refusal, sent: true));
+            return;
+        }
+
         if (!watches.TryGetValue(id, out EtcdWatch? watch))
             return;
         if (answer.IsCanceled)

@@ -52,6 +52,15 @@ internal static class EtcdParsers
             })
         ),
         new(
+            "alarms",
+            static input => Guard(() => MaintenanceCodec.ReadAlarms(input)),
+            Parser.Written(static w => Message(w, 2, static m =>
+                {
+                    m.UInt64(1, 2);
+                    m.UInt64(2, 1);
+                }))
+        ),
+        new(
             "token",
             static input => Guard(() => MaintenanceCodec.ReadToken(input)),
             Parser.Written(static w => w.String(2, "token"))

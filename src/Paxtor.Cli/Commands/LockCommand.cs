@@ -5,6 +5,7 @@ using Paxtor.Cli.Running;
 using Paxtor.Foundation.Text;
 using Paxtor.Locks;
 using Paxtor.Node;
+using Paxtor.Store;
 
 namespace Paxtor.Cli.Commands;
 
@@ -226,7 +227,7 @@ internal static class LockCommand
                 return e.InnerException is not QuorumUnavailableException
                         ? Conflict($"{message}. {e.Data[LockRivals.DataKey]}")
                     : options.NoQuorum == NoQuorum.Return ? ExitCodes.NoQuorum
-                    : Output.Fail(ExitCodes.NoQuorum, $"{message}: there is no quorum");
+                    : Output.Fail(ExitCodes.NoQuorum, $"{message}: {e.Data[StoreObstacle.DataKey] ?? "there is no quorum"}");
             }
             catch (QuorumUnavailableException e)
             {

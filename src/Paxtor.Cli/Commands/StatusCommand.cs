@@ -92,7 +92,9 @@ internal static class StatusCommand
                 .ConfigureAwait(false);
             bool complete =
                 voters.All(static v => v is { IsReached: true, HasQuorum: true })
-                && voters.Any(static v => v.Role == "leader");
+                && voters.Any(static v => v.Role is "leader" or VoterRoleNames.Unknown)
+                // A proxy passes on the status of a member before the node has refused it.
+                && (node.Engine is null || node.Status.HasQuorum);
             if (complete || TimeProvider.System.GetElapsedTime(begun) >= timeout)
                 return voters;
             await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
@@ -155,8 +157,8 @@ internal static class StatusCommand
                     Text(v.Term),
                     v.HasQuorum ? "yes" : "no",
                     .. OfNodes($"{v.FirstIndex}..{v.LastIndex}"),
-                    Text(v.CommitIndex),
-                    Text(v.AppliedIndex),
+                    v.Role == VoterRoleNames.Unknown ? "-" : Text(v.CommitIndex),
+                    v.Role == VoterRoleNames.Unknown ? "-" : Text(v.AppliedIndex),
                 ]
                 : ["unreachable"];
             string[] store = v.IsReached
@@ -181,6 +183,11 @@ internal static class StatusCommand
             Console.Out.WriteLine(
                 "Unreachable: the voter is not running, has a different address or secret, or is blocked by a "
                     + "firewall. Use --log Information for details."
+            );
+        if (view.Voters.Any(static v => v.Role == VoterRoleNames.Unknown))
+            Console.Out.WriteLine(
+                "Unknown: this version of etcd shows roles and log indexes only to root. Upgrade to 3.5.32, 3.6.12 or "
+                    + "later to see them."
             );
         if (view.Credentials.Count > 1)
             Print(view.Credentials);

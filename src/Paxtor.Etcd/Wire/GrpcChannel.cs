@@ -48,13 +48,34 @@ internal sealed class GrpcChannel : IDisposable
         invoker = new HttpMessageInvoker(handler);
     }
 
+    /// <summary>The channel that makes all calls in place of .NET's client, or null.</summary>
+    public ThreadedChannel? Threaded { get; init; }
+
     /// <summary>Makes one call. Errors are reported in the reply, not thrown.</summary>
     /// <param name="method">The method.</param>
     /// <param name="frame">The framed request.</param>
     /// <param name="token">The user's token, or null.</param>
     /// <param name="maxBytes">The limit of the response's message.</param>
     /// <param name="cancellationToken">Abandons the call.</param>
-    public async Task<GrpcReply> CallAsync(
+    public Task<GrpcReply> CallAsync(
+        string method,
+        byte[] frame,
+        string? token,
+        int maxBytes,
+        CancellationToken cancellationToken
+    ) =>
+        Threaded?.CallAsync(method, frame, token, maxBytes, cancellationToken)
+        ?? CallOnPoolAsync(method, frame, token, maxBytes, cancellationToken);
+
+    /// <summary>Requests a page with HTTP/1.1.</summary>
+    public async Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(endpoint, path));
+        request.Headers.ConnectionClose = true;
+        return await invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<GrpcReply> CallOnPoolAsync(
         string method,
         byte[] frame,
         string? token,
@@ -138,7 +159,11 @@ internal sealed class GrpcChannel : IDisposable
         : e.InnerException is { } inner && inner.Message != e.Message ? $"{e.Message} ({inner.Message})"
         : e.Message;
 
-    public void Dispose() => invoker.Dispose();
+    public void Dispose()
+    {
+        Threaded?.Dispose();
+        invoker.Dispose();
+    }
 
     private HttpRequestMessage Request(string method, HttpContent content, string? token)
     {
@@ -152,10 +177,7 @@ internal sealed class GrpcChannel : IDisposable
             Content = content,
         };
         request.Headers.TryAddWithoutValidation("te", "trailers");
-
-        // A member without a leader then refuses at once, before it proposes anything, instead of waiting for a leader.
-        // But it can always say what it knows of itself and of the others.
-        if (method is not (GrpcMethod.Status or GrpcMethod.MemberList))
+        if (GrpcMethod.NeedsLeader(method))
             request.Headers.TryAddWithoutValidation("hasleader", "true");
         if (token is not null)
             request.Headers.TryAddWithoutValidation("token", token);
@@ -245,6 +267,13 @@ internal static class GrpcMethod
     public const string Authenticate = "etcdserverpb.Auth/Authenticate";
     public const string Status = "etcdserverpb.Maintenance/Status";
     public const string MemberList = "etcdserverpb.Cluster/MemberList";
+    public const string Alarm = "etcdserverpb.Maintenance/Alarm";
+
+    /// <summary>
+    /// Whether a member without a leader must refuse the method at once, before it proposes anything, instead of waiting
+    /// for a leader. It can always say what it knows of itself and of the others.
+    /// </summary>
+    public static bool NeedsLeader(string method) => method is not (Status or MemberList);
 }
 
 /// <summary>Checks a response before it reaches the loop, where several places read parts of it.</summary>
@@ -264,8 +293,12 @@ internal static class AnswerCheck
             case GrpcMethod.Status:
                 MaintenanceCodec.ReadStatus(answer);
                 break;
+            case GrpcMethod.Alarm:
+                MaintenanceCodec.ReadAlarms(answer);
+                break;
             case GrpcMethod.MemberList:
                 MaintenanceCodec.ReadMembers(answer);
+                ResponseHeader.Of(answer);
                 break;
             case GrpcMethod.LeaseGrant or GrpcMethod.LeaseTimeToLive:
                 LeaseCodec.Read(answer);

@@ -39,14 +39,22 @@ internal static class GrpcFrame
             return null;
         if (read < HeaderBytes)
             throw new InvalidDataException("a frame is truncated");
+        byte[] message = Allocate(header, maxBytes);
+        await stream.ReadExactlyAsync(message, cancellationToken).ConfigureAwait(false);
+        return message;
+    }
+
+    /// <summary>Checks the header of a frame, and returns an array for its message.</summary>
+    /// <exception cref="GrpcTooLargeException">The message is longer than allowed.</exception>
+    /// <exception cref="InvalidDataException">The message is compressed.</exception>
+    public static byte[] Allocate(byte[] header, int maxBytes)
+    {
         if (header[0] != 0)
             throw new InvalidDataException("a message is compressed, although the request does not allow it");
         uint length = BinaryPrimitives.ReadUInt32BigEndian(header.AsSpan(1));
         if (length > (uint)maxBytes)
             throw new GrpcTooLargeException(length, maxBytes);
-        byte[] message = new byte[length];
-        await stream.ReadExactlyAsync(message, cancellationToken).ConfigureAwait(false);
-        return message;
+        return new byte[length];
     }
 }
 

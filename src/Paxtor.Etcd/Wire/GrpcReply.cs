@@ -24,6 +24,9 @@ internal readonly record struct GrpcReply(GrpcEnd End, GrpcCode Code, string Mes
     /// <summary>Whether the call succeeded.</summary>
     public bool IsOk => End == GrpcEnd.Status && Code == GrpcCode.Ok;
 
+    /// <summary>Whether the user lacks the permission.</summary>
+    public bool IsDenied => End == GrpcEnd.Status && Code == GrpcCode.PermissionDenied;
+
     /// <summary>A reply with the server's status.</summary>
     public static GrpcReply Of(GrpcCode code, string message, byte[] body) =>
         new(GrpcEnd.Status, code, message, body, Sent: true);

@@ -20,6 +20,10 @@ internal sealed class GrpcStream
         new UnboundedChannelOptions { SingleReader = true, SingleWriter = true }
     );
     private readonly SemaphoreSlim room = new(MessagesAhead);
+
+    /// <summary>The call, if the stream is on a <see cref="ThreadedChannel"/>.</summary>
+    private Http2Call? threaded;
+
     private bool closed;
 
     private GrpcStream(EventLoop loop, IGrpcStreamHandler handler, int maxBytes)
@@ -40,7 +44,10 @@ internal sealed class GrpcStream
     )
     {
         GrpcStream stream = new(loop, handler, maxBytes);
-        _ = stream.RunAsync(channel, method, token);
+        if (channel.Threaded is { } own)
+            own.Begin(stream.threaded = new Http2Call(method, token, maxBytes, stream.Deliver, stream.PostEnd));
+        else
+            _ = stream.RunAsync(channel, method, token);
         return stream;
     }
 
@@ -48,7 +55,10 @@ internal sealed class GrpcStream
     public void Send(byte[] frame)
     {
         loop.AssertCurrent();
-        outgoing.Writer.TryWrite(frame);
+        if (threaded is null)
+            outgoing.Writer.TryWrite(frame);
+        else
+            threaded.Send(frame);
     }
 
     /// <summary>Ends the stream. The handler is not called any more.</summary>
@@ -60,6 +70,7 @@ internal sealed class GrpcStream
         closed = true;
         outgoing.Writer.TryComplete();
         closing.Cancel();
+        threaded?.Cancel();
     }
 
     private async Task RunAsync(GrpcChannel channel, string method, string? token)
@@ -101,6 +112,17 @@ internal sealed class GrpcStream
             end = GrpcReply.Broken(GrpcChannel.Describe(e), sent: true);
         }
 
+        PostEnd(end);
+    }
+
+    private void Deliver(byte[] message)
+    {
+        room.Wait(CancellationToken.None);
+        loop.PostInline(new Incoming(this, message));
+    }
+
+    private void PostEnd(GrpcReply end)
+    {
         loop.Post(
             static s =>
             {

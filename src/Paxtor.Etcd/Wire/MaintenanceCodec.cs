@@ -17,6 +17,9 @@ internal readonly record struct EtcdMemberStatus(ResponseHeader Header, string V
 
     public long Term { get; init; }
 
+    /// <summary>Whether the member only gets a copy of the data, and does not vote.</summary>
+    public bool IsLearner { get; init; }
+
     /// <summary>
     /// The errors that the member reports. Each member reports the alarms of all, as <c>memberID:7 alarm:NOSPACE</c>.
     /// </summary>
@@ -80,6 +83,7 @@ internal static class MaintenanceCodec
             term = 0,
             applied = 0;
         List<string> errors = [];
+        bool isLearner = false;
         ProtoReader reader = new(answer);
         while (reader.Next(out int field))
         {
@@ -106,6 +110,9 @@ internal static class MaintenanceCodec
                 case 8:
                     errors.Add(reader.String());
                     break;
+                case 10:
+                    isLearner = reader.Bool();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -118,7 +125,24 @@ internal static class MaintenanceCodec
             AppliedIndex = applied,
             Term = term,
             Errors = errors,
+            IsLearner = isLearner,
         };
+    }
+
+    /// <summary>Reads the list of alarms, and writes them as <see cref="EtcdMemberStatus.Errors"/> has them.</summary>
+    public static IReadOnlyList<string> ReadAlarms(ReadOnlySpan<byte> answer)
+    {
+        List<string> alarms = [];
+        ProtoReader reader = new(answer);
+        while (reader.Next(out int field))
+        {
+            if (field == 2)
+                alarms.Add(ReadAlarm(reader.Bytes()));
+            else
+                reader.Skip();
+        }
+
+        return alarms;
     }
 
     /// <summary>Reads the list of members.</summary>
@@ -135,6 +159,30 @@ internal static class MaintenanceCodec
         }
 
         return members;
+    }
+
+    private static string ReadAlarm(ReadOnlySpan<byte> message)
+    {
+        ulong member = 0;
+        long type = 0;
+        ProtoReader reader = new(message);
+        while (reader.Next(out int field))
+        {
+            if (field == 1)
+                member = reader.UInt64();
+            else if (field == 2)
+                type = reader.Int64();
+            else
+                reader.Skip();
+        }
+
+        string name = type switch
+        {
+            1 => "NOSPACE",
+            2 => "CORRUPT",
+            _ => type.ToString(CultureInfo.InvariantCulture),
+        };
+        return string.Create(CultureInfo.InvariantCulture, $"memberID:{member} alarm:{name}");
     }
 
     private static ListedMember ReadMember(ReadOnlySpan<byte> message)

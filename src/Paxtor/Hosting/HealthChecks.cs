@@ -73,7 +73,9 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
             );
         }
 
-        return (node.DiskProblem ?? node.SecurityProblem) is { } problem
+        // With a quorum, an external engine has a problem only if it rejects writes.
+        string? rejected = node.Engine is null ? null : status.Problem;
+        return (rejected ?? node.DiskProblem ?? node.SecurityProblem) is { } problem
             ? HealthCheckResult.Degraded(problem, exception: null, data)
             : HealthCheckResult.Healthy(
                 $"The Paxtor node {status.Name} has a quorum{(node.IsViewer ? "" : " and a session")}.",

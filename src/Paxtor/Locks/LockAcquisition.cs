@@ -151,6 +151,8 @@ internal abstract class LockAcquisition : SessionResource
 
     public bool HasQuorum => service.Store.HasQuorum;
 
+    public ICoordinationStore Engine => service.Store.Engine;
+
     /// <summary>Whether the lock is held now, by the clock. Thread-safe.</summary>
     public bool IsHeldNow => !IsReleased && !notifiedLost && Session is { IsValid: true };
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Text;
+using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -285,13 +286,21 @@ internal abstract class LockRequest : LoopItem
     {
         string late = $"The lock {VisibleText.Line(Key.ToString())} was not acquired within {Options.Timeout}";
         if (!service.Store.HasQuorum || (!isSeenHeld && Acquisition is { IsWithoutQuorum: true }))
-            return new TimeoutException($"{late}: there is no quorum.", WithoutQuorum());
+        {
+            string reason = StoreObstacle.Reason(service.Store);
+            return new TimeoutException($"{late}: {reason}.", WithoutQuorum()) { Data = { [StoreObstacle.DataKey] = reason } };
+        }
+
         holders ??= LockRivals.Unknown;
         return new TimeoutException($"{late}. {holders}") { Data = { [LockRivals.DataKey] = holders } };
     }
 
     private QuorumUnavailableException WithoutQuorum() =>
-        new($"There is no quorum, so the lock {Key} was not acquired. This request will not acquire it later.");
+        StoreObstacle.Error(
+            service.Store,
+            $"There is no quorum, so the lock {Key} was not acquired. This request will not acquire it later.",
+            $"The lock {Key} was not acquired. This request will not acquire it later."
+        );
 
     private void OnQuorumTimeout()
     {

@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Text;
+using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -96,11 +97,11 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
     private TimeoutException TimedOut(string? readers) =>
         new(
             $"The lock {VisibleText.Line(acquisition.Key.ToString())} was not upgraded within {timeout}"
-                + (readers is null ? ": there is no quorum." : $". {readers}")
+                + (readers is null ? $": {StoreObstacle.Reason(acquisition.Engine)}." : $". {readers}")
                 + " The lock is still held in its previous mode.",
             readers is not null
                 ? null
-                : new QuorumUnavailableException($"There is no quorum to upgrade the lock {acquisition.Key}.")
+                : StoreObstacle.Error(acquisition.Engine, $"There is no quorum to upgrade the lock {acquisition.Key}.", $"The lock {acquisition.Key} was not upgraded.")
         );
 
     /// <summary>The time-out limits the wait for shared owners, not the round trip that finds none.</summary>

@@ -2,6 +2,7 @@ using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Processes;
 using Paxtor.Sessions;
+using Paxtor.Store;
 
 namespace Paxtor.Names;
 
@@ -254,8 +255,12 @@ internal sealed class NameResolver(NameService service)
     private void SetProblem(NameResolution resolution, Exception problem) =>
         resolution.SetProblem(service.Store.HasQuorum ? problem : NoQuorum(resolution.First.Spec));
 
-    private static QuorumUnavailableException NoQuorum(NamedProcessSpec spec) =>
-        new($"There is no quorum to start or find the actor {spec}. It was not started, and nothing was sent to it.");
+    private QuorumUnavailableException NoQuorum(NamedProcessSpec spec) =>
+        StoreObstacle.Error(
+            service.Store,
+            $"There is no quorum to start or find the actor {spec}. It was not started, and nothing was sent to it.",
+            $"The actor {spec} was not started, and nothing was sent to it."
+        );
 
     /// <summary>
     /// Returns the same pid with the member list's string of the node name. The string of a reply would stay in memory
@@ -337,9 +342,11 @@ internal sealed class NameResolver(NameService service)
         // A node is a member, also in its own list, only when it has a session.
         ProcessDeclarations own = service.Runtime.Declarations;
         return own.HostsNames && own.Find(spec.Class) is not null
-            ? new QuorumUnavailableException(
+            ? StoreObstacle.Error(
+                service.Store,
                 "This node has no session yet, and no other node in the cluster declares the actor class "
-                    + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}."
+                    + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}.",
+                $"This node has no session. Nothing was started or sent for the actor {spec}."
             )
             : new ContractException(
                 $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "

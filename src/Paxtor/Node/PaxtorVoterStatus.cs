@@ -20,6 +20,7 @@ public sealed record PaxtorVoterStatus
 
     /// <summary>
     /// <c>leader</c>, <c>follower</c>, <c>candidate</c>, or <c>forming</c> while its cluster is not formed.
+    /// <c>unknown</c> if etcd denies this user a member's status; then the leader is null, and the indexes are 0.
     /// </summary>
     public required string Role { get; init; }
 

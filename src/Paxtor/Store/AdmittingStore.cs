@@ -52,6 +52,9 @@ internal sealed partial class AdmittingStore : ICoordinationStore
 
     public EventLoop Loop { get; }
 
+    /// <summary>The store that gets the admitted transactions.</summary>
+    public ICoordinationStore Engine => engine;
+
     public StoreLimits Limits => engine.Limits;
 
     public bool HasQuorum => engine.HasQuorum;
