@@ -56,9 +56,10 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         leases = new EtcdLeaseKeepAlive(loop, endpoints, guard, calls, leaseCodec, probeFrame);
         watches = new EtcdWatchMultiplexer(loop, endpoints, guard, Limits, new WatchCodec(keys, reader), logger);
         members = new EtcdMembers(loop, endpoints, guard, settings, probeFrame);
-        Pool = new PoolMonitor(loop, logger, OnPoolChanged);
+        Pool = new PoolMonitor(loop, logger, OnPoolChanged) { OnBlocked = endpoints.OnPoolBlocked };
         lastWrite = new LastWriteCheck(calls, guard, writer, reader, logger);
         endpoints.OnReady = OnReady;
+        endpoints.OnDenied = calls.Pump;
         endpoints.Start();
     }
 
@@ -75,7 +76,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     public long KnownRevision => guard.Revision;
 
     /// <inheritdoc/>
-    public string Problem => observers.HasQuorum ? calls.Quota.Problem : endpoints.Problem;
+    public string Problem => observers.HasQuorum ? endpoints.Denials.Total ?? calls.Quota.Problem : endpoints.Problem;
 
     /// <summary>Decides whether the connections use the thread pool.</summary>
     internal PoolMonitor Pool { get; }
@@ -266,7 +267,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         {
             await calls.CallAsync(GrpcMethod.Range, probeFrame, writes: false, deadline).ConfigureAwait(false);
         }
-        catch (NoQuorumException e)
+        catch (StoreException e) when (e is NoQuorumException or PermissionDeniedException)
         {
             throw new OutcomeUnknownException($"etcd executed the transaction. {e.Message}", e);
         }

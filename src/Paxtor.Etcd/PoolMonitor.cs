@@ -51,6 +51,9 @@ internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
     /// <summary>Whether connections must not depend on the pool.</summary>
     public bool IsStarved { get; private set; }
 
+    /// <summary>Called once if the starvation lasts, so that what still waits for the pool should be given up.</summary>
+    public Action? OnBlocked { get; init; }
+
     /// <summary>Sets the state, and stops watching the pool. For tests.</summary>
     public void Pin(bool isStarved)
     {
@@ -85,6 +88,7 @@ internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
         {
             hasWarned = true;
             LogStarved(logger, ThreadPool.PendingWorkItemCount);
+            OnBlocked?.Invoke();
         }
     }
 

@@ -62,7 +62,8 @@ internal static class StatusCommand
                             )
                             .ConfigureAwait(false);
                         ClusterView view = ClusterView.Of(options.Cluster, voters);
-                        if (view.HasQuorum)
+                        // etcd may hide its members from a node whose password it refuses. The read reports that.
+                        if (view.HasQuorum || (node.Engine is not null && node.Status.HasQuorum))
                             view = view with { Credentials = await ReadCredentialsAsync(node).ConfigureAwait(false) };
                         if (parsed.GetValue(json))
                             Output.Json(view);

@@ -1,5 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Etcd.Tests.Servers;
+using Paxtor.Etcd.Wire;
 
 namespace Paxtor.Etcd.Tests.Security;
 
@@ -18,6 +19,14 @@ public sealed class TlsTests(TlsTests.Etcd etcd) : IClassFixture<TlsTests.Etcd>
                 ).Revision > 0
             )
         );
+    }
+
+    [Fact]
+    public async Task Version_IsReadFromItsPage()
+    {
+        EtcdSettings settings = EtcdSettings.Read(Options("authority", "client"), "test", Wait.Limit);
+        using GrpcChannel channel = new(settings.Endpoints[0], settings.Tls, Wait.Limit);
+        await Wait.ForAsync(() => VersionPage.ReadAsync(channel), static version => version.StartsWith('3'));
     }
 
     [Theory]

@@ -66,7 +66,7 @@ public sealed class ThreadedChannelTests(OneMember cluster)
     [Fact]
     public async Task RefusedConnection_ProvesThatNothingWasSent()
     {
-        using ThreadedChannel channel = new(new Uri($"http://127.0.0.1:{OwnPorts.Take()}"), static () => null);
+        using ThreadedChannel channel = new(new Uri($"http://127.0.0.1:{OwnPorts.Take()}"), tls: null);
         Assert.Equal(CallVerdict.Refused, EtcdErrors.Of(await CallAsync(channel, CancellationToken.None)));
     }
 
@@ -85,7 +85,7 @@ public sealed class ThreadedChannelTests(OneMember cluster)
     {
         using TcpListener listener = new(IPAddress.Loopback, 0);
         listener.Start();
-        using ThreadedChannel channel = new(new Uri($"http://{listener.LocalEndpoint}"), static () => null);
+        using ThreadedChannel channel = new(new Uri($"http://{listener.LocalEndpoint}"), tls: null);
         using CancellationTokenSource abandon = new();
         Task<GrpcReply> call = CallAsync(channel, abandon.Token);
         using TcpClient server = await listener.AcceptTcpClientAsync();

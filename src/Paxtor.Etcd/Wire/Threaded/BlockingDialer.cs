@@ -6,8 +6,8 @@ namespace Paxtor.Etcd.Wire;
 
 /// <summary>Connects to a member with blocking calls, which need no thread of the pool.</summary>
 /// <param name="address">The member.</param>
-/// <param name="tls">Returns the present TLS settings. Called only for <c>https://</c>.</param>
-internal sealed class BlockingDialer(Uri address, Func<SslClientAuthenticationOptions?> tls) : IDisposable
+/// <param name="tls">The TLS settings. Needed only for <c>https://</c>.</param>
+internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
 {
     /// <summary>
     /// The longest silence on a connection. Callers give up earlier, but those whose timers need the thread pool would
@@ -28,17 +28,7 @@ internal sealed class BlockingDialer(Uri address, Func<SslClientAuthenticationOp
         SslStream secure = new(plain);
         try
         {
-            SslClientAuthenticationOptions shared = tls() ?? new SslClientAuthenticationOptions();
-            secure.AuthenticateAsClient(
-                new SslClientAuthenticationOptions
-                {
-                    TargetHost = address.IdnHost,
-                    ApplicationProtocols = [SslApplicationProtocol.Http2],
-                    CertificateChainPolicy = shared.CertificateChainPolicy,
-                    ClientCertificates = shared.ClientCertificates,
-                    ClientCertificateContext = shared.ClientCertificateContext,
-                }
-            );
+            secure.AuthenticateAsClient(tls!.OptionsFor(address));
             return secure;
         }
         catch

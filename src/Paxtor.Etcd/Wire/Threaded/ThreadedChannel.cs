@@ -1,4 +1,3 @@
-using System.Net.Security;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd.Wire;
@@ -8,8 +7,8 @@ namespace Paxtor.Etcd.Wire;
 /// client while the <see cref="PoolMonitor"/> finds the pool starved. Thread-safe.
 /// </summary>
 /// <param name="address">The member.</param>
-/// <param name="tls">Returns the TLS settings for each new connection.</param>
-internal sealed class ThreadedChannel(Uri address, Func<SslClientAuthenticationOptions?> tls) : IDisposable
+/// <param name="tls">The TLS settings. Needed only for <c>https://</c>.</param>
+internal sealed class ThreadedChannel(Uri address, EtcdTls? tls) : IDisposable
 {
     private readonly Lock gate = new();
     private Http2Connection? connection;
