@@ -8,6 +8,7 @@
 #   ./test.sh Raft Quorum                  the tests of these projects
 #   ./test.sh Quorum -class '*LeaseTests'  some of them: what follows the names goes to the test program
 #
+# --long also runs the tests of etcd on Debian's newest version, and on the programs in PAXTOR_ETCD=/a/etcd:/b/etcd.
 # tests/simulator.md lists the variables that make random runs longer.
 set -uo pipefail
 cd "$(dirname "$0")" || exit 1

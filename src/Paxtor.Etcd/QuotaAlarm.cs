@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Etcd.Wire;
+using Paxtor.Store;
 
 namespace Paxtor.Etcd;
 
@@ -48,7 +49,7 @@ internal sealed partial class QuotaAlarm(TimeProvider time, ILogger logger)
 
         return writes
             ? new OutcomeUnknownException($"{Advice} The request may have been executed.")
-            : new NoQuorumException(Advice);
+            : StoreObstacle.Rejection(Advice);
     }
 
     /// <summary>Records an executed transaction. Only one that puts a key proves that the alarm is over.</summary>

@@ -146,11 +146,14 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
     {
         StoreKey spec = NameKeys.Spec(key);
         bool removed = false;
+        NoQuorumException? rejection = null;
         while (true)
         {
             TransactionResult read = await store.CommitAsync(Transaction.Of(Operation.Get(spec))).ConfigureAwait(false);
             if (read.Results[0].First is not { } found)
                 return removed;
+            if (rejection is not null)
+                throw rejection;
             try
             {
                 // The condition keeps a late copy from removing a name that was created again.
@@ -162,9 +165,10 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
                 if (result.Succeeded)
                     return true;
             }
-            catch (OutcomeUnknownException)
+            catch (OutcomeUnknownException e)
             {
                 removed = true;
+                rejection = StoreObstacle.RejectionIn(store, e);
             }
         }
     }

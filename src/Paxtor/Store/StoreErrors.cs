@@ -21,5 +21,5 @@ internal static class StoreErrors
     public static PaxtorException ToPublic(StoreException error, string? noQuorum = null) =>
         error is PermissionDeniedException
             ? new AccessDeniedException(error.Message)
-            : new QuorumUnavailableException(noQuorum ?? error.Message, error);
+            : new QuorumUnavailableException(error.Data[StoreObstacle.DataKey] as string ?? noQuorum ?? error.Message, error);
 }

@@ -8,7 +8,7 @@ namespace Paxtor.Store;
 /// </summary>
 internal static class StoreObstacle
 {
-    /// <summary>The key of <see cref="Reason"/> in the data of a time-out.</summary>
+    /// <summary>The key of <see cref="Reason"/> in the data of a time-out, and the mark of a <see cref="Rejection"/>.</summary>
     public const string DataKey = "Paxtor.Obstacle";
 
     /// <summary>Returns the reason as the end of a sentence, without the period.</summary>
@@ -23,6 +23,18 @@ internal static class StoreObstacle
     /// <param name="otherwise">The message if there is one. It does not name a cause.</param>
     public static QuorumUnavailableException Error(ICoordinationStore store, string noQuorum, string otherwise) =>
         new(ProblemOf(store) is { } problem ? $"{(store.HasQuorum ? otherwise : noQuorum)} {problem}." : noQuorum);
+
+    /// <summary>
+    /// Finds out whether a write was rejected for a lasting cause. It may have been executed, but will not be later.
+    /// </summary>
+    /// <returns>The error to throw if a read shows that it was not executed; null if the write may be repeated.</returns>
+    public static NoQuorumException? RejectionIn(ICoordinationStore store, OutcomeUnknownException error) =>
+        store.HasQuorum && ProblemOf(store) is { } problem && error.Message.StartsWith(problem, StringComparison.Ordinal)
+            ? Rejection($"{problem}.")
+            : null;
+
+    /// <summary>Returns the error of a request that did nothing although there is a quorum. Callers see its message.</summary>
+    public static NoQuorumException Rejection(string message) => new(message) { Data = { [DataKey] = message } };
 
     private static string? ProblemOf(ICoordinationStore store) =>
         (store is AdmittingStore admitting ? admitting.Engine : store) is IStoreStatus { Problem.Length: > 0 } status

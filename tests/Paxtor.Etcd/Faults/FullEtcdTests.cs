@@ -31,6 +31,15 @@ public sealed class FullEtcdTests
             static e => e.Message.Contains(Remedy, StringComparison.Ordinal)
         );
         await Wait.UntilAsync(() => node.Status is { HasQuorum: true, Problem.Length: > 0 });
+
+        // An operator's write is repeated while its outcome is unknown, but not while etcd rejects it.
+        await Wait.ForAsync(
+            () =>
+                Assert.ThrowsAsync<QuorumUnavailableException>(() =>
+                    node.Admin.States.ChangeAsync(new StateAddress("s", IsSingleton: true), static _ => STATE)
+                ),
+            static e => e.Message.Contains(Remedy, StringComparison.Ordinal)
+        );
     }
 
     /// <summary>Follows the runbook.</summary>

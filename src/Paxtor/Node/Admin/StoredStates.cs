@@ -198,6 +198,7 @@ internal sealed class StoredStates(PaxtorNode node)
         RetryBackoff backoff = new(store.Loop.Random);
         LoopAutoResetEvent timer = new(store.Loop);
         int claimed = 0;
+        NoQuorumException? rejection = null;
         while (true)
         {
             TransactionResult read = await store
@@ -215,15 +216,18 @@ internal sealed class StoredStates(PaxtorNode node)
             Operation[] changes = await plan(store, found).ConfigureAwait(false);
             if (changes.Length == 0)
                 return null;
+            if (rejection is not null)
+                throw rejection;
             Transaction write = new([.. address.IsFree, Compare.ModIs(key, found?.ModRevision ?? 0)], changes, []);
             try
             {
                 if ((await store.CommitAsync(write).ConfigureAwait(false)).Succeeded)
                     return null;
             }
-            catch (OutcomeUnknownException)
+            catch (OutcomeUnknownException e)
             {
                 // The next round reads whether it has committed.
+                rejection = StoreObstacle.RejectionIn(store, e);
             }
         }
     }

@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Loop;
 using Paxtor.State;
+using Paxtor.Store;
 
 namespace Paxtor.Node;
 
@@ -69,12 +70,15 @@ internal static class JobOrders
         RetryBackoff backoff = new(store.Loop.Random);
         LoopAutoResetEvent timer = new(store.Loop);
         Operation[] signal = [Operation.Put(JobKeys.Signal(key), default)];
+        NoQuorumException? rejection = null;
         for (int tries = 0; tries < MaxTries; tries++)
         {
             StoredJob stored = await ReadAsync(store, key).ConfigureAwait(false);
             JobRecord next = change(stored, JobRecord.Cut(store.Loop.Time.GetUtcNow()));
             if (ReferenceEquals(next, stored.Job))
                 return next;
+            if (rejection is not null)
+                throw rejection;
             Transaction write = new(
                 [Compare.ModIs(JobKeys.Record(key), stored.Item?.ModRevision ?? 0)],
                 [Operation.Put(JobKeys.Record(key), next.Encode()), .. signal],
@@ -85,9 +89,10 @@ internal static class JobOrders
                 if ((await store.CommitAsync(write).ConfigureAwait(false)).Succeeded)
                     return next;
             }
-            catch (OutcomeUnknownException)
+            catch (OutcomeUnknownException e)
             {
                 // The next round reads whether it has committed.
+                rejection = StoreObstacle.RejectionIn(store, e);
                 await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }
             catch (InvalidStoreRequestException e) when (e is not PermissionDeniedException)
