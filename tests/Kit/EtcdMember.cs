@@ -131,7 +131,8 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
             .Where(static folder => File.Exists(Path.Combine(folder, "etcd")))
             .Take(1)
             .Select(static folder => Path.Combine(folder, "etcdutl"))
-            .FirstOrDefault(File.Exists) ?? "etcdctl";
+            .FirstOrDefault(File.Exists)
+        ?? "etcdctl";
 
     private static string Run(string program, params string[] arguments)
     {

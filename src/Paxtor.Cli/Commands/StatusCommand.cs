@@ -62,8 +62,7 @@ internal static class StatusCommand
                             )
                             .ConfigureAwait(false);
                         ClusterView view = ClusterView.Of(options.Cluster, voters);
-                        // etcd may hide its members from a node whose password it refuses. The read reports that.
-                        if (view.HasQuorum || (node.Engine is not null && node.Status.HasQuorum))
+                        if (view.HasQuorum)
                             view = view with { Credentials = await ReadCredentialsAsync(node).ConfigureAwait(false) };
                         if (parsed.GetValue(json))
                             Output.Json(view);
@@ -89,6 +88,9 @@ internal static class StatusCommand
         using PeriodicTimer timer = new(PollInterval);
         while (true)
         {
+            // If the problem is that the engine denies this node access, a read ends the command with the reason.
+            if (node.Engine is not null && node.Status is { HasQuorum: true, Problem: not null })
+                await ReadCredentialsAsync(node).ConfigureAwait(false);
             IReadOnlyList<PaxtorVoterStatus> voters = await node.GetVotersAsync(cancellationToken)
                 .ConfigureAwait(false);
             bool complete =

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Paxtor.Coordination;
 using Paxtor.Etcd.Tests.Servers;
 using Paxtor.Hosting;
+using Paxtor.Node;
+using Paxtor.State;
 
 namespace Paxtor.Etcd.Tests.Faults;
 
@@ -36,7 +38,7 @@ public sealed class FullEtcdTests
         await Wait.ForAsync(
             () =>
                 Assert.ThrowsAsync<QuorumUnavailableException>(() =>
-                    node.Admin.States.ChangeAsync(new StateAddress("s", IsSingleton: true), static _ => STATE)
+                    node.Admin.States.ChangeAsync(new StateAddress("s", IsSingleton: true), static _ => new StateRecord { Value = "1"u8.ToArray() })
                 ),
             static e => e.Message.Contains(Remedy, StringComparison.Ordinal)
         );
