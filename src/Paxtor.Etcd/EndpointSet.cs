@@ -106,7 +106,9 @@ internal sealed partial class EndpointSet : IDisposable
 
     /// <summary>The addresses in the settings, with the connections to them and their last failures.</summary>
     public (Uri Address, GrpcChannel Channel, string Failure)[] Connections =>
-        Array.ConvertAll(endpoints, e => (e.Address, e.Channel, e.Failure.Length > 0 ? e.Failure : Denials.Total ?? ""));
+        Array.ConvertAll(endpoints, e =>
+            (e.Address, e.Channel, e.Failure.Length > 0 ? e.Failure : Denials.Total ?? "")
+        );
 
     /// <summary>The user's token, which is sent with each call; null without a user.</summary>
     public string? Token => login.Token;
@@ -292,7 +294,13 @@ internal sealed partial class EndpointSet : IDisposable
 
     private async Task CallAsync(EtcdEndpoint endpoint, Probe probe, string? usedToken)
     {
-        Task<GrpcReply> call = endpoint.Channel.CallAsync(GrpcMethod.Range, probeFrame, usedToken, ProbeAnswerBytes, probe.Token);
+        Task<GrpcReply> call = endpoint.Channel.CallAsync(
+            GrpcMethod.Range,
+            probeFrame,
+            usedToken,
+            ProbeAnswerBytes,
+            probe.Token
+        );
         if (!endpoint.IsMember)
             call = proxies.RunAsync(endpoint, call, usedToken, probe.Token);
         GrpcReply reply = await call.ConfigureAwait(false);

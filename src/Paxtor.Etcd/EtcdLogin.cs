@@ -133,7 +133,10 @@ internal sealed partial class EtcdLogin(
                 .ConfigureAwait(false);
         }
 
-        loop.Post(static s => s.Login.OnEnded(s.Cancellation, s.Password, s.Reply), (Login: this, Cancellation: cancellation, Password: password, Reply: reply));
+        loop.Post(
+            static s => s.Login.OnEnded(s.Cancellation, s.Password, s.Reply),
+            (Login: this, Cancellation: cancellation, Password: password, Reply: reply)
+        );
     }
 
     private void OnEnded(CancellationTokenSource cancellation, string password, GrpcReply? sent)

@@ -172,7 +172,11 @@ internal sealed class EtcdMembers(
     /// <summary>
     /// Finds the alarm of a member. That of a learner or a removed member stops all writes too, so it counts for all.
     /// </summary>
-    private static string? AlarmOf(ListedMember member, IReadOnlyList<ListedMember> voters, IReadOnlyList<string> errors)
+    private static string? AlarmOf(
+        ListedMember member,
+        IReadOnlyList<ListedMember> voters,
+        IReadOnlyList<string> errors
+    )
     {
         string? alarm = errors.FirstOrDefault(e =>
             e.Contains("alarm:", StringComparison.Ordinal) && (Names(e, member) || !voters.Any(v => Names(e, v)))

@@ -13,7 +13,7 @@ namespace Paxtor.Etcd;
 /// </remarks>
 internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
 {
-    /// <summary>The number of late ticks that means starvation. One may also come from a pause of the process.</summary>
+    /// <summary>The number of late ticks that means starvation. One may come from a pause of the process.</summary>
     private const int StarvedAfterTicks = 2;
 
     private const int WarnAfterTicks = 20;
@@ -51,7 +51,7 @@ internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
     /// <summary>Whether connections must not depend on the pool.</summary>
     public bool IsStarved { get; private set; }
 
-    /// <summary>Called once if the starvation lasts, so that what still waits for the pool should be given up.</summary>
+    /// <summary>Called once if the starvation lasts. What still waits for the pool should be given up then.</summary>
     public Action? OnBlocked { get; init; }
 
     /// <summary>Sets the state, and stops watching the pool. For tests.</summary>

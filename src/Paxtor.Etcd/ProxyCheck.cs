@@ -47,7 +47,9 @@ internal sealed class ProxyCheck(EventLoop loop, WatchCodec codec)
         string? failure = await attempt.Failure.ConfigureAwait(false);
         registration.Unregister();
         GrpcReply reply = await probe.ConfigureAwait(false);
-        return failure == Refusal || (failure is not null && reply.IsOk) ? GrpcReply.Broken(failure, sent: true) : reply;
+        return failure == Refusal || (failure is not null && reply.IsOk)
+            ? GrpcReply.Broken(failure, sent: true)
+            : reply;
     }
 
     private sealed class Attempt(EtcdEndpoint endpoint, WatchCodec codec) : IGrpcStreamHandler

@@ -57,7 +57,9 @@ internal sealed partial class QuotaAlarm(TimeProvider time, ILogger logger)
     {
         if (
             rejectedAt is null
-            || !Array.Exists(result.Succeeded ? transaction.Then : transaction.Else, static o => o.Kind == OperationKind.Put)
+            || !Array.Exists(result.Succeeded ? transaction.Then : transaction.Else, static o =>
+                o.Kind == OperationKind.Put
+            )
         )
             return;
         if (isLogged)

@@ -51,7 +51,9 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
                 v.IsReached,
                 Role: v.IsReached ? v.Role : null,
                 Works: v is { IsReached: true, HasQuorum: true },
-                Lag: v is { IsReached: true, Role: not VoterRoleNames.Unknown } && last - v.AppliedIndex > UsualLag ? last - v.AppliedIndex : 0,
+                Lag: v is { IsReached: true, Role: not VoterRoleNames.Unknown } && last - v.AppliedIndex > UsualLag
+                    ? last - v.AppliedIndex
+                    : 0,
                 v.Problem,
                 v.CertificateExpires
             )),

@@ -227,7 +227,10 @@ internal static class LockCommand
                 return e.InnerException is not QuorumUnavailableException
                         ? Conflict($"{message}. {e.Data[LockRivals.DataKey]}")
                     : options.NoQuorum == NoQuorum.Return ? ExitCodes.NoQuorum
-                    : Output.Fail(ExitCodes.NoQuorum, $"{message}: {e.Data[StoreObstacle.DataKey] ?? "there is no quorum"}");
+                    : Output.Fail(
+                        ExitCodes.NoQuorum,
+                        $"{message}: {e.Data[StoreObstacle.DataKey] ?? "there is no quorum"}"
+                    );
             }
             catch (QuorumUnavailableException e)
             {

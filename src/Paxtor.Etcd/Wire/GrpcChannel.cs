@@ -295,8 +295,8 @@ internal static class GrpcMethod
     public const string Alarm = "etcdserverpb.Maintenance/Alarm";
 
     /// <summary>
-    /// Whether a member without a leader must refuse the method at once, before it proposes anything, instead of waiting
-    /// for a leader. It can always say what it knows of itself and of the others.
+    /// Whether a member without a leader must refuse the method at once, before it proposes anything, instead of
+    /// waiting for a leader. It can always say what it knows of itself and of the others.
     /// </summary>
     public static bool NeedsLeader(string method) => method is not (Status or MemberList);
 }

@@ -288,7 +288,10 @@ internal abstract class LockRequest : LoopItem
         if (!service.Store.HasQuorum || (!isSeenHeld && Acquisition is { IsWithoutQuorum: true }))
         {
             string reason = StoreObstacle.Reason(service.Store);
-            return new TimeoutException($"{late}: {reason}.", WithoutQuorum()) { Data = { [StoreObstacle.DataKey] = reason } };
+            return new TimeoutException($"{late}: {reason}.", WithoutQuorum())
+            {
+                Data = { [StoreObstacle.DataKey] = reason },
+            };
         }
 
         holders ??= LockRivals.Unknown;

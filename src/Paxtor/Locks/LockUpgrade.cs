@@ -101,7 +101,11 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
                 + " The lock is still held in its previous mode.",
             readers is not null
                 ? null
-                : StoreObstacle.Error(acquisition.Engine, $"There is no quorum to upgrade the lock {acquisition.Key}.", $"The lock {acquisition.Key} was not upgraded.")
+                : StoreObstacle.Error(
+                    acquisition.Engine,
+                    $"There is no quorum to upgrade the lock {acquisition.Key}.",
+                    $"The lock {acquisition.Key} was not upgraded."
+                )
         );
 
     /// <summary>The time-out limits the wait for shared owners, not the round trip that finds none.</summary>

@@ -21,5 +21,8 @@ internal static class StoreErrors
     public static PaxtorException ToPublic(StoreException error, string? noQuorum = null) =>
         error is PermissionDeniedException
             ? new AccessDeniedException(error.Message)
-            : new QuorumUnavailableException(error.Data[StoreObstacle.DataKey] as string ?? noQuorum ?? error.Message, error);
+            : new QuorumUnavailableException(
+                error.Data[StoreObstacle.DataKey] as string ?? noQuorum ?? error.Message,
+                error
+            );
 }

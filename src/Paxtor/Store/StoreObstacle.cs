@@ -3,12 +3,12 @@ using Paxtor.Coordination;
 namespace Paxtor.Store;
 
 /// <summary>
-/// Says why a store has not carried out a request. That is a missing quorum, unless the engine knows better: a full etcd
-/// has a quorum, and rejects writes. On the loop.
+/// Says why a store has not carried out a request. That is a missing quorum, unless the engine knows better: a full
+/// etcd has a quorum, and rejects writes. On the loop.
 /// </summary>
 internal static class StoreObstacle
 {
-    /// <summary>The key of <see cref="Reason"/> in the data of a time-out, and the mark of a <see cref="Rejection"/>.</summary>
+    /// <summary>The key of <see cref="Reason"/> in the data of a time-out. It also marks a rejection.</summary>
     public const string DataKey = "Paxtor.Obstacle";
 
     /// <summary>Returns the reason as the end of a sentence, without the period.</summary>
@@ -27,13 +27,15 @@ internal static class StoreObstacle
     /// <summary>
     /// Finds out whether a write was rejected for a lasting cause. It may have been executed, but will not be later.
     /// </summary>
-    /// <returns>The error to throw if a read shows that it was not executed; null if the write may be repeated.</returns>
+    /// <returns>The error to throw if a read shows that it was not executed; null if it may be repeated.</returns>
     public static NoQuorumException? RejectionIn(ICoordinationStore store, OutcomeUnknownException error) =>
-        store.HasQuorum && ProblemOf(store) is { } problem && error.Message.StartsWith(problem, StringComparison.Ordinal)
+        store.HasQuorum
+        && ProblemOf(store) is { } problem
+        && error.Message.StartsWith(problem, StringComparison.Ordinal)
             ? Rejection($"{problem}.")
             : null;
 
-    /// <summary>Returns the error of a request that did nothing although there is a quorum. Callers see its message.</summary>
+    /// <summary>Returns the error of a request that a quorum has rejected. Applications see its message.</summary>
     public static NoQuorumException Rejection(string message) => new(message) { Data = { [DataKey] = message } };
 
     private static string? ProblemOf(ICoordinationStore store) =>

@@ -1,8 +1,8 @@
 namespace Paxtor.Cli.Tests.Etcd;
 
 /// <summary>
-/// Tests <c>paxtor status</c> with a user who is limited to a prefix, on the newest etcd. Some versions deny such a user
-/// the status of their members.
+/// Tests <c>paxtor status</c> with a user who is limited to a prefix, on the newest etcd. Some versions deny such a
+/// user the status of their members.
 /// </summary>
 [Trait("Run", "Long")]
 public sealed class EtcdStatusTests

@@ -41,5 +41,6 @@ public sealed class WatchesOnOwnThreads(OneMember cluster) : WatchConformance
 [Trait("Run", "Long")]
 public sealed class QuorumOnOwnThreads(ThreeMembers cluster) : QuorumConformance
 {
-    protected override ValueTask<StoreHarness> StartAsync() => EtcdHarness.StartThreadedAsync(cluster, EtcdHarness.RefusedAfter);
+    protected override ValueTask<StoreHarness> StartAsync() =>
+        EtcdHarness.StartThreadedAsync(cluster, EtcdHarness.RefusedAfter);
 }

@@ -38,7 +38,10 @@ public sealed class FullEtcdTests
         await Wait.ForAsync(
             () =>
                 Assert.ThrowsAsync<QuorumUnavailableException>(() =>
-                    node.Admin.States.ChangeAsync(new StateAddress("s", IsSingleton: true), static _ => new StateRecord { Value = "1"u8.ToArray() })
+                    node.Admin.States.ChangeAsync(new StateAddress("s", IsSingleton: true), static _ => new StateRecord
+                    {
+                        Value = "1"u8.ToArray(),
+                    })
                 ),
             static e => e.Message.Contains(Remedy, StringComparison.Ordinal)
         );

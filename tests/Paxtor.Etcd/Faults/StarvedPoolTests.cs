@@ -5,14 +5,25 @@ namespace Paxtor.Etcd.Tests.Faults;
 /// <summary>Tests nodes whose applications block every thread of the pool for longer than the TTL.</summary>
 public sealed class StarvedPoolTests
 {
-    /// <summary>The two nodes wait for each other's lock, so their watches work too.</summary>
     [Fact]
     public async Task PoolBlocked_LocksAreKeptAndAcquired()
     {
         using EtcdCluster etcd = new(1);
         string url = etcd.Members[0].ClientUrl;
-        await using ChildProcess first = ChildProcess.Start("StarvedWorker", "a@127.0.0.1", url, "none", "10");
-        await using ChildProcess second = ChildProcess.Start("StarvedWorker", "b@127.0.0.1", url, "none", "10");
+        await using ChildProcess node = ChildProcess.Start("StarvedWorker", "a@127.0.0.1", url, "none", "12");
+        Assert.StartsWith("ACQUIRED ", await node.LineAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("KEPT ", await node.LineAsync(), StringComparison.Ordinal);
+    }
+
+    /// <summary>The two nodes wait for each other's lock, which needs their watches.</summary>
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task PoolsBlocked_LockIsHandedOver()
+    {
+        using EtcdCluster etcd = new(1);
+        string url = etcd.Members[0].ClientUrl;
+        await using ChildProcess first = ChildProcess.Start("StarvedWorker", "a@127.0.0.1", url, "none", "20");
+        await using ChildProcess second = ChildProcess.Start("StarvedWorker", "b@127.0.0.1", url, "none", "20");
         foreach (ChildProcess node in new[] { first, second })
         {
             Assert.StartsWith("ACQUIRED ", await node.LineAsync(), StringComparison.Ordinal);

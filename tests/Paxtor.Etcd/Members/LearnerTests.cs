@@ -19,7 +19,10 @@ public sealed class LearnerTests
             ["--initial-cluster-state=existing"]
         );
         await Wait.RetryAsync(
-            () => Task.Run(() => voter.Control("member", "add", "learner", "--learner", $"--peer-urls={learner.PeerUrl}")),
+            () =>
+                Task.Run(() =>
+                    voter.Control("member", "add", "learner", "--learner", $"--peer-urls={learner.PeerUrl}")
+                ),
             static e => e is InvalidOperationException
         );
         learner.Start($"{voter.Name}={voter.PeerUrl},learner={learner.PeerUrl}");
@@ -40,5 +43,9 @@ public sealed class LearnerTests
     }
 
     private static Task<PaxtorNode> StartAsync(string name, params string[] endpoints) =>
-        PaxtorNode.StartAsync(new PaxtorOptions { Name = $"{name}@127.0.0.1" }.Patient().UseEtcd(endpoints));
+        PaxtorNode.StartAsync(
+            new PaxtorOptions { Name = $"{name}@127.0.0.1" }
+                .Patient()
+                .UseEtcd(endpoints)
+        );
 }

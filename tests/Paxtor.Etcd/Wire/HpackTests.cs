@@ -15,8 +15,8 @@ public sealed class HpackTests
             ":status=302|cache-control=private|date=Mon, 21 Oct 2013 20:13:21 GMT|location=https://www.example.com",
             Read(
                 hpack,
-                "3fe101488264025885aec3771a4b6196d07abe941054d444a8200595040b8166e082a62d1bff6e919d29ad171863c78f0b97c8e9"
-                    + "ae82ae43d3"
+                "3fe101488264025885aec3771a4b6196d07abe941054d444a8200595040b8166e082a62d1bff6e919d29ad171863c78f0b97"
+                    + "c8e9ae82ae43d3"
             )
         );
         Assert.Equal(

@@ -15,11 +15,7 @@ using Paxtor.Etcd;
 // It ends when its standard input closes. Nothing here awaits: the code behind an await may need the thread pool.
 const int Locks = 100;
 TimeSpan timeToLive = TimeSpan.FromSeconds(double.Parse(args[3], CultureInfo.InvariantCulture));
-PaxtorOptions options = new()
-{
-    Name = args[0],
-    SessionTimeToLive = timeToLive,
-};
+PaxtorOptions options = new() { Name = args[0], SessionTimeToLive = timeToLive };
 string? secret = args[2] == "none" ? null : args[2];
 if (args[1].StartsWith("http", StringComparison.Ordinal))
 {

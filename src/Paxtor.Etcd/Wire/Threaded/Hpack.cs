@@ -44,9 +44,9 @@ internal sealed class Hpack
             if-modified-since if-none-match if-range if-unmodified-since last-modified link location max-forwards
             proxy-authenticate proxy-authorization range referer refresh retry-after server set-cookie
             strict-transport-security transfer-encoding user-agent vary via www-authenticate
-            """.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
-            .Select(static entry => entry.Split('='))
-            .Select(static parts => (parts[0], parts.ElementAtOrDefault(1) ?? "")),
+            """.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(static entry =>
+            entry.Split('=')
+        ).Select(static parts => (parts[0], parts.ElementAtOrDefault(1) ?? "")),
     ];
 
     /// <summary>The dynamic table, the newest entry first.</summary>

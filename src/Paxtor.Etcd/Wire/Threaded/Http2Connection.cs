@@ -71,7 +71,7 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
             call.End(GrpcReply.Broken(why, call.Sent));
     }
 
-    /// <summary>Takes no more calls and ends the streams. Closes the connection when the unary calls have ended.</summary>
+    /// <summary>Takes no more calls and ends the streams. The connection closes after the last unary call.</summary>
     public void Retire() => Retire(static call => !call.IsUnary, "the connection was closed");
 
     private void Retire(Func<Http2Call, bool> ends, string why)
@@ -130,7 +130,8 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         return true;
     }
 
-    private void ConnectAndWrite() => Run(() =>
+    private void ConnectAndWrite() =>
+        Run(() =>
         {
             using Stream stream = dialer.Connect();
             Thread reader = new(() => Run(() => Read(stream))) { IsBackground = true, Name = "Paxtor etcd in" };
@@ -158,7 +159,13 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         ArrayBufferWriter<byte> batch = new();
         batch.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
         ReadOnlySpan<byte> noPush = [0, 2, 0, 0, 0, 0];
-        Http2Frame.Write(batch, Http2FrameType.Settings, 0, 0, [.. noPush, 0, WindowSetting, 0, ReceiveWindow >> 16, 0, 0]);
+        Http2Frame.Write(
+            batch,
+            Http2FrameType.Settings,
+            0,
+            0,
+            [.. noPush, 0, WindowSetting, 0, ReceiveWindow >> 16, 0, 0]
+        );
         Http2Frame.Write(batch, Http2FrameType.WindowUpdate, 0, ReceiveWindow - DefaultWindow);
         while (true)
         {
@@ -211,7 +218,11 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         ArrayBufferWriter<byte> block = new();
         Hpack.Write(block, ":method", "POST");
         Hpack.Write(block, ":scheme", address.Scheme);
-        Hpack.Write(block, ":authority", address.HostNameType == UriHostNameType.Dns ? $"{address.IdnHost}:{address.Port}" : address.Authority);
+        Hpack.Write(
+            block,
+            ":authority",
+            address.HostNameType == UriHostNameType.Dns ? $"{address.IdnHost}:{address.Port}" : address.Authority
+        );
         Hpack.Write(block, ":path", $"/{call.Method}");
         Hpack.Write(block, "content-type", "application/grpc");
         Hpack.Write(block, "te", "trailers");
