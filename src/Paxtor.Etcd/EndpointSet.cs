@@ -52,6 +52,7 @@ internal sealed partial class EndpointSet : IDisposable
     private readonly QuorumObservers observers;
     private readonly ILogger logger;
     private readonly LoopTimer timer;
+    private readonly ProxyCheck proxies;
     private EtcdEndpoint? current;
 
     /// <summary>Whether the current member has failed since its last proof.</summary>
@@ -63,6 +64,7 @@ internal sealed partial class EndpointSet : IDisposable
     private string loggedProblem = "";
     private long lastProof;
     private long lastPoll = long.MinValue / 2;
+    private bool usesOwnThreads;
     private bool disposed;
 
     public EndpointSet(
@@ -88,8 +90,12 @@ internal sealed partial class EndpointSet : IDisposable
         [
             .. settings.Endpoints.Select(address => new EtcdEndpoint(address, () =>
                 new GrpcChannel(address, address.Scheme == Uri.UriSchemeHttps ? settings.Tls : null, AbandonAfter)
+                {
+                    Threaded = usesOwnThreads ? new ThreadedChannel(address, settings.Tls) : null,
+                }
             )),
         ];
+        proxies = new ProxyCheck(loop, new WatchCodec(new KeySpace(settings.Prefix), reader));
         timer = loop.CreateTimer(static s => ((EndpointSet)s!).OnTick(), this);
     }
 
@@ -98,9 +104,11 @@ internal sealed partial class EndpointSet : IDisposable
 
     public EtcdDenials Denials { get; }
 
-    /// <summary>The addresses in the settings, with the connections to them.</summary>
-    public (Uri Address, GrpcChannel Channel)[] Connections =>
-        Array.ConvertAll(endpoints, static e => (e.Address, e.Channel));
+    /// <summary>The addresses in the settings, with the connections to them and their last failures.</summary>
+    public (Uri Address, GrpcChannel Channel, string Failure)[] Connections =>
+        Array.ConvertAll(endpoints, e =>
+            (e.Address, e.Channel, e.Failure.Length > 0 ? e.Failure : Denials.Total ?? "")
+        );
 
     /// <summary>The user's token, which is sent with each call; null without a user.</summary>
     public string? Token => login.Token;
@@ -194,6 +202,23 @@ internal sealed partial class EndpointSet : IDisposable
             Suspect(current, "the user's auth token was rejected");
     }
 
+    /// <summary>Replaces all connections by ones on dedicated threads, or on the thread pool.</summary>
+    public void UseOwnThreads(bool uses)
+    {
+        usesOwnThreads = uses;
+        foreach (EtcdEndpoint endpoint in endpoints)
+        {
+            endpoint.Probe?.Cancel();
+            endpoint.Probe = null;
+            endpoint.Reconnect();
+        }
+
+        ProbeAll();
+    }
+
+    /// <summary>Gives up a login that waits for the thread pool.</summary>
+    public void OnPoolBlocked() => login.AbandonOnPool();
+
     public void Dispose()
     {
         disposed = true;
@@ -269,9 +294,16 @@ internal sealed partial class EndpointSet : IDisposable
 
     private async Task CallAsync(EtcdEndpoint endpoint, Probe probe, string? usedToken)
     {
-        GrpcReply reply = await endpoint
-            .Channel.CallAsync(GrpcMethod.Range, probeFrame, usedToken, ProbeAnswerBytes, probe.Token)
-            .ConfigureAwait(false);
+        Task<GrpcReply> call = endpoint.Channel.CallAsync(
+            GrpcMethod.Range,
+            probeFrame,
+            usedToken,
+            ProbeAnswerBytes,
+            probe.Token
+        );
+        if (!endpoint.IsMember)
+            call = proxies.RunAsync(endpoint, call, usedToken, probe.Token);
+        GrpcReply reply = await call.ConfigureAwait(false);
         loop.Post(
             static s =>
             {
@@ -318,7 +350,7 @@ internal sealed partial class EndpointSet : IDisposable
         Denials.OnProbe(reply, login.IsRefused);
         if (Denials.Total is not null)
             OnDenied?.Invoke();
-        else if (!endpoint.IsKnown)
+        else if (!endpoint.IsKnown && !endpoint.DeniesStatus)
             _ = AskStatusAsync(endpoint, Token);
         responder = (endpoint, probe.SentAt);
         endpoint.Failure = "";
@@ -372,21 +404,29 @@ internal sealed partial class EndpointSet : IDisposable
         if (now - lastPoll < loop.Time.ToTimestamp(PollInterval) || endpoints.Length < 2)
             return;
         lastPoll = now;
-        foreach (EtcdEndpoint endpoint in endpoints)
+        foreach (EtcdEndpoint endpoint in endpoints.Where(static e => !e.DeniesStatus))
             _ = AskStatusAsync(endpoint, Token);
     }
 
     private async Task AskStatusAsync(EtcdEndpoint endpoint, string? usedToken)
     {
         using CancellationTokenSource timeout = new(AbandonAfter, TimeProvider.System);
-        GrpcReply reply = await endpoint
-            .Channel.CallAsync(GrpcMethod.Status, MaintenanceCodec.Empty, usedToken, ProbeAnswerBytes, timeout.Token)
+        GrpcChannel channel = endpoint.Channel;
+        GrpcReply reply = await channel
+            .CallAsync(GrpcMethod.Status, MaintenanceCodec.Empty, usedToken, ProbeAnswerBytes, timeout.Token)
             .ConfigureAwait(false);
         if (reply.IsOk)
             loop.Post(
                 static s => s.Set.OnStatus(s.Endpoint, s.Status),
                 (Set: this, Endpoint: endpoint, Status: MaintenanceCodec.ReadStatus(reply.Body))
             );
+        if (!reply.IsDenied)
+            return;
+        loop.Post(static e => e.DeniesStatus = true, endpoint);
+        loop.Post(
+            static s => s.Set.OnStatus(s.Endpoint, new EtcdMemberStatus(default, s.Version, Leader: 0)),
+            (Set: this, Endpoint: endpoint, Version: await VersionPage.ReadAsync(channel).ConfigureAwait(false))
+        );
     }
 
     private void OnStatus(EtcdEndpoint endpoint, EtcdMemberStatus status)
@@ -456,6 +496,12 @@ internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
 
     /// <summary>Whether the member's version is known.</summary>
     public bool IsKnown { get; set; }
+
+    /// <summary>Whether only root may ask for the member's status. Then it is not polled.</summary>
+    public bool DeniesStatus { get; set; }
+
+    /// <summary>Whether it has passed the <see cref="ProxyCheck"/>.</summary>
+    public bool IsMember { get; set; }
 
     /// <summary>Whether the member leads. Then it serves as soon as it has responded to a probe.</summary>
     public bool IsWanted { get; set; }

@@ -53,6 +53,9 @@ internal sealed partial class EtcdLogin(
     /// <summary>Whether etcd reported that its authentication is off.</summary>
     private bool isUnwanted;
 
+    /// <summary>Whether the pending login needs the thread pool.</summary>
+    private bool usesPool;
+
     private bool disposed;
 
     /// <summary>The token to send with each call, or null.</summary>
@@ -77,9 +80,26 @@ internal sealed partial class EtcdLogin(
         }
         else if (now >= notBefore || IsRefused)
         {
-            pending = (endpoint, now, new CancellationTokenSource(Timeout, TimeProvider.System));
-            _ = SendAsync(endpoint.Channel, now < notBefore ? refusedPassword : null, pending.Value.Cancellation.Token);
+            CancellationTokenSource cancellation = new(Timeout, TimeProvider.System);
+            pending = (endpoint, now, cancellation);
+            (GrpcChannel channel, string? skipped) = (endpoint.Channel, now < notBefore ? refusedPassword : null);
+            usesPool = channel.Threaded is null;
+            _ = Task.Factory.StartNew(
+                () => SendAsync(channel, skipped, cancellation),
+                CancellationToken.None,
+                usesPool ? TaskCreationOptions.None : TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
         }
+    }
+
+    /// <summary>Gives up the pending login if it needs the thread pool. The next probe begins another.</summary>
+    public void AbandonOnPool()
+    {
+        if (!usesPool)
+            return;
+        pending?.Cancellation.Cancel();
+        pending = null;
     }
 
     /// <summary>Drops a token that etcd has rejected.</summary>
@@ -100,27 +120,32 @@ internal sealed partial class EtcdLogin(
 
     private static TimeSpan Doubled(TimeSpan first, int times) => first * (1 << Math.Min(times, 10));
 
-    /// <summary>Reads the password, and sends it unless it is the one to skip.</summary>
-    private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationToken cancellationToken)
+    /// <summary>Reads the password, and sends it unless it is the one to skip. Not on the loop.</summary>
+    private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationTokenSource cancellation)
     {
-        string password = await Task.Run(user!.ReadPassword, CancellationToken.None).ConfigureAwait(false);
+        string password = user!.ReadPassword();
         GrpcReply? reply = null;
         if (password != skipped)
         {
             byte[] frame = MaintenanceCodec.WriteAuthenticate(user.Name, password);
             reply = await channel
-                .CallAsync(GrpcMethod.Authenticate, frame, null, AnswerBytes, cancellationToken)
+                .CallAsync(GrpcMethod.Authenticate, frame, null, AnswerBytes, cancellation.Token)
                 .ConfigureAwait(false);
         }
 
-        loop.Post(static s => s.Login.OnEnded(s.Password, s.Reply), (Login: this, Password: password, Reply: reply));
+        loop.Post(
+            static s => s.Login.OnEnded(s.Cancellation, s.Password, s.Reply),
+            (Login: this, Cancellation: cancellation, Password: password, Reply: reply)
+        );
     }
 
-    private void OnEnded(string password, GrpcReply? sent)
+    private void OnEnded(CancellationTokenSource cancellation, string password, GrpcReply? sent)
     {
-        (EtcdEndpoint endpoint, _, CancellationTokenSource cancellation) = pending!.Value;
-        pending = null;
         cancellation.Dispose();
+        if (pending?.Cancellation != cancellation)
+            return;
+        EtcdEndpoint endpoint = pending.Value.Endpoint;
+        pending = null;
         if (disposed || sent is not { } reply)
             return;
         if (reply.IsOk && !guard.Admit(endpoint.Address, ResponseHeader.Of(reply.Body)))
