@@ -42,7 +42,7 @@ if [ "$mode" = --quick ]; then
     chosen=(Testing Paxtor Quorum Raft Transport Generators Coordination Foundation Repository Docs Format)
     # Without real nodes, tests of time and memory, and long random runs.
     for part in .Node. .Names. .Hosting. .Diagnostics. .Remoting. Stress RandomRun Conformance Crash Failover Allocation Loss \
-        BitRot RecordTree RequestTests EtcdOracle Install Template Trimming Tutorial Docs.Example; do
+        BitRot RecordTree RequestTests EtcdOracle OpenSslPeer Install Template Trimming Tutorial Docs.Example; do
         options+=(-class- "*$part*")
     done
     export PAXTOR_SIM_SEEDS=${PAXTOR_SIM_SEEDS:-3}

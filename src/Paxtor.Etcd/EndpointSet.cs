@@ -99,7 +99,7 @@ internal sealed partial class EndpointSet : IDisposable
         timer = loop.CreateTimer(static s => ((EndpointSet)s!).OnTick(), this);
     }
 
-    /// <summary>The member that serves, or null while none is known to have a quorum, or etcd denies all calls.</summary>
+    /// <summary>The member that serves. Null while none is known to have a quorum, or etcd denies all.</summary>
     public EtcdEndpoint? Ready => Denials.Total is null ? Serving : null;
 
     public EtcdDenials Denials { get; }

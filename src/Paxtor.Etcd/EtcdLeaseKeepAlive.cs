@@ -205,6 +205,10 @@ internal sealed class KeepAliveStream(EventLoop loop, EndpointSet endpoints, Con
     {
         if (EtcdErrors.Of(reason) == CallVerdict.NotAuthenticated)
             endpoints.ForgetToken(endpoints.Token);
+
+        // Newer versions renew a lease only for a user who may write its keys.
+        while (reason.IsDenied && asked.TryDequeue(out (LeaseId Lease, LoopCompletion<LeaseAnswer?> Completion) one))
+            one.Completion.TrySetException(endpoints.Denials.OfRequest());
         Broken(reason.Message);
     }
 

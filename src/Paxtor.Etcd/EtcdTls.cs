@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Paxtor.Node;
+using Paxtor.Transport;
 
 namespace Paxtor.Etcd;
 
@@ -130,13 +131,15 @@ internal sealed class EtcdTls
             chain.ImportFromPem(certificatePem);
             X509Certificate2 certificate = X509Certificate2.CreateFromPem(certificatePem, keyPem);
             if (OperatingSystem.IsWindows())
-            {
-                // TLS on Windows does not accept a key that exists in memory only.
-                using X509Certificate2 ephemeral = certificate;
-                certificate = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), null);
-            }
-
+                certificate = WindowsKeys.Share(certificate);
             return SslStreamCertificateContext.Create(certificate, chain, offline: true);
+        }
+        catch (TransportException e)
+        {
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Etcd:CertificateFile '{file}' cannot be used. {e.Message}",
+                e
+            );
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {

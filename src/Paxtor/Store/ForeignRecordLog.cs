@@ -27,7 +27,7 @@ internal sealed partial class ForeignRecordLog(EventLoop loop, ILogger log) : IF
         count = 0;
     }
 
-    /// <summary>Logs that the store rejects a read, for instance because a value exceeds the limit of a response.</summary>
+    /// <summary>Logs that the store rejects a read, for instance of a value that exceeds a limit.</summary>
     public void NotRead(StoreKey prefix, string reason)
     {
         long now = loop.Time.GetTimestamp();

@@ -1,3 +1,4 @@
+using Paxtor.Coordination;
 using Paxtor.Etcd.Tests.Servers;
 using Paxtor.Tests.Names;
 
@@ -79,6 +80,27 @@ public sealed class DenialTests(UserTests.Etcd etcd) : IClassFixture<UserTests.E
         await using LockHandle again = await node.Locks.AcquireAsync("k").WaitAsync(Wait.Limit);
         Assert.Equal(["before"], (await DiaryOf(node).ReadAsync()).ToArray());
         Assert.Null(fatal);
+    }
+
+    [Fact]
+    public async Task Renewal_WithoutTheRightToWrite_SucceedsOrIsDenied()
+    {
+        etcd.Control("role grant-permission app readwrite renewing/ --prefix");
+        await using StoreHost host = new();
+        EtcdStore store = await host.ConnectAsync(Options("renewing/"));
+        LeaseId lease = new(4712);
+        await host.OnLoop(async () =>
+        {
+            await store.GrantLeaseAsync(lease, TimeSpan.FromMinutes(10));
+            await store.CommitAsync(Transaction.Of(Operation.Put(StoreKey.FromText("a"), "1"u8.ToArray(), lease)));
+        });
+        etcd.Control("role grant-permission app read renewing/ --prefix");
+
+        // Which of the two depends on the version of etcd.
+        Exception? error = await Record.ExceptionAsync(() =>
+            host.OnLoop(async () => await store.KeepAliveAsync(lease))
+        );
+        Assert.True(error is null or PermissionDeniedException, $"{error}");
     }
 
     [Fact]

@@ -14,6 +14,7 @@ internal static class RemotingMetrics
     public static readonly Histogram<double> CallDuration = Meter.CreateHistogram<double>(
         "paxtor.process.call.duration",
         "s",
-        "Time from calling an actor on another node to its reply. Only answered calls are recorded."
+        "Time from calling an actor on another node to its reply. Only answered calls are recorded.",
+        advice: PaxtorTelemetry.Seconds
     );
 }
