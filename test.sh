@@ -82,7 +82,7 @@ declare -A needs=(
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
     needs[Cli]+=' git ip:iproute2'
-    needs[Repository]+=" ${needs[Lint]} clang etcd:etcd-server"
+    needs[Repository]+=" ${needs[Lint]} clang etcd:etcd-server ip:iproute2"
 fi
 [ "$mode" != --quick ] || needs[Quorum]=
 if command -v chromium-browser google-chrome >/dev/null; then needs[Dashboard]=${needs[Dashboard]#chromium }; fi

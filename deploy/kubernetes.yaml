@@ -1,5 +1,5 @@
 # Three voters of Paxtor's quorum, and an example of an application that uses them. docs/kubernetes.md explains it.
-# Put your secret and images in first.
+# Put your secret and images into a copy first. deploy/helm/manifest.sh generates this file from the Helm chart.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -7,10 +7,26 @@ metadata:
 stringData:
   secret: <what "docker run --rm paxtor secret new" prints>
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: paxtor
+  labels:
+    app.kubernetes.io/name: paxtor
+    app.kubernetes.io/instance: paxtor
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: paxtor
+---
 apiVersion: v1
 kind: Service
 metadata:
   name: paxtor
+  labels:
+    app.kubernetes.io/name: paxtor
+    app.kubernetes.io/instance: paxtor
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # The voters become ready only when they have found each other.
@@ -19,25 +35,25 @@ spec:
   ports:
     - name: quorum
       port: 4700
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: paxtor
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app: paxtor
+    - name: metrics
+      port: 4701
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: paxtor
+  labels:
+    app.kubernetes.io/name: paxtor
+    app.kubernetes.io/instance: paxtor
 spec:
   replicas: 3 # Never let an autoscaler change it.
   serviceName: paxtor
   podManagementPolicy: Parallel # No voter is ready before the others have started.
+  updateStrategy:
+    # With Parallel, a rolling update deletes a voter even while another is down. Run update-voters.sh after a change.
+    type: OnDelete
+    rollingUpdate: null # Removes the defaults that a StatefulSet with rolling updates has received.
+  minReadySeconds: 35 # A restarted voter has a new address, and DNS may cache the old one for 30 s.
   selector:
     matchLabels:
       app: paxtor
@@ -56,22 +72,30 @@ spec:
     metadata:
       labels:
         app: paxtor
+        app.kubernetes.io/name: paxtor
+        app.kubernetes.io/instance: paxtor
+      annotations:
+        prometheus.io/path: /metrics
+        prometheus.io/port: "4701"
+        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
       securityContext:
+        fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch
         runAsNonRoot: true
-        fsGroup: 1654 # The group of the image's user.
-        fsGroupChangePolicy: OnRootMismatch # Otherwise each start opens the voter's files to that group.
         seccompProfile:
           type: RuntimeDefault
+      # One voter per machine. On a test cluster with fewer machines, remove this.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: paxtor
       topologySpreadConstraints:
-        - topologyKey: kubernetes.io/hostname
-          maxSkew: 1
-          whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels:
-              app: paxtor
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
@@ -82,6 +106,11 @@ spec:
         - name: paxtor
           image: paxtor:latest
           args: [node, --health, "*:4701"]
+          ports:
+            - name: quorum
+              containerPort: 4700
+            - name: metrics # Also the probes.
+              containerPort: 4701
           env:
             - name: POD
               valueFrom:
@@ -118,12 +147,12 @@ spec:
               port: 4701
             periodSeconds: 5
             timeoutSeconds: 5
-          resources:
-            requests:
-              cpu: 500m # No limit: a throttled leader misses its heartbeats.
-              memory: 1Gi
+          resources: # Set no CPU limit: a throttled leader misses its heartbeats.
             limits:
               memory: 3Gi
+            requests:
+              cpu: 500m
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -161,7 +190,11 @@ spec:
         app: shop
     spec:
       securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654 # The user of Microsoft's images for .NET, most of which run as root by default.
         fsGroup: 1654
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: shop
           image: shop:latest
@@ -178,7 +211,11 @@ spec:
             - name: Paxtor__Listen
               value: "*:4702"
             - name: Paxtor__Advertise
-              value: $(POD_IP):4702
+              value: $(POD_IP):4702 # IPv4 or IPv6, as long as the port is that of Listen.
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           volumeMounts:
             - name: secret
               mountPath: /etc/paxtor

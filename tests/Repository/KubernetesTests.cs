@@ -22,18 +22,18 @@ public sealed class KubernetesTests(ContainerImage image)
     [InlineData("persistentVolumeClaimRetentionPolicy.whenDeleted", "Retain", "voters lose their disks")]
     [InlineData("persistentVolumeClaimRetentionPolicy.whenScaled", "Retain", "voters lose their disks")]
     [InlineData("volumeClaimTemplates.0.spec.accessModes.0", "ReadWriteOncePod", "two pods have one log")]
-    [InlineData("updateStrategy", null, "an update takes more than one voter, or none")]
+    [InlineData("updateStrategy.type", "OnDelete", "an update takes a voter while another is down")]
+    [InlineData("minReadySeconds", "35", "all addresses that DNS has cached are old")]
     [InlineData("template.spec.terminationGracePeriodSeconds", "30", "a voter is killed while it hands over")]
     [InlineData("template.spec.containers.0.lifecycle", null, "a hook may change more than the program does")]
     [InlineData("template.spec.containers.0.resources.limits.cpu", null, "throttling is a pause, thus an election")]
     [InlineData("template.spec.containers.0.startupProbe.httpGet.path", "/live", "a quorum is asked for")]
     [InlineData("template.spec.containers.0.livenessProbe.httpGet.path", "/live", "all voters restart in a circle")]
     [InlineData("template.spec.containers.0.readinessProbe.httpGet.path", "/ready", "an update takes the majority")]
-    [InlineData("template.spec.topologySpreadConstraints.0.whenUnsatisfiable", "DoNotSchedule", "one machine is all")]
     [InlineData(
-        "template.spec.topologySpreadConstraints.0.topologyKey",
+        "template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution.0.topologyKey",
         "kubernetes.io/hostname",
-        "one machine is all"
+        "one machine has the majority"
     )]
     [InlineData("template.spec.securityContext.runAsNonRoot", "true", "the program has more rights than it needs")]
     [InlineData("template.spec.securityContext.fsGroup", ContainerImage.User, "the user cannot read the secret")]
@@ -48,7 +48,7 @@ public sealed class KubernetesTests(ContainerImage image)
         Assert.Equal("true", Manifest.Service.At("spec.publishNotReadyAddresses"));
         Assert.Equal("1", Manifest.Budget.At("maxUnavailable"));
         Assert.Null(Manifest.Budget.At("unhealthyPodEvictionPolicy"));
-        string labels = Manifest.Voters.Find("template.metadata.labels")!.ToJsonString();
+        string labels = Manifest.Voters.Find("selector.matchLabels")!.ToJsonString();
         Assert.Equal(labels, Manifest.Service.Find("spec.selector")!.ToJsonString());
         Assert.Equal(labels, Manifest.Budget.Find("selector.matchLabels")!.ToJsonString());
         JsonNode start = Pod.Find("containers.0.startupProbe")!;
@@ -115,7 +115,7 @@ public sealed class KubernetesTests(ContainerImage image)
         pods.LoseVolume(2);
 
         JsonNode job = Manifest.Recovery.Find("template.spec")!;
-        Assert.Equal(Pod.Find("securityContext")!.ToJsonString(), job.Find("securityContext")!.ToJsonString());
+        Assert.True(JsonNode.DeepEquals(Pod.Find("securityContext"), job.Find("securityContext")));
         Assert.Equal("data-paxtor-0", job.At("volumes.0.persistentVolumeClaim.claimName"));
         string[] arguments = [.. job.Find("containers.0.args")!.AsArray().Select(static a => a!.ToString())];
         await GoesWellAsync(pods, arguments);

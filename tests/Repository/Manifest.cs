@@ -54,13 +54,16 @@ internal static class Manifest
         return variables;
     }
 
-    private static Dictionary<string, JsonNode> Read(string file)
+    /// <summary>The objects of a manifest by kind and name, such as <c>Service paxtor</c>.</summary>
+    public static Dictionary<string, JsonNode> Parse(string manifest)
     {
         IDeserializer yaml = new DeserializerBuilder().Build();
         ISerializer json = new SerializerBuilder().JsonCompatible().Build();
-        return Tree.Read(file)
+        return manifest
             .Split("\n---\n")
             .Select(text => JsonNode.Parse(json.Serialize(yaml.Deserialize<object>(text)))!)
             .ToDictionary(static o => $"{o.At("kind")} {o.At("metadata.name")}", StringComparer.Ordinal);
     }
+
+    private static Dictionary<string, JsonNode> Read(string file) => Parse(Tree.Read(file));
 }
