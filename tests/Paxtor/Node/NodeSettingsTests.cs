@@ -272,6 +272,47 @@ public sealed class NodeSettingsTests
         Assert.Equal((false, "localhost:0"), (settings.IsVoter, settings.Listen));
     }
 
+    [Theory]
+    [InlineData("[127.0.0.1]:5", "[127.0.0.2]:6", "127.0.0.1:5", "127.0.0.2:6")]
+    [InlineData("[::1]:5", "[::1]:6", "[::1]:5", "[::1]:6")]
+    [InlineData("localhost:4702", "::1:4702", "localhost:4702", "[::1]:4702")]
+    [InlineData("localhost:47020", " ::1:47020 ", "localhost:47020", "[::1]:47020")]
+    public void Read_AddressOfATemplate_GetsTheFormThatAllNodesRead(
+        string listen,
+        string advertise,
+        string listens,
+        string advertises
+    )
+    {
+        NodeSettings settings = NodeSettings.Read(
+            new PaxtorOptions
+            {
+                Engine = new NoEngine(),
+                Listen = listen,
+                Advertise = advertise,
+            }
+        );
+        Assert.Equal((listens, advertises), (settings.Listen, settings.Advertise));
+    }
+
+    [Theory]
+    [InlineData("::1:6")]
+    [InlineData("::5")]
+    [InlineData("[localhost]:5")]
+    [InlineData("[]:5")]
+    [InlineData(":5")]
+    public void Read_AdvertiseThatIsAmbiguousOrMalformed_IsRefused(string advertise)
+    {
+        PaxtorOptions options = new()
+        {
+            Engine = new NoEngine(),
+            Listen = "localhost:5",
+            Advertise = advertise,
+        };
+        string message = Assert.Throws<PaxtorConfigurationException>(() => NodeSettings.Read(options)).Message;
+        Assert.Contains($"Paxtor:Advertise: Invalid endpoint '{advertise}'", message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Read_AdvertiseWithoutListen_NamesBoth()
     {

@@ -104,8 +104,8 @@ internal sealed class NodeSettings
                 $"Paxtor:Cluster is '{SettingText.Show(cluster)}': expected 1 to {NodeName.MaxNameChars} ASCII "
                     + "letters, digits, '-', '_' or '.', the same on every node."
             );
-        string? listen = SettingText.Clean(options.Listen);
-        string? advertise = SettingText.Clean(options.Advertise);
+        string? listen = EndpointSetting.ReadListen(options.Listen);
+        string? advertise = EndpointSetting.ReadAdvertise(options.Advertise, listen);
         string? directory = SettingText.Clean(options.DataDirectory);
         if (options.Durability is not (DurabilityMode.Disk or DurabilityMode.Memory))
             throw new PaxtorConfigurationException(

@@ -38,7 +38,7 @@ public sealed class PaxtorOptions
     /// The endpoint at which other nodes reach this one, <c>host:port</c>. Set it when it differs from
     /// <see cref="Listen"/>, as with port forwarding. Default: the endpoint that <see cref="Quorum"/> lists for this
     /// node, or that of <see cref="Listen"/>. If that is every address of the machine, the default is the host in this
-    /// node's name.
+    /// node's name. An IPv6 address needs brackets, unless the port is that of <see cref="Listen"/>.
     /// </summary>
     public string? Advertise { get; set; }
 
