@@ -78,7 +78,7 @@ declare -A needs=(
     [Pool]='sshd:openssh-server ssh:openssh-client'
     [PostgreSql]='postgres:postgresql'
     [Quorum]='etcd:etcd-server'
-    [Repository]='curl systemd-analyze:systemd'
+    [Repository]='busybox curl systemd-analyze:systemd'
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
     needs[Cli]+=' git ip:iproute2'

@@ -90,6 +90,18 @@ internal static partial class SessionLogMessages
     public static partial void NoWitness(ILogger log, string reason, TimeSpan timeToLive);
 
     [LoggerMessage(
+        118,
+        LogLevel.Warning,
+        "{Unit} has KillMode=mixed, so systemd kills the crash witness when this process crashes, and its locks and "
+            + "virtual actors can remain held for {TimeToLive}. Remove KillMode from the unit, or set "
+            + "Paxtor:SessionWitness to false to suppress this message."
+    )]
+    public static partial void WitnessWillBeKilled(ILogger log, string unit, TimeSpan timeToLive);
+
+    [LoggerMessage(119, LogLevel.Debug, "The KillMode of this process's systemd service is unknown: {Reason}")]
+    public static partial void NoKillMode(ILogger log, string reason);
+
+    [LoggerMessage(
         114,
         LogLevel.Warning,
         "Other nodes rely on this one to revoke their sessions after a crash, but the store does not allow it: {Reason}"

@@ -206,6 +206,7 @@ internal sealed class SessionWitness(
                 .StartAsync(connections, session.TimeToLive + delay, ending)
                 .ConfigureAwait(false);
             SessionLogMessages.Witnessed(log, session.Lease, connections.Length);
+            _ = SystemdService.WarnOnceAsync(log, session.TimeToLive);
             return new Watch(this, process, connections);
         }
         catch (Exception e) when (e is Win32Exception or OutOfMemoryException)

@@ -11,7 +11,8 @@ cd /proc || exit 1
 command -v grep >/dev/null || exit 1
 # The node may have inherited them, and one may hold the lock of a file.
 exec 5>&- 6>&- 7>&- 8>&- 9>&-
-trap '' HUP INT QUIT TERM PIPE
+# A supervisor sends these to all processes of a service; systemd's watchdog sends ABRT.
+trap '' HUP INT QUIT ABRT USR2 ALRM TERM PIPE
 trap : USR1
 node=$1 seconds=$2 mark=$3
 
