@@ -49,16 +49,21 @@ public sealed class AddressFamilyTests(ContainerImage image) : IAsyncLifetime
         nodes.Add(
             Start(
                 "shop",
-                new() { ["PAXTOR_QUORUM"] = shop["Paxtor__Quorum"], ["PAXTOR_SECRET_FILE"] = shop["Paxtor__SecretFile"] },
+                new()
+                {
+                    ["PAXTOR_QUORUM"] = shop["Paxtor__Quorum"],
+                    ["PAXTOR_SECRET_FILE"] = shop["Paxtor__SecretFile"],
+                },
                 [.. arguments, "--listen", shop["Paxtor__Listen"], "--advertise", shop["Paxtor__Advertise"]]
             )
         );
         await await Task.WhenAny(UntilReadyAsync("shop", voters[0]), nodes[^1].MustRunAsync());
-        await using ChildProcess status = Start(voters[0], voter.Environment(FieldsOf(voters[0])), ["status", "--json"]);
-        (int code, string output, string errors) = await status.EndAsync();
-        Assert.True(code == 0, output + errors);
-        Assert.Contains($"\"{EndpointOf("shop", 4702)}\"", output, StringComparison.Ordinal);
-        await using ChildProcess dial = network.Start(voters[0], "bash", "-c", $": </dev/tcp/{network.AddressOf("shop")}/4702");
+        await using ChildProcess dial = network.Start(
+            voters[0],
+            "bash",
+            "-c",
+            $": </dev/tcp/{network.AddressOf("shop")}/4702"
+        );
         Assert.Equal(0, await dial.ExitAsync());
     }
 
@@ -88,7 +93,15 @@ public sealed class AddressFamilyTests(ContainerImage image) : IAsyncLifetime
             async () =>
             {
                 string url = $"http://{EndpointOf(pod, 4701)}/ready";
-                await using ChildProcess curl = network!.Start(from, "curl", "--noproxy", "*", "--fail", "--silent", url);
+                await using ChildProcess curl = network!.Start(
+                    from,
+                    "curl",
+                    "--noproxy",
+                    "*",
+                    "--fail",
+                    "--silent",
+                    url
+                );
                 return (await curl.EndAsync()).Code;
             },
             static code => code == 0

@@ -74,7 +74,11 @@ public sealed class ChartTests
     [InlineData("voters=5", "replicas", "5")]
     [InlineData("found=false", "template.spec.containers.0.env.5.value", "false")]
     [InlineData("extraEnv[0].name=A,extraEnv[0].value=b", "template.spec.containers.0.env.5.value", "b")]
-    [InlineData("image.repository=r.example:5000/p,image.tag=1.2", "template.spec.containers.0.image", "r.example:5000/p:1.2")]
+    [InlineData(
+        "image.repository=r.example:5000/p,image.tag=1.2",
+        "template.spec.containers.0.image",
+        "r.example:5000/p:1.2"
+    )]
     [InlineData("imagePullSecrets[0].name=pull", "template.spec.imagePullSecrets.0.name", "pull")]
     [InlineData("tolerations[0].key=k", "template.spec.tolerations.0.key", "k")]
     [InlineData("nodeSelector.disk=ssd", "template.spec.nodeSelector.disk", "ssd")]
@@ -106,10 +110,18 @@ public sealed class ChartTests
         Assert.Equal(("a", "b"), (monitor.At("metadata.labels.release"), rule.At("metadata.labels.release")));
         Assert.True(JsonNode.DeepEquals(voters.Find("spec.selector"), monitor.Find("spec.selector")));
         JsonNode port = voters.Find("spec.template.spec.containers.0.ports.1")!;
-        Assert.Equal((monitor.At("spec.podMetricsEndpoints.0.port"), "4701"), (port.At("name"), port.At("containerPort")));
-        object alerts = new DeserializerBuilder().Build().Deserialize<object>(Tree.Read("deploy/helm/paxtor/files/alerts.yaml"));
+        Assert.Equal(
+            (monitor.At("spec.podMetricsEndpoints.0.port"), "4701"),
+            (port.At("name"), port.At("containerPort"))
+        );
+        object alerts = new DeserializerBuilder()
+            .Build()
+            .Deserialize<object>(Tree.Read("deploy/helm/paxtor/files/alerts.yaml"));
         Assert.True(
-            JsonNode.DeepEquals(JsonNode.Parse(new SerializerBuilder().JsonCompatible().Build().Serialize(alerts)), rule["spec"])
+            JsonNode.DeepEquals(
+                JsonNode.Parse(new SerializerBuilder().JsonCompatible().Build().Serialize(alerts)),
+                rule["spec"]
+            )
         );
     }
 

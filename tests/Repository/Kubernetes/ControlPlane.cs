@@ -107,13 +107,11 @@ public sealed class ControlPlane : IAsyncLifetime
     }
 
     private void Serve(string program, params string[] arguments) =>
-        servers.Add(
-            ChildProcess.Start(Path.Combine(programs, program), arguments, static start =>
+        servers.Add(ChildProcess.Start(Path.Combine(programs, program), arguments, static start =>
             {
                 start.Environment.Clear();
                 start.Environment["GOMAXPROCS"] = "1";
-            })
-        );
+            }));
 
     private HttpClient CreateCredentials()
     {

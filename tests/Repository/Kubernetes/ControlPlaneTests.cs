@@ -90,6 +90,17 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         Site site = await StartAsync(plane, space, $"{Apply(Released)} {options}");
         string volumes = await VolumesAsync(site);
         string before = site.Voters[0].Find("spec.containers.0.env")!.ToJsonString();
+        if (options == "--server-side")
+        {
+            // It cannot remove a default, which has no owner.
+            Assert.NotEqual(0, (await site.TryAsync($"{Apply(Present)} {options}")).Code);
+            await site.RunAsync(
+                Tree.Read("docs/kubernetes.md")
+                    .Split('\n')
+                    .Single(static l => l.StartsWith("kubectl patch statefulset", StringComparison.Ordinal))
+            );
+        }
+
         await site.RunAsync($"{Apply(Present)} {options}");
         await site.UntilSettledAsync(3);
         Assert.Empty(site.Deleted);
@@ -106,7 +117,7 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         Site site = await StartAsync(plane, "adopted", Apply(Present));
         string volumes = await VolumesAsync(site);
         string secret = await SecretAsync(site, "paxtor");
-        string adopt = $"helm install paxtor {Chart} --take-ownership";
+        string adopt = $"helm install paxtor {Chart} --take-ownership --force-conflicts";
         Assert.Contains("Set namespaceInNames to false", (await site.TryAsync(adopt)).Output, StringComparison.Ordinal);
         await site.RunAsync($"{adopt} --set namespaceInNames=false; {Site.Update}");
         Assert.Empty(site.Deleted);
@@ -129,7 +140,7 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
 
         static bool IsRefused(JsonNode pod) =>
             Site.Condition(pod, "PodScheduled")?.At("message")?.Contains("anti-affinity", StringComparison.Ordinal)
-            is true;
+                is true;
     }
 
     [Fact]
@@ -160,10 +171,13 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         await site.UntilSettledAsync(3);
         string[] names =
         [
-            .. site.Voters.Select(p => $"{p.At("metadata.name")}@{p.At("spec.hostname")}.{p.At("spec.subdomain")}.{space}"),
+            .. site.Voters.Select(p =>
+                $"{p.At("metadata.name")}@{p.At("spec.hostname")}.{p.At("spec.subdomain")}.{space}"
+            ),
         ];
-        Dictionary<string, string> variables = site.Voters[0]["spec"]!
-            .Environment(new Dictionary<string, string> { ["metadata.name"] = $"{name}-0" });
+        Dictionary<string, string> variables = site.Voters[0]["spec"]!.Environment(
+            new Dictionary<string, string> { ["metadata.name"] = $"{name}-0" }
+        );
         Assert.All(names, static n => Assert.True(NodeName.IsValid(n), n));
         Assert.Equal(names[0], variables["PAXTOR_NAME"]);
         Assert.Equal(string.Join(',', names.Select(static n => $"{n}:4700")), variables["PAXTOR_QUORUM"]);
@@ -198,7 +212,9 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         await site.RunAsync($"helm install paxtor {Chart} --set voters=5");
         (_, string output) = await site.TryAsync($"helm upgrade paxtor {Chart} --set voters=3");
         Assert.Contains("voters is 3, but 5 are running", output, StringComparison.Ordinal);
-        await site.RunAsync($"kubectl scale statefulset paxtor --replicas 3; helm upgrade paxtor {Chart} --set voters=3");
+        await site.RunAsync(
+            $"kubectl scale statefulset paxtor --replicas 3; helm upgrade paxtor {Chart} --set voters=3"
+        );
     }
 
     /// <summary>Helm waits for the job, whose command the test runs with the rights of its service account.</summary>
@@ -220,7 +236,11 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         Assert.DoesNotMatch(@"\$\$|\$\(HOME\)", command[2]);
         await site.RunAsync(string.Join(' ', command.Select(static a => $"'{a.Replace("'", "'\\''")}'")), token);
         Assert.Equal(OneAtATime, site.Deleted);
-        Assert.Contains("Forbidden", (await site.TryAsync("kubectl get secret paxtor", token)).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "Forbidden",
+            (await site.TryAsync("kubectl get secret paxtor", token)).Output,
+            StringComparison.Ordinal
+        );
     }
 
     private static async Task UpdateWhileAVoterIsDownAsync(ControlPlane cluster)

@@ -70,16 +70,21 @@ spec:
                   {{- include "paxtor.selector" . | nindent 18 }}
       {{- end }}
       topologySpreadConstraints:
-        {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
-        {{- if or $.Values.allowSharedMachines (hasSuffix "zone" .) }}
-        - topologyKey: {{ . }}
+        {{- if .Values.allowSharedMachines }}
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor # Otherwise the control plane's machine counts as one that could take a voter.
+          labelSelector:
+            matchLabels:
+              {{- include "paxtor.selector" . | nindent 14 }}
+        {{- end }}
+        - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              {{- include "paxtor.selector" $ | nindent 14 }}
-        {{- end }}
-        {{- end }}
+              {{- include "paxtor.selector" . | nindent 14 }}
       containers:
         - name: paxtor
           image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
