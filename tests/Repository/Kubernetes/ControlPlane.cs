@@ -6,12 +6,11 @@ using System.Text.Json.Nodes;
 namespace Repository;
 
 /// <summary>
-/// Kubernetes' API server, controller manager and scheduler on loopback, with three machines and some volumes. There is
-/// no kubelet: <see cref="Site"/> sets the status of pods.
+/// Kubernetes' API server, controller manager and scheduler on loopback, with three machines. There is no kubelet:
+/// <see cref="Site"/> sets the status of pods.
 /// </summary>
 public sealed class ControlPlane : IAsyncLifetime
 {
-    private const int Volumes = 60;
     private const string Controllers =
         "statefulset,disruption,serviceaccount,deployment,replicaset,job,persistentvolume-binder";
 
@@ -163,15 +162,6 @@ public sealed class ControlPlane : IAsyncLifetime
                               "labels": {"kubernetes.io/hostname": "m{{{i}}}", "pair": "{{{(i < 2 ? "yes" : "no")}}}"}},
                  "status": {"capacity": {"cpu": "100", "memory": "500Gi", "pods": "200"},
                             "conditions": [{"type": "Ready", "status": "True"}]}}
-                """
-            );
-        for (int i = 0; i < Volumes; i++)
-            await CreateAsync(
-                "/api/v1/persistentvolumes",
-                $$$"""
-                {"metadata": {"name": "v{{{i}}}"},
-                 "spec": {"csi": {"driver": "test.example", "volumeHandle": "v{{{i}}}"},
-                          "capacity": {"storage": "4Gi"}, "accessModes": ["ReadWriteOncePod"]}}
                 """
             );
     }

@@ -117,7 +117,7 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         Site site = await StartAsync(plane, "adopted", Apply(Present));
         string volumes = await VolumesAsync(site);
         string secret = await SecretAsync(site, "paxtor");
-        string adopt = $"helm install paxtor {Chart} --take-ownership --force-conflicts";
+        string adopt = $"helm install paxtor {Chart} --take-ownership --server-side=false";
         Assert.Contains("Set namespaceInNames to false", (await site.TryAsync(adopt)).Output, StringComparison.Ordinal);
         await site.RunAsync($"{adopt} --set namespaceInNames=false; {Site.Update}");
         Assert.Empty(site.Deleted);
@@ -206,12 +206,14 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
     }
 
     [Fact]
-    public async Task Upgrade_ToFewerVoters_IsRefused()
+    public async Task Upgrade_ToFewerVotersOrAnotherName_IsRefused()
     {
         Site site = await Site.CreateAsync(plane, "fewer");
         await site.RunAsync($"helm install paxtor {Chart} --set voters=5");
         (_, string output) = await site.TryAsync($"helm upgrade paxtor {Chart} --set voters=3");
         Assert.Contains("voters is 3, but 5 are running", output, StringComparison.Ordinal);
+        (_, output) = await site.TryAsync($"helm upgrade paxtor {Chart} --set voters=5,fullnameOverride=other");
+        Assert.Contains("Set fullnameOverride to paxtor", output, StringComparison.Ordinal);
         await site.RunAsync(
             $"kubectl scale statefulset paxtor --replicas 3; helm upgrade paxtor {Chart} --set voters=3"
         );

@@ -11,6 +11,9 @@ internal sealed class Site(ControlPlane plane, string space, string name)
 {
     public const string Update = "deploy/helm/paxtor/files/update-voters.sh";
 
+    /// <summary>Enough for two releases.</summary>
+    private const int Volumes = 6;
+
     private readonly HashSet<string> stopped = [];
 
     /// <summary>Which pods run, but never become ready.</summary>
@@ -43,6 +46,15 @@ internal sealed class Site(ControlPlane plane, string space, string name)
                           "annotations": {"scheduler.alpha.kubernetes.io/node-selector": "{{machines}}"} } }
             """
         );
+        for (int i = 0; i < Volumes; i++)
+            await plane.CreateAsync(
+                "/api/v1/persistentvolumes",
+                $$"""
+                {"metadata": {"name": "{{space}}-{{i}}"},
+                 "spec": {"csi": {"driver": "test.example", "volumeHandle": "{{space}}-{{i}}"},
+                          "capacity": {"storage": "4Gi"}, "accessModes": ["ReadWriteOncePod"]} }
+                """
+            );
         return new Site(plane, space, name);
     }
 

@@ -7,6 +7,8 @@ public sealed class SystemdWitnessTests(ContainerImage image)
 {
     private const string NoSystemd = "A systemd of the test's own needs root and a writable cgroup2.";
     private const string Crash = "kill -KILL $$";
+    private const string Watchdog = "WatchdogSec=1h\nNotifyAccess=all";
+    private const string Hang = "systemd-notify WATCHDOG=trigger";
 
     /// <param name="settings">Those of the service.</param>
     /// <param name="command">What the node does.</param>
@@ -17,13 +19,17 @@ public sealed class SystemdWitnessTests(ContainerImage image)
     [InlineData("", ":", "stop", true)]
     [InlineData("KillSignal=SIGINT\nSendSIGHUP=yes", ":", "stop", true)]
     [InlineData("KillSignal=SIGUSR2", ":", "stop", true)]
-    [InlineData("WatchdogSec=1h\nNotifyAccess=all", "systemd-notify WATCHDOG=trigger", null, true)]
+    [InlineData(Watchdog, Hang, null, true)]
     [InlineData("TimeoutStopSec=100ms", "trap '' TERM", "stop", false)]
     [InlineData("", ":", "kill --signal=KILL", false)]
     [InlineData("", ":", "kill --signal=KILL --kill-who=main", true)]
     [InlineData("KillMode=mixed", Crash, null, false)]
     [InlineData("KillMode=mixed", ":", "stop", false)]
+    [InlineData("KillMode=mixed\n" + Watchdog, Hang, null, false)]
+    [InlineData("KillMode=mixed\nTimeoutStopSec=100ms", "trap '' TERM", "stop", false)]
     [InlineData("KillMode=process", "kill $!; " + Crash, null, true)]
+    [InlineData("KillMode=process", "kill $!", "stop", true)]
+    [InlineData("KillMode=process\n" + Watchdog, "kill $!; " + Hang, null, true)]
     [InlineData("KillMode=process\nTimeoutStopSec=100ms", "kill $!; trap '' TERM", "stop", true)]
     public async Task NodeEnds(string settings, string command, string? control, bool isReported)
     {

@@ -83,5 +83,12 @@ pxs1_{{ b64enc $random | replace "+" "-" | replace "/" "_" }}
       {{- fail (printf "The running voters are named %s, and a voter's name cannot change. Set namespaceInNames to %t." .value (not $.Values.namespaceInNames)) -}}
     {{- end -}}
   {{- end -}}
+{{- else -}}
+  {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+    {{- $labels := .metadata.labels | default dict -}}
+    {{- if and $.Release.IsUpgrade (eq (get $labels "app.kubernetes.io/name") "paxtor") (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) -}}
+      {{- fail (printf "Another name would replace the running voters with an empty cluster. Set fullnameOverride to %s." .metadata.name) -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 {{- end -}}
