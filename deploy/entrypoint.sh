@@ -19,7 +19,8 @@ code=$?
 
 # At most 10 s, since the witness also waits for child processes of the program. The brackets hide grep from itself.
 checks=0
-while [ $checks -lt 100 ] && cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\0' ' ' | grep -q "paxtor-witnes[s] $program "; do
+while [ $checks -lt 100 ]; do
+    cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\0' ' ' | grep -q "paxtor-witnes[s] $program " || break
     sleep 0.1
     checks=$((checks + 1))
 done

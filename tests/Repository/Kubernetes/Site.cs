@@ -22,7 +22,7 @@ internal sealed class Site(ControlPlane plane, string space, string name)
     /// <summary>Whether pods that become ready from now on never reach <c>minReadySeconds</c>.</summary>
     public bool AreYoung { get; set; }
 
-    /// <summary>The voters that were deleted, in their order, each with the number of those that stayed ready.</summary>
+    /// <summary>The voters that were deleted, in order, each with the number of those that stayed ready.</summary>
     public List<(string Pod, int Ready)> Deleted { get; } = [];
 
     /// <summary>The voters' pods at the last look.</summary>
@@ -73,7 +73,9 @@ internal sealed class Site(ControlPlane plane, string space, string name)
     {
         await using ChildProcess shell = Start(script, user);
         Task<(int Code, string Output, string Errors)> end = shell.EndAsync();
-        await UntilAsync(() => end.IsCompleted);
+        // A limit for each restart: the budget can count an evicted pod as missing for two minutes.
+        for (int seen = Deleted.Count; !end.IsCompleted; seen = Deleted.Count)
+            await UntilAsync(() => end.IsCompleted || Deleted.Count > seen);
         (int code, string output, string errors) = await end;
         return (code, code == 0 ? output : output + errors);
     }
@@ -86,7 +88,7 @@ internal sealed class Site(ControlPlane plane, string space, string name)
         return output;
     }
 
-    /// <summary>Waits until the controller has acted on the present StatefulSet, and so many voters are ready.</summary>
+    /// <summary>Waits until the controller has acted on the StatefulSet, and so many voters are ready.</summary>
     public async Task UntilSettledAsync(int ready)
     {
         await Wait.ForAsync(
@@ -158,7 +160,8 @@ internal sealed class Site(ControlPlane plane, string space, string name)
                     $$"""
                     {"metadata": {"uid": "{{uid}}"},
                      "status": {"phase": "Running",
-                                "conditions": [{"type": "Ready", "status": "{{isReady}}", "lastTransitionTime": "{{since}}Z"}]} }
+                                "conditions": [{"type": "Ready", "status": "{{isReady}}",
+                                                "lastTransitionTime": "{{since}}Z"}]} }
                     """
                 );
             }

@@ -37,9 +37,8 @@ look() {
         {{- if .metadata.deletionTimestamp}} Terminating
         {{- else}}{{range .status.conditions}}{{if eq .type "Ready"}} {{.status}}{{end}}{{end}}{{end}}{{"\n"}}{{end}}
         {{- if .items}}{{range .items}}{{template "pod" .}}{{end}}{{else}}{{template "pod" .}}{{end}}') || return
-    status=$(kubectl "$@" get statefulset "$name" --output \
-        jsonpath='{.metadata.generation}:{.status.observedGeneration}:{.status.availableReplicas}:{.status.updateRevision}') ||
-        return
+    status=$(kubectl "$@" get statefulset "$name" --output go-template='{{.metadata.generation}}:
+        {{- with .status}}{{.observedGeneration}}:{{.availableReplicas}}:{{.updateRevision}}{{end}}') || return
     IFS=: read -r generation observed available wanted <<END
 $status
 END
@@ -91,8 +90,8 @@ END
     [ "$waiting" = "$said" ] || echo "Waiting: $waiting"
     said=$waiting
     if [ $(($(date +%s) - since)) -ge "$timeout" ]; then
-        echo "The update has stopped after $timeout s without progress. 'kubectl describe pod' and 'paxtor status' show" \
-            "why a voter is not ready. Fix that, then run this again." >&2
+        echo "The update has stopped after $timeout s without progress. 'kubectl describe pod' and 'paxtor status'" \
+            "show why a voter is not ready. Fix that, then run this again." >&2
         exit 1
     fi
     sleep 1
