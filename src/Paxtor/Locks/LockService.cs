@@ -59,6 +59,7 @@ internal sealed class LockService
     {
         options.Validate();
         store.Loop.AssertCurrent();
+        LockMetrics.Publish();
         Store = new AdmittingStore(store, log);
         Admission = new AdmissionGate(Store);
         Sessions = sessions;
@@ -72,6 +73,7 @@ internal sealed class LockService
         quorumLostAt = Loop.Time.GetTimestamp();
         quorumRegistration = store.ObserveQuorum(QuorumChanged);
         sessions.OnEstablished = _ => WakeAll();
+        sessions.OnDenied = WakeAll;
         sessions.OnLost = SessionLost;
     }
 
