@@ -79,12 +79,12 @@ declare -A needs=(
     [Pool]='sshd:openssh-server ssh:openssh-client'
     [PostgreSql]='postgres:postgresql'
     [Quorum]='etcd:etcd-server'
-    [Repository]='curl systemd-analyze:systemd'
+    [Repository]='busybox curl systemd-analyze:systemd'
     [Transport]='openssl'
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
     needs[Cli]+=' git ip:iproute2'
-    needs[Repository]+=" ${needs[Lint]} clang etcd:etcd-server"
+    needs[Repository]+=" ${needs[Lint]} clang etcd:etcd-server ip:iproute2"
 fi
 [ "$mode" != --quick ] || needs[Quorum]=
 if command -v chromium-browser google-chrome >/dev/null; then needs[Dashboard]=${needs[Dashboard]#chromium }; fi
