@@ -75,6 +75,7 @@ declare -A needs=(
     [Formats]='postgres:postgresql'
     [Lint]='shellcheck node:nodejs npm'
     [Paxtor]='busybox strace'
+    [Platforms]='musl-ldd:musl nm:binutils'
     [Pool]='sshd:openssh-server ssh:openssh-client'
     [PostgreSql]='postgres:postgresql'
     [Quorum]='etcd:etcd-server'
@@ -82,6 +83,7 @@ declare -A needs=(
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
     needs[Cli]+=' git ip:iproute2'
+    needs[Platforms]+=' cc:gcc wine'
     needs[Repository]+=" ${needs[Lint]} clang etcd:etcd-server"
 fi
 [ "$mode" != --quick ] || needs[Quorum]=

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Paxtor.Cli.Running;
 using Paxtor.Node;
 using Paxtor.Transport;
 
@@ -86,8 +87,10 @@ internal sealed class LockWords
             return at < raw.Length ? raw[at..] : throw new FormatException($"the command is missing. {Usage}");
         if (at < raw.Length)
             throw new FormatException($"-c takes one argument, but '{words[at]}' follows. Quote the whole line.");
-        string shell = Environment.GetEnvironmentVariable("SHELL") is { Length: > 0 } own ? own : "/bin/sh";
-        return [shell, "-c", line];
+        string shell = Environment.GetEnvironmentVariable("SHELL") is { Length: > 0 } own ? own : CommandPlatform.Shell;
+        return shell != CommandPlatform.Shell || File.Exists(shell)
+            ? [shell, "-c", line]
+            : throw new FormatException(CommandPlatform.NoShell("-c", shell));
     }
 
     /// <summary>Checks a command that no <c>--</c> precedes.</summary>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Paxtor.Cli.Pools;
 using Paxtor.Cli.Running;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Commands;
 
@@ -69,7 +70,9 @@ internal static class PoolRunCommand
             return IsFunction(given[0]) ? ["bash", "-c", "\"$@\"", "bash", .. given] : given;
         string shell = OperatingSystem.IsLinux() ? CallerShell.Find() : "sh";
         if (!isRemote)
-            return [shell, "-c", line];
+            return shell != "sh" || ProgramPath.Find(shell) is not null
+                ? [shell, "-c", line]
+                : throw new PaxtorConfigurationException(CommandPlatform.NoShell("A command line", shell));
         // Another host may have the shell in another directory, and does not need it for a program with arguments.
         bool isProgram = ShellWords.Split(line) is [var name, ..] && !ShellWords.IsBuiltIn(name) && !IsFunction(name);
         return [isProgram ? "sh" : Path.GetFileName(shell), "-c", line];

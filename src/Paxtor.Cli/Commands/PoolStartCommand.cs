@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Pools;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Cli.Commands;
 
@@ -95,6 +96,9 @@ internal static class PoolStartCommand
         CancellationToken cancellationToken
     )
     {
+        // Before the node starts, which waits for its cluster.
+        if (WorkerPlatform.ProblemOf(options.Hosts ?? []) is { } problem)
+            throw new PaxtorConfigurationException(problem);
         PoolSocket socket = PoolSocket.Of(options.Name);
         if (await PoolServer.OpenAsync(socket, cancellationToken).ConfigureAwait(false) is not { } server)
         {

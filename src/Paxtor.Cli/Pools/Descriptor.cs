@@ -36,7 +36,8 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
         get
         {
             const int OpenFiles = 7;
-            Span<nuint> limits = stackalloc nuint[2];
+            // Two limits, which have 64 bits each in a 32-bit musl too.
+            Span<nuint> limits = stackalloc nuint[4];
             return GetLimit(OpenFiles, limits) == 0 ? (long)Math.Min(limits[0], int.MaxValue) : 1024;
         }
     }
@@ -55,12 +56,8 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
         Open(path, WriteOnly | Create | Append | (keeps ? 0 : Empty));
 
     /// <summary>Whether a path is no pipe, device or directory. To open a pipe could block.</summary>
-    public static bool IsFileOrMissing(string path)
-    {
-        const int WorkingDirectory = -100;
-        return Libc.GetStatus(WorkingDirectory, path, 0, 1, out Libc.FileStatus status) != 0
-            || (status.Mode & 0xF000) == 0x8000;
-    }
+    public static bool IsFileOrMissing(string path) =>
+        LinuxFileStatus.Read(path, out LinuxFileStatus status) != 0 || status.IsRegularFile;
 
     /// <summary>Creates the directories above a file.</summary>
     /// <exception cref="IOException">One cannot be created.</exception>

@@ -26,7 +26,7 @@ internal sealed class PoolSocket
     public UnixDomainSocketEndPoint EndPoint => new(Path);
 
     /// <summary>Returns the socket of a pool.</summary>
-    /// <exception cref="PaxtorConfigurationException">There is no directory for it.</exception>
+    /// <exception cref="PaxtorConfigurationException">There is no directory for it, or no such sockets.</exception>
     public static PoolSocket Of(string pool)
     {
         if (
@@ -36,6 +36,11 @@ internal sealed class PoolSocket
         )
             throw new PaxtorConfigurationException(
                 $"'{pool}' is not a valid pool name: use only letters, digits, '-', '_' and '.'."
+            );
+        if (!Socket.OSSupportsUnixDomainSockets)
+            throw new PaxtorConfigurationException(
+                "Pools are controlled through Unix domain sockets, which this system lacks. On Windows, run this in "
+                    + "the Windows Subsystem for Linux."
             );
         string folder = Folder();
         try

@@ -67,6 +67,8 @@ internal static class RemoteCommand
         CancellationToken cancellationToken
     )
     {
+        if (!OperatingSystem.IsLinux())
+            return GuardedCommand.CannotRun(OsText.Decode(program[0]), 0, "commands require a Linux host");
         string[] words = [.. program.Select(static word => OsText.Decode(word))];
         using AnonymousPipeServerStream inputPipe = new(PipeDirection.Out);
         using AnonymousPipeServerStream output = new(PipeDirection.In);

@@ -10,16 +10,10 @@ namespace Paxtor.Foundation.Files;
 internal readonly partial record struct FileOwner(uint User, uint Group)
 {
     /// <summary>Returns the owner of an open file or directory. Null when the system does not tell it.</summary>
-    public static FileOwner? Of(SafeFileHandle file)
-    {
-        const int emptyPath = 0x1000;
-        const uint userAndGroup = 0x18;
-        return
-            OperatingSystem.IsLinux()
-            && Libc.GetStatus(file, "", emptyPath, userAndGroup, out Libc.FileStatus status) == 0
+    public static FileOwner? Of(SafeFileHandle file) =>
+        OperatingSystem.IsLinux() && LinuxFileStatus.Read(file, out LinuxFileStatus status) == 0
             ? new FileOwner(status.User, status.Group)
             : null;
-    }
 
     /// <summary>Makes this the owner of an open file. Only root may do it; otherwise nothing happens.</summary>
     public void Take(SafeFileHandle file) => _ = ChangeOwner(file, User, Group);

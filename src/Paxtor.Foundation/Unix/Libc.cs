@@ -7,6 +7,10 @@ namespace Paxtor.Foundation.Unix;
 /// The functions of the C library that several classes call, without any check. A function with one caller is imported
 /// there. Numbers are those of Linux.
 /// </summary>
+/// <remarks>
+/// <c>open</c>, <c>fcntl</c>, <c>ioctl</c>, <c>prctl</c> and <c>syscall</c> are variadic. Linux passes their optional
+/// arguments like any others, but macOS on arm64 expects them on the stack, so there they must be called without.
+/// </remarks>
 internal static partial class Libc
 {
     public const int SIGHUP = 1;
@@ -70,13 +74,6 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "poll")]
     public static partial int Poll(ref PollEntry entries, nuint count, int timeoutMs);
 
-    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int GetStatus(int directory, string path, int flags, uint mask, out FileStatus status);
-
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    public static partial int GetStatus(SafeFileHandle file, string path, int flags, uint mask, out FileStatus status);
-
     /// <summary><c>struct pollfd</c>.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct PollEntry
@@ -84,22 +81,5 @@ internal static partial class Libc
         public int Descriptor;
         public short Wanted;
         public short Result;
-    }
-
-    /// <summary><c>struct statx</c>, which is the same on all architectures.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    public readonly struct FileStatus
-    {
-        [FieldOffset(16)]
-        public readonly uint Links;
-
-        [FieldOffset(20)]
-        public readonly uint User;
-
-        [FieldOffset(24)]
-        public readonly uint Group;
-
-        [FieldOffset(28)]
-        public readonly ushort Mode;
     }
 }

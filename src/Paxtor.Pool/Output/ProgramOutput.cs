@@ -53,7 +53,8 @@ internal sealed class ProgramOutput
     /// </summary>
     public static void Install()
     {
-        if (!OperatingSystem.IsLinux())
+        // Posix passes file offsets as 64 bits.
+        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
             return;
         try
         {

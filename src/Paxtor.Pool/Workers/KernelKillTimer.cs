@@ -28,14 +28,14 @@ internal sealed partial class KernelKillTimer : IDisposable
         // The structures below are those of 64-bit machines.
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
             return null;
+        SignalEvent kill = new() { Signal = Libc.SIGKILL };
         try
         {
-            SignalEvent kill = new() { Signal = Libc.SIGKILL };
             return Create(ClockBootTime, ref kill, out nint timer) == 0 ? new KernelKillTimer(timer) : null;
         }
-        catch (EntryPointNotFoundException)
+        catch (DllNotFoundException)
         {
-            // This C library has timers in another library. The watchdog's threads must be enough.
+            // An image has dropped the library. The watchdog's threads must be enough.
             return null;
         }
     }
@@ -70,15 +70,16 @@ internal sealed partial class KernelKillTimer : IDisposable
         }
     }
 
-    [LibraryImport("libc", EntryPoint = "timer_create")]
+    // Before glibc 2.34, only librt has the timers. Later versions and musl answer to that name too.
+    [LibraryImport("librt.so.1", EntryPoint = "timer_create")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Create(int clock, ref SignalEvent what, out nint timer);
 
-    [LibraryImport("libc", EntryPoint = "timer_settime")]
+    [LibraryImport("librt.so.1", EntryPoint = "timer_settime")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int SetTime(nint timer, int flags, ref Settings settings, nint old);
 
-    [LibraryImport("libc", EntryPoint = "timer_delete")]
+    [LibraryImport("librt.so.1", EntryPoint = "timer_delete")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Delete(nint timer);
 

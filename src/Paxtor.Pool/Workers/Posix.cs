@@ -16,6 +16,7 @@ internal static partial class Posix
     private const int ReadOnly = 0;
     private const int SetFlags = 4;
     private const int DuplicateUntilExec = 1030;
+    private const uint MacCloseOnExec = 0x20006601;
     private const int Append = 0x400;
     private const int FromCurrent = 1;
     private const int KeepSize = 1;
@@ -26,9 +27,9 @@ internal static partial class Posix
     /// started it.
     /// </summary>
     private static readonly int Unmarked =
-        Personality(ReadPersonality) is var now && now == ReadPersonality
-            ? ReadPersonality
-            : now & ~(MarkMax << MarkShift);
+        OperatingSystem.IsLinux() && Personality(ReadPersonality) is not ReadPersonality and var now
+            ? now & ~(MarkMax << MarkShift)
+            : ReadPersonality;
 
     private const short PollOut = 4;
 
@@ -58,8 +59,10 @@ internal static partial class Posix
     /// <exception cref="IOException">Standard output or standard error is closed.</exception>
     public static int OutputToError()
     {
-        int old = Libc.ControlFile(1, DuplicateUntilExec, 3);
-        if (old < 0 || DuplicateTo(2, 1) < 0)
+        // macOS cannot be given the third argument of fcntl (see Libc). FIOCLEX takes none.
+        bool isLinux = OperatingSystem.IsLinux();
+        int old = isLinux ? Libc.ControlFile(1, DuplicateUntilExec, 3) : Duplicate(1);
+        if (old < 0 || (!isLinux && ControlDevice(old, MacCloseOnExec) < 0) || DuplicateTo(2, 1) < 0)
             throw new IOException("Standard output cannot be redirected.");
         return old;
     }
@@ -140,6 +143,12 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "fallocate")]
     private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);
+
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    private static partial int ControlDevice(int descriptor, nuint request);
+
+    [LibraryImport("libc", EntryPoint = "dup")]
+    private static partial int Duplicate(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "dup2")]
     private static partial int DuplicateTo(int from, int to);

@@ -187,7 +187,11 @@ internal static class ShellScript
 
     /// <summary>Puts the program, a tar on standard input, into the cache, completely or not at all.</summary>
     /// <param name="hash">The hash of the program.</param>
+    /// <remarks>
+    /// If another shell was faster, <c>mv</c> fails. It is given the parent directory, because it would move into an
+    /// existing target, and that of macOS has no <c>-T</c>.
+    /// </remarks>
     public static string Unpack(string hash) =>
-        $"umask 077; {UserHome.Script(null)}d=\"{UserHome.CacheInScript}/paxtor/worker\"; mkdir -p \"$d\" && t=$(mktemp -d \"$d/tmp.XXXXXX\") && tar -x -f - -C \"$t\" && "
-        + $"{{ mv -T \"$t\" \"$d/{hash}\" 2>/dev/null || {{ rm -rf \"$t\"; [ -e \"$d/{hash}/{WorkerFiles.Program}\" ]; }}; }}";
+        $"umask 077; {UserHome.Script(null)}d=\"{UserHome.CacheInScript}/paxtor/worker\"; mkdir -p \"$d\" && t=$(mktemp -d \"$d/tmp.XXXXXX\") && mkdir \"$t/{hash}\" && tar -x -f - -C \"$t/{hash}\" && "
+        + $"{{ mv \"$t/{hash}\" \"$d\" 2>/dev/null; rm -rf \"$t\"; [ -e \"$d/{hash}/{WorkerFiles.Program}\" ]; }}";
 }

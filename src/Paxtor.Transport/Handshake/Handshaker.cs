@@ -22,6 +22,8 @@ internal sealed class Handshaker(
     CancellationToken stopping
 )
 {
+    private readonly KeepAlive keepAlive = new(options, log);
+
     /// <summary>Handles an incoming connection. Logs its own failures.</summary>
     public async Task AcceptAsync(HandshakePlace place)
     {
@@ -30,7 +32,7 @@ internal sealed class Handshaker(
         using var attempt = new HandshakeAttempt(place.Socket);
         try
         {
-            SocketSettings.Apply(place.Socket, options);
+            SocketSettings.Apply(place.Socket, keepAlive);
             await attempt
                 .SecureAsServerAsync(
                     identities.All.Count == 0 ? null : serverName => Admit(place, serverName),
@@ -91,7 +93,7 @@ internal sealed class Handshaker(
                         .ConnectAsync(endpoint, all.Count == 0, options.HandshakeTimeout, time, either.Token)
                         .ConfigureAwait(false)
                 );
-                SocketSettings.Apply(attempt.Socket, options);
+                SocketSettings.Apply(attempt.Socket, keepAlive);
                 await attempt
                     .SecureAsClientAsync(
                         all.ElementAtOrDefault(tried),
@@ -160,7 +162,7 @@ internal sealed class Handshaker(
         try
         {
             gate.Remember(HandshakeGate.KeyOf(SocketSettings.RemoteOf(socket)));
-            SocketSettings.Apply(socket, options);
+            SocketSettings.Apply(socket, keepAlive);
             await attempt
                 .SecureAsClientAsync(
                     all.ElementAtOrDefault(tried),

@@ -58,9 +58,6 @@ internal abstract class SocketTransport(Socket socket)
 /// <summary>The settings of the sockets between nodes.</summary>
 internal static class SocketSettings
 {
-    private const int LinuxTcpLevel = 6;
-    private const int LinuxTcpUserTimeout = 18;
-
     /// <summary>
     /// Returns the remote address of a socket, or null. <see cref="Socket.RemoteEndPoint"/> throws if it is first read
     /// after the peer has reset the connection. On the loop, such an exception would end the node.
@@ -80,21 +77,10 @@ internal static class SocketSettings
     /// <summary>
     /// Sends small frames without delay. Lets the operating system detect a dead peer, in addition to the pings.
     /// </summary>
-    public static void Apply(Socket socket, TcpNetworkOptions options)
+    public static void Apply(Socket socket, KeepAlive keepAlive)
     {
         EventThread.Use(socket);
-        int seconds = Math.Max(1, (int)options.PingInterval.TotalSeconds);
         socket.NoDelay = true;
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, seconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
-        // The time-out would also close the connection to a paused peer, once its buffer is full.
-        if (OperatingSystem.IsLinux() && !options.HasPausingPeers)
-        {
-            // There are no keep-alives while data is unacknowledged. This time-out (RFC 5482) is for that case.
-            int milliseconds = (int)Math.Clamp(options.DeadAfter.TotalMilliseconds, 1, int.MaxValue);
-            socket.SetRawSocketOption(LinuxTcpLevel, LinuxTcpUserTimeout, BitConverter.GetBytes(milliseconds));
-        }
+        keepAlive.Apply(socket);
     }
 }

@@ -118,6 +118,15 @@ internal sealed partial class TransportLogMessages(ILogger logger, string node, 
 
     public void Listening(string endpoint) => LogListening(node, endpoint);
 
+    public void NoKeepAlive(string options) => LogNoKeepAlive(node, options);
+
+    [LoggerMessage(
+        20,
+        LogLevel.Information,
+        "{Node} cannot set the socket options {Options} on this system. Its pings still detect dead peers."
+    )]
+    private partial void LogNoKeepAlive(string node, string options);
+
     [LoggerMessage(1, LogLevel.Information, "{Node} is listening on {Endpoint}")]
     private partial void LogListening(string node, string endpoint);
 

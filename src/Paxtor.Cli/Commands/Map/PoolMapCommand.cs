@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.Versioning;
 using Paxtor.Cli.Pools;
+using Paxtor.Cli.Running;
 
 namespace Paxtor.Cli.Commands;
 
@@ -43,9 +44,7 @@ internal static class PoolMapCommand
                 CommandErrors.RunAsync(() =>
                     OperatingSystem.IsLinux()
                         ? RunAsync(flags, parsed, cancellationToken)
-                        : throw new PaxtorConfigurationException(
-                            "Commands require Linux. On Windows, run this in the Windows Subsystem for Linux."
-                        )
+                        : throw new PaxtorConfigurationException(CommandPlatform.NeedsLinux)
                 )
         );
         return command;
@@ -54,6 +53,7 @@ internal static class PoolMapCommand
     [UnsupportedOSPlatform("windows")]
     private static async Task<int> RunAsync(MapFlags flags, ParseResult parsed, CancellationToken cancellationToken)
     {
+        CommandPlatform.RequireLinuxWithShell();
         // It may wait for a header, or count all inputs. Until this call has returned, a signal kills this process.
         using MapPlan plan = new(flags, parsed);
         using CommandMap map = new(plan.Options, cancellationToken);

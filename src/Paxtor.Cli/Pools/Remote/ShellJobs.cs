@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text;
+using Paxtor.Cli.Running;
 
 namespace Paxtor.Cli.Pools;
 
@@ -28,6 +29,7 @@ internal static class ShellJobs
         CancellationToken cancellationToken
     )
     {
+        CommandPlatform.RequireLinuxWithShell();
         string? folder = command.Send.Count + command.Fetch.Count > 0 ? JobFiles.NewDirectory() : null;
         try
         {

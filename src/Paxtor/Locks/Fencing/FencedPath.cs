@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Locks;
@@ -48,29 +47,15 @@ internal sealed record FencedPath(string File, IReadOnlyList<string> Links)
     /// <exception cref="UnauthorizedAccessException">Linux does not let this user follow the path.</exception>
     public static long Inspect(string path)
     {
-        const int CurrentDirectory = -100;
-        const uint TypeAndLinks = 0x1 | 0x4;
         const int AccessDenied = 13;
-        const int TypeBits = 0xF000;
-        const int Regular = 0x8000;
         if (!OperatingSystem.IsLinux())
             return 0;
-        Libc.FileStatus status;
-        try
-        {
-            // fs.protected_symlinks stops at the links of other users in /tmp. Resolve would follow them.
-            if (Libc.GetStatus(CurrentDirectory, path, 0, TypeAndLinks, out status) != 0)
-                return Marshal.GetLastPInvokeError() == AccessDenied
-                    ? throw new UnauthorizedAccessException($"Access to the path '{path}' is denied.")
-                    : 0;
-        }
-        catch (EntryPointNotFoundException)
-        {
-            // glibc before 2.28, musl before 1.2.5.
-            return 0;
-        }
-
-        return (status.Mode & TypeBits) == Regular
+        // fs.protected_symlinks stops at the links of other users in /tmp. Resolve would follow them.
+        if (LinuxFileStatus.Read(path, out LinuxFileStatus status) is not 0 and var error)
+            return error == AccessDenied
+                ? throw new UnauthorizedAccessException($"Access to the path '{path}' is denied.")
+                : 0;
+        return status.IsRegularFile
             ? status.Links
             : throw new IOException($"{path} is not a regular file, so it is not replaced. Write to a file.");
     }

@@ -10,7 +10,7 @@ internal sealed record AwaitedCall(long Number, PendingReply Reply, long Word, o
 {
     /// <summary>Whether the handler awaits it at this moment.</summary>
     public bool IsAwaited =>
-        ReferenceEquals(Awaiters.HandlerOf(Reply), Handler) && Reply.WaitTarget is not null && Reply.Word == Word;
+        ReferenceEquals(Awaiters.HandlerOf(Reply), Handler) && Reply.WaitTarget is not null && Reply.StillHas(Word);
 }
 
 /// <summary>
@@ -37,7 +37,7 @@ internal sealed class AwaitedCalls
     public AwaitedCall? Add(PendingReply reply, long word)
     {
         // The reply may serve another call by now. Then its word has changed.
-        if (Awaiters.HandlerOf(reply) is not { } handler || reply.WaitTarget is not { } target || reply.Word != word)
+        if (Awaiters.HandlerOf(reply) is not { } handler || reply.WaitTarget is not { } target || !reply.StillHas(word))
             return null;
         lock (gate)
         {

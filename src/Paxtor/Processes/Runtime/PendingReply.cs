@@ -68,7 +68,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
     /// <summary>Whether it waits for a process, and so can be part of a cycle of calls.</summary>
     internal virtual bool AwaitsProcess => false;
 
-    /// <summary>What it waits for, or null. Valid if <see cref="Word"/> is unchanged afterwards.</summary>
+    /// <summary>What it waits for, or null. Valid if <see cref="StillHas"/> holds afterwards.</summary>
     internal virtual WaitTarget? WaitTarget => null;
 
     /// <summary>The state of the continuation, for <see cref="Awaiters"/>. Null while it is not awaited.</summary>
@@ -89,6 +89,16 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
     }
 
     internal CallTimeoutSweeper? Sweeper => Volatile.Read(ref sweeper);
+
+    /// <summary>
+    /// Whether the word is unchanged, so that all that was read since belongs to its call. Without the barrier, arm64
+    /// may perform those reads after this one, and see the fields of the next call.
+    /// </summary>
+    internal bool StillHas(long seen)
+    {
+        Volatile.ReadBarrier();
+        return Word == seen;
+    }
 
     internal static bool IsWaitingWord(long word) =>
         (PendingReplyStatus)(word & StatusMask) is PendingReplyStatus.Waiting or PendingReplyStatus.Awaited;

@@ -1,0 +1,52 @@
+namespace Platforms;
+
+public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFixture<Wine>
+{
+    [Fact]
+    public Task ReadmeCart_OnThreeVoters_FailsOverWhenTheSessionExpires() =>
+        CartSurvivesACrashAsync(
+            ["--Paxtor:SessionTimeToLive=30s"],
+            [],
+            beforeCrash: "No crash witness can report the crash earlier"
+        );
+
+    [Fact]
+    public async Task Lock_RunsAProgram_WithAVoterOnLinux()
+    {
+        string endpoint = $"127.0.0.1:{OwnPorts.Take()}";
+        await using ChildProcess voter = ChildProcess.Start(
+            $"{Programs.Built}/{Programs.Command}",
+            ["node", "--name", "n@127.0.0.1", "--quorum", "single", "--listen", endpoint, "--data", Here["data"]]
+        );
+        await UntilSaidAsync(voter, "is listening");
+
+        (int code, string text) = await Platform.RunAsync(
+            Here,
+            Programs.Command,
+            ["lock", "--quorum", $"n@{endpoint}", "--session-ttl", "60", "key", "--", "cmd", "/c", "exit 3"]
+        );
+
+        Assert.True(code == 3, $"{code}: {text}");
+    }
+
+    [Fact]
+    public async Task Pool_SaysWhatItNeeds()
+    {
+        (_, string text) = await Platform.RunAsync(Here, "Checks", "pool");
+
+        Assert.StartsWith("PoolException: No worker can run on this machine", text, StringComparison.Ordinal);
+        Assert.Contains("Windows Subsystem for Linux", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(78, "workers require Linux or macOS", "pool", "start", "--host", "localhost")]
+    [InlineData(78, "Commands require Linux", "pool", "map", "echo", ":::", "a")]
+    [InlineData(78, "cmd /c LINE", "pool", "run", "-S", ":", "echo a")]
+    [InlineData(64, "cmd /c LINE", "lock", "--quorum", "single", "key", "-c", "echo a")]
+    public async Task CommandThatNeedsUnix_SaysSo(int expected, string message, params string[] arguments)
+    {
+        (int code, string text) = await Platform.RunAsync(Here, Programs.Command, arguments);
+
+        Assert.True(code == expected && text.Contains(message, StringComparison.Ordinal), $"{code}: {text}");
+    }
+}
