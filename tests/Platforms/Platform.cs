@@ -4,7 +4,8 @@ namespace Platforms;
 
 /// <summary>Another platform, on a Linux x64 machine. Its <see cref="Programs"/> are published once.</summary>
 /// <param name="runtime">Its runtime identifier.</param>
-public abstract class Platform(string runtime) : IAsyncLifetime
+/// <param name="precompiles">Whether to compile the assemblies here, because its own JIT compiler is slow.</param>
+public abstract class Platform(string runtime, bool precompiles = false) : IAsyncLifetime
 {
     /// <summary>On the disk, since it takes hundreds of megabytes.</summary>
     protected TempFolder Folder { get; } = TempFolder.OnDisk();
@@ -16,7 +17,7 @@ public abstract class Platform(string runtime) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Published = await Programs.PublishAsync(Folder.Path, runtime);
+        Published = await Programs.PublishAsync(Folder.Path, runtime, precompiles);
         await PrepareAsync();
     }
 
@@ -111,7 +112,7 @@ public sealed class Musl123() : Musl("bookworm");
 public sealed class Musl125() : Musl("trixie");
 
 /// <summary>Linux on arm64, whose instructions qemu translates. The kernel and <c>sh</c> are this machine's.</summary>
-public sealed class Arm64() : Platform("linux-arm64")
+public sealed class Arm64() : Platform("linux-arm64", precompiles: true)
 {
     private string[] emulator = [];
 
@@ -122,11 +123,15 @@ public sealed class Arm64() : Platform("linux-arm64")
         emulator =
         [
             $"{qemu}/usr/bin/qemu-aarch64",
+            // That of many servers. The default has pointer authentication, which is slow to emulate.
+            "-cpu",
+            "neoverse-n1",
             "-L",
             root,
             "-E",
             $"LD_LIBRARY_PATH={root}/usr/lib/aarch64-linux-gnu:{root}/lib/aarch64-linux-gnu",
         ];
+        Variables["DOTNET_TC_CallCounting"] = "0";
         // The emulator does not notice code that is changed through a second mapping.
         Variables["DOTNET_EnableWriteXorExecute"] = "0";
         Variables["DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"] = "1";
@@ -136,8 +141,8 @@ public sealed class Arm64() : Platform("linux-arm64")
 }
 
 /// <summary>
-/// Windows on x64, as Wine imitates it. That has no ECDSA keys, so there is no TLS, and voters get a stand-in for their
-/// key. Nothing else is replaced.
+/// Windows on x64, as Wine imitates it. That has no ECDSA keys, so there is no TLS, and nodes get a stand-in for their
+/// keys. Nothing else is replaced.
 /// </summary>
 public sealed class Wine() : Platform("win-x64")
 {
@@ -158,9 +163,13 @@ public sealed class Wine() : Platform("win-x64")
 
     protected override async Task PrepareAsync()
     {
-        string quorum = await Programs.BuildQuorumWithoutECDsaAsync(Folder.Path);
-        File.Copy(quorum, $"{Published}/Paxtor.Quorum.dll", overwrite: true);
+        await Task.WhenAll(
+            Programs.ReplaceKeysAsync(Folder.Path, "Paxtor.Transport"),
+            Programs.ReplaceKeysAsync(Folder.Path, "Paxtor.Quorum")
+        );
         Variables["WINEPREFIX"] = Directory.CreateDirectory(Folder["wine"]).FullName;
+        // Its debugger would print to the output of a program that crashes.
+        Variables["WINEDLLOVERRIDES"] = "winedbg.exe=";
         Variables["WINEDEBUG"] = "-all";
         Variables["DOTNET_EnableWriteXorExecute"] = "0";
         // Otherwise the first program would start the server and the services, which would keep its output open.

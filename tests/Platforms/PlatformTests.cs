@@ -31,7 +31,10 @@ public abstract class PlatformTests(Platform platform) : IDisposable
         (code, text) = await platform.RunAsync(Here, "Lock");
         Assert.True(code == 0 && TokenOf(text) > token, text);
 
-        static long TokenOf(string line) => long.Parse(line.Split("owns \"nightly-report\", token ")[1].Split('.')[0]);
+        static long TokenOf(string line) =>
+            line.Split("owns \"nightly-report\", token ") is [_, var rest]
+                ? long.Parse(rest.Split('.')[0])
+                : throw new InvalidOperationException($"It has printed: {line}");
     }
 
     [Fact]

@@ -25,7 +25,7 @@ internal static class Programs
     public static IEnumerable<string> All => [.. Readme.Keys, Command, "Checks"];
 
     /// <summary>Publishes into <c>programs</c> below a folder, and returns that.</summary>
-    public static async Task<string> PublishAsync(string folder, string runtime)
+    public static async Task<string> PublishAsync(string folder, string runtime, bool precompiles)
     {
         CodeBlock[] blocks = [.. Page.Read("README.md").Blocks.Where(static b => b.Language == "csharp")];
         Assert.Equal(Readme.Count, blocks.Length);
@@ -41,6 +41,7 @@ internal static class Programs
             Tree.Read("tests/Platforms/Published/Checks.cs"),
             """<ItemGroup><ProjectReference Include="../*/*.csproj" Exclude="../Checks/*" /></ItemGroup>""",
             $"<RuntimeIdentifier>{runtime}</RuntimeIdentifier><SelfContained>true</SelfContained>"
+                + $"<PublishReadyToRun>{precompiles}</PublishReadyToRun>"
         );
         string programs = $"{folder}/programs";
         await DotNetAsync("publish", $"{folder}/Checks", "-o", programs);
@@ -49,26 +50,29 @@ internal static class Programs
         return programs;
     }
 
-    /// <summary>Builds Paxtor.Quorum with Published/ECDsa.cs, and returns the assembly.</summary>
-    public static async Task<string> BuildQuorumWithoutECDsaAsync(string folder)
+    /// <summary>Replaces a published library by a build in which Published/StandInKey.cs makes the keys.</summary>
+    public static async Task ReplaceKeysAsync(string folder, string library)
     {
-        string source = $"{Tree.Root}/src/Paxtor.Quorum";
         WriteProject(
             folder,
-            "Paxtor.Quorum",
-            Tree.Read("tests/Platforms/Published/ECDsa.cs"),
+            library,
+            Tree.Read("tests/Platforms/Published/StandInKey.cs"),
             $"""
             <ItemGroup>
-              <Reference Remove="{Built}/Paxtor.dll;{Built}/Paxtor.Quorum.dll" />
+              <Reference Remove="{Built}/Paxtor.dll;{Built}/{library}.dll" />
               <Using Remove="Microsoft.*" />
-              <Compile Include="{source}/**/*.cs" Exclude="{source}/obj/**" />
-              <Compile Include="{source}/obj/Release/net10.0/Paxtor.Quorum.AssemblyInfo.cs" />
+              <Compile Include="{Tree.Root}/src/{library}/obj/Release/net10.0/{library}.AssemblyInfo.cs" />
             </ItemGroup>
             """,
             "<OutputType>Library</OutputType><GenerateAssemblyInfo>false</GenerateAssemblyInfo>"
         );
-        await DotNetAsync("build", $"{folder}/Paxtor.Quorum", "-c", "Release");
-        return $"{folder}/Paxtor.Quorum/bin/Release/net10.0/Paxtor.Quorum.dll";
+        foreach ((int i, string file) in Tree.Files($"src/{library}", "*.cs").Index())
+            await File.WriteAllTextAsync(
+                $"{folder}/{library}/{i}.cs",
+                (await File.ReadAllTextAsync(file)).Replace("ECDsa.Create(", "StandInKey.Create(", StringComparison.Ordinal)
+            );
+        await DotNetAsync("build", $"{folder}/{library}", "-c", "Release");
+        File.Copy($"{folder}/{library}/bin/Release/net10.0/{library}.dll", $"{folder}/programs/{library}.dll", overwrite: true);
     }
 
     /// <summary>Replaces a string in a native program by one that fits in its place.</summary>

@@ -1,20 +1,21 @@
 using System.Security.Cryptography;
 
-namespace Paxtor.Quorum.Membership;
-
 /// <summary>
-/// Wine has no ECDSA keys, and each voter needs one. Compiled into a copy of Paxtor.Quorum, this class hides .NET's. Its
-/// public keys and signatures are mere hashes, which anyone could forge.
+/// Stands in for the ECDSA keys that Wine lacks, and that each node needs. Its public keys and signatures are mere
+/// hashes, which anyone could forge.
 /// </summary>
-internal sealed class ECDsa : System.Security.Cryptography.ECDsa
+internal sealed class StandInKey : ECDsa
 {
     private ECParameters key;
 
-    public static new ECDsa Create() => new();
+    public static new ECDsa Create() => new StandInKey();
+
+    public static new ECDsa Create(ECCurve curve) =>
+        Create(new ECParameters { Curve = curve, D = RandomNumberGenerator.GetBytes(32) });
 
     public static new ECDsa Create(ECParameters parameters)
     {
-        ECDsa made = new();
+        StandInKey made = new();
         made.ImportParameters(parameters);
         return made;
     }
