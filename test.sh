@@ -82,8 +82,8 @@ declare -A needs=(
     [Repository]='curl systemd-analyze:systemd'
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
-    needs[Cli]+=' git ip:iproute2'
     needs[Platforms]+=' cc:gcc wine'
+    needs[Cli]+=' git ip:iproute2'
     needs[Repository]+=" ${needs[Lint]} clang etcd:etcd-server"
 fi
 [ "$mode" != --quick ] || needs[Quorum]=
