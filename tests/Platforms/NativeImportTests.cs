@@ -44,7 +44,8 @@ public sealed partial class NativeImportTests
     [Fact]
     public async Task EachFunction_IsInTheOldestGlibc()
     {
-        string glibc = File.ReadLines("/proc/self/maps").First(static l => l.EndsWith("/libc.so.6", StringComparison.Ordinal));
+        string glibc = File.ReadLines("/proc/self/maps")
+            .First(static l => l.EndsWith("/libc.so.6", StringComparison.Ordinal));
         HashSet<string> known =
         [
             .. from export in await ExportsAsync(glibc[glibc.IndexOf('/', StringComparison.Ordinal)..])

@@ -119,7 +119,15 @@ public sealed class Arm64() : Platform("linux-arm64", precompiles: true)
     protected override async Task PrepareAsync()
     {
         string qemu = await Fetched.DebianAsync("trixie", "amd64", "qemu-user");
-        string root = await Fetched.DebianAsync("bookworm", "arm64", "libc6", "libstdc++6", "libgcc-s1", "libssl3", "zlib1g");
+        string root = await Fetched.DebianAsync(
+            "bookworm",
+            "arm64",
+            "libc6",
+            "libstdc++6",
+            "libgcc-s1",
+            "libssl3",
+            "zlib1g"
+        );
         emulator =
         [
             $"{qemu}/usr/bin/qemu-aarch64",
@@ -175,7 +183,8 @@ public sealed class Wine() : Platform("win-x64")
         // Otherwise the first program would start the server and the services, which would keep its output open.
         server = ChildProcess.Start("wineserver", ["--foreground", "--persistent"], SetVariables);
         // The overrides decline the download of Mono and Gecko.
-        const string Boot = "exec >/dev/null 2>&1; WINEDLLOVERRIDES='mscoree=;mshtml=' wineboot -i && wine winecfg -v win10";
+        const string Boot =
+            "exec >/dev/null 2>&1; WINEDLLOVERRIDES='mscoree=;mshtml=' wineboot -i && wine winecfg -v win10";
         await using ChildProcess boot = ChildProcess.Start("sh", ["-c", Boot], SetVariables);
         Assert.Equal(0, await boot.ExitAsync());
     }

@@ -76,7 +76,9 @@ public abstract class PlatformTests(Platform platform) : IDisposable
         string quorum = string.Join(',', OwnPorts.Take(3).Select(static (port, i) => $"n{i}@127.0.0.1:{port}"));
         int[] ports = OwnPorts.Take(3);
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Wait.Limit };
-        await using ChildProcess n0 = StartVoter(0), n1 = StartVoter(1), n2 = StartVoter(2);
+        await using ChildProcess n0 = StartVoter(0),
+            n1 = StartVoter(1),
+            n2 = StartVoter(2);
         ChildProcess[] voters = [n0, n1, n2];
         await Task.WhenAll(voters.Select(static v => UntilSaidAsync(v, Listening)));
         int before = await AddAsync(0);
@@ -112,7 +114,10 @@ public abstract class PlatformTests(Platform platform) : IDisposable
             Wait.RetryAsync(
                 async () =>
                 {
-                    using HttpResponseMessage reply = await http.PostAsync($"http://127.0.0.1:{ports[voter]}/carts/ada/tea", null);
+                    using HttpResponseMessage reply = await http.PostAsync(
+                        $"http://127.0.0.1:{ports[voter]}/carts/ada/tea",
+                        null
+                    );
                     return int.Parse(await reply.EnsureSuccessStatusCode().Content.ReadAsStringAsync());
                 },
                 static e => e is HttpRequestException { StatusCode: not null }

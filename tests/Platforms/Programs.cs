@@ -69,10 +69,18 @@ internal static class Programs
         foreach ((int i, string file) in Tree.Files($"src/{library}", "*.cs").Index())
             await File.WriteAllTextAsync(
                 $"{folder}/{library}/{i}.cs",
-                (await File.ReadAllTextAsync(file)).Replace("ECDsa.Create(", "StandInKey.Create(", StringComparison.Ordinal)
+                (await File.ReadAllTextAsync(file)).Replace(
+                    "ECDsa.Create(",
+                    "StandInKey.Create(",
+                    StringComparison.Ordinal
+                )
             );
         await DotNetAsync("build", $"{folder}/{library}", "-c", "Release");
-        File.Copy($"{folder}/{library}/bin/Release/net10.0/{library}.dll", $"{folder}/programs/{library}.dll", overwrite: true);
+        File.Copy(
+            $"{folder}/{library}/bin/Release/net10.0/{library}.dll",
+            $"{folder}/programs/{library}.dll",
+            overwrite: true
+        );
     }
 
     /// <summary>Replaces a string in a native program by one that fits in its place.</summary>
@@ -127,7 +135,10 @@ internal static class Programs
     private static async Task DotNetAsync(params string[] arguments)
     {
         // A build node that stays would keep the output open.
-        ProcessStartInfo info = new("dotnet", [.. arguments, "-m:1", "-nodeReuse:false"]) { RedirectStandardOutput = true };
+        ProcessStartInfo info = new("dotnet", [.. arguments, "-m:1", "-nodeReuse:false"])
+        {
+            RedirectStandardOutput = true,
+        };
         using Process process = Process.Start(info)!;
         string output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();

@@ -36,12 +36,21 @@ public sealed class KeepAliveTests
         Assert.True(socket.Connected);
         Assert.Equal(3, socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount));
         if (OperatingSystem.IsLinux())
-            Assert.Contains("cannot set the socket options TCP_KEEPIDLE", Assert.Single(log.Lines), StringComparison.Ordinal);
+            Assert.Contains(
+                "cannot set the socket options TCP_KEEPIDLE",
+                Assert.Single(log.Lines),
+                StringComparison.Ordinal
+            );
     }
 
     private KeepAlive KeepAliveOf(TimeSpan ping) =>
         new(
-            new TcpNetworkOptions { LocalName = "a@host", Incarnation = 1, PingInterval = ping },
+            new TcpNetworkOptions
+            {
+                LocalName = "a@host",
+                Incarnation = 1,
+                PingInterval = ping,
+            },
             new TransportLogMessages(log, "a@host", TimeProvider.System)
         );
 }

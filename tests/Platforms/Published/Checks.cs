@@ -6,7 +6,11 @@ switch (args)
     case ["fence", string file, string token]:
         try
         {
-            await FencedFile.WriteAsync(file, (to, stop) => to.WriteAsync("new"u8.ToArray(), stop).AsTask(), long.Parse(token));
+            await FencedFile.WriteAsync(
+                file,
+                (to, stop) => to.WriteAsync("new"u8.ToArray(), stop).AsTask(),
+                long.Parse(token)
+            );
             Console.WriteLine("written");
         }
         catch (Exception e) when (e is StaleTokenException or IOException)
