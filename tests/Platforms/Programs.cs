@@ -93,7 +93,7 @@ internal static class Programs
         File.WriteAllBytes(program, bytes);
     }
 
-    /// <summary>The launchers of .NET programs differ only in the name of the assembly, for which they have 1 KiB.</summary>
+    /// <summary>.NET's launchers differ only in the name of the assembly, for which they have 1 KiB.</summary>
     private static void AddLauncher(string programs, string name, string extension)
     {
         File.Copy($"{programs}/Checks{extension}", $"{programs}/{name}{extension}", overwrite: true);

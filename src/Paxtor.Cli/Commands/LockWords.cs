@@ -88,7 +88,7 @@ internal sealed class LockWords
         if (at < raw.Length)
             throw new FormatException($"-c takes one argument, but '{words[at]}' follows. Quote the whole line.");
         string shell = Environment.GetEnvironmentVariable("SHELL") is { Length: > 0 } own ? own : CommandPlatform.Shell;
-        return shell != CommandPlatform.Shell || File.Exists(shell)
+        return shell != CommandPlatform.Shell || (!OperatingSystem.IsWindows() && File.Exists(shell))
             ? [shell, "-c", line]
             : throw new FormatException(CommandPlatform.NoShell("-c", shell));
     }

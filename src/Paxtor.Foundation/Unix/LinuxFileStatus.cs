@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Paxtor.Foundation.Unix;
 
-/// <summary><c>struct statx</c>, which unlike <c>struct stat</c> is the same on all architectures. Linux only.</summary>
+/// <summary><c>struct statx</c>, which is the same on all architectures. Linux only.</summary>
 [StructLayout(LayoutKind.Explicit, Size = 256)]
 internal readonly partial struct LinuxFileStatus
 {
