@@ -67,7 +67,9 @@ public sealed partial class NativeImportTests
     private static IEnumerable<Import> ImportsOf(string file)
     {
         string text = File.ReadAllText(file);
-        foreach (Match import in Declaration().Matches(text))
+        MatchCollection imports = Declaration().Matches(text);
+        Assert.True(imports.Count == Attribute().Count(text), $"An import in {file} has an unknown form.");
+        foreach (Match import in imports)
         {
             Group entryPoint = EntryPoint().Match(import.Groups["settings"].Value).Groups[1];
             yield return new Import(
@@ -85,6 +87,9 @@ public sealed partial class NativeImportTests
         @"(?:Library|Dll)Import\(\s*(?<library>[^,)]+)(?<settings>[^)]*)\)[^;]*?\b(?:partial|extern) \S+ (?<method>\w+)\("
     )]
     private static partial Regex Declaration();
+
+    [GeneratedRegex(@"\b(Library|Dll)Import(Attribute)?\(")]
+    private static partial Regex Attribute();
 
     [GeneratedRegex(@"EntryPoint = ([^,\s]+)")]
     private static partial Regex EntryPoint();
