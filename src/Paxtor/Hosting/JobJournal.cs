@@ -122,7 +122,7 @@ internal sealed class JobJournal(
         );
         try
         {
-            if (await CommitAsync(save, isWanted).ConfigureAwait(false) is not { } result)
+            if (await CommitAsync(save, isWanted, ThrowIfFinal).ConfigureAwait(false) is not { } result)
                 return false;
             if (result.Succeeded)
                 (Record, revision, storedBytes, isRefused) = (next, result.Revision, bytes.Length, false);
@@ -141,8 +141,17 @@ internal sealed class JobJournal(
         return true;
     }
 
-    private ValueTask<TransactionResult?> CommitAsync(Transaction transaction, Func<bool> isWanted) =>
-        StoreRetry.CommitAsync(store, transaction, isWanted, static wanted => wanted(), wake);
+    private static void ThrowIfFinal(PermissionDeniedException denial)
+    {
+        if (denial.IsFinal)
+            StoreRetry.ThrowDenial(denial);
+    }
+
+    private ValueTask<TransactionResult?> CommitAsync(
+        Transaction transaction,
+        Func<bool> isWanted,
+        Action<PermissionDeniedException>? onDenied = null
+    ) => StoreRetry.CommitAsync(store, transaction, isWanted, static wanted => wanted(), wake, onDenied);
 
     private void Take(KeyValue? stored)
     {
