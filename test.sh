@@ -76,6 +76,7 @@ declare -A needs=(
     [Formats]='postgres:postgresql'
     [Lint]='shellcheck node:nodejs npm'
     [Paxtor]='busybox strace'
+    [Platforms]='musl-ldd:musl nm:binutils'
     [Pool]='sshd:openssh-server ssh:openssh-client'
     [PostgreSql]='postgres:postgresql'
     [Quorum]='etcd:etcd-server'
@@ -83,6 +84,7 @@ declare -A needs=(
     [Transport]='openssl'
 )
 if [[ " ${options[*]} " != *" -trait- Run=Long "* ]]; then
+    needs[Platforms]+=' cc:gcc wine'
     needs[Cli]+=' git ip:iproute2'
     needs[Repository]+=" ${needs[Lint]} clang etcd:etcd-server ip:iproute2"
 fi
