@@ -3,7 +3,7 @@
 # The last line is "N passed, N failed".
 #
 #   ./test.sh                              the tests of every change
-#   ./test.sh --long                       also deliberate bugs, pods, templates, upgrades, and more seeds and rounds
+#   ./test.sh --long                       also deliberate bugs, Kubernetes, platforms, newer etcd, upgrades, more seeds
 #   ./test.sh --quick                      the tests that start no other process, with few seeds
 #   ./test.sh Raft Quorum                  the tests of these projects
 #   ./test.sh Quorum -class '*LeaseTests'  some of them: what follows the names goes to the test program
@@ -15,7 +15,7 @@ cd "$(dirname "$0")" || exit 1
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 
 # The tests by name: that of their folder, without "Paxtor." before it. Those that take longest start first.
-names=(Cli Bugs Pool Paxtor Repository Testing Docs Etcd Dashboard Quorum Transport Generators PostgreSql Raft)
+names=(Cli Platforms Bugs Pool Paxtor Repository Testing Docs Etcd Dashboard Quorum Transport Generators PostgreSql Raft)
 declare -A project=([Bugs]='' [Format]='' [Lint]='')
 for file in tests/*/*.Tests.*proj; do
     name=$(basename "$(dirname "$file")")
