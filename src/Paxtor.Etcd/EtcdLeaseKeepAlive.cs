@@ -204,7 +204,7 @@ internal sealed class KeepAliveStream(EventLoop loop, EndpointSet endpoints, Con
     public void OnEnded(GrpcStream from, GrpcReply reason)
     {
         if (EtcdErrors.Of(reason) == CallVerdict.NotAuthenticated)
-            endpoints.ForgetToken(endpoints.Token);
+            endpoints.ForgetToken(from.Token);
 
         // Newer versions renew a lease only for a user who may write its keys.
         while (reason.IsDenied && asked.TryDequeue(out (LeaseId Lease, LoopCompletion<LeaseAnswer?> Completion) one))

@@ -32,6 +32,12 @@ internal sealed partial class EtcdLogin(
     /// <summary>How long the member of a first login may be silent while another responds. It doubles.</summary>
     private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(3);
 
+    /// <summary>
+    /// How long a first login may take once its connection has been replaced. That connection may be dead, but more
+    /// often its member is busy with the logins of others. It doubles.
+    /// </summary>
+    private static readonly TimeSpan FirstDoubt = TimeSpan.FromSeconds(20);
+
     /// <summary>The first pause after a login that has failed. It doubles.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
 
@@ -40,8 +46,7 @@ internal sealed partial class EtcdLogin(
     /// <summary>The time between logins that succeed, while each token is rejected at once.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
-    /// <summary>The member of the pending login, and when it last responded to a probe.</summary>
-    private (EtcdEndpoint Endpoint, long HeardAt, CancellationTokenSource Cancellation)? pending;
+    private Attempt? pending;
 
     private long notBefore = long.MinValue;
     private long lastSuccess = long.MinValue / 2;
@@ -52,9 +57,6 @@ internal sealed partial class EtcdLogin(
 
     /// <summary>Whether etcd reported that its authentication is off.</summary>
     private bool isUnwanted;
-
-    /// <summary>Whether the pending login needs the thread pool.</summary>
-    private bool usesPool;
 
     private bool disposed;
 
@@ -73,21 +75,29 @@ internal sealed partial class EtcdLogin(
         long now = loop.Time.GetTimestamp();
         if (pending is { } login)
         {
+            bool isLost;
             if (login.Endpoint == endpoint)
+            {
                 pending = login with { HeardAt = now };
-            else if (loop.Time.GetElapsedTime(login.HeardAt, now) >= Doubled(FirstPatience, failures))
+                isLost = endpoint.Channel != login.Channel && HasPassed(FirstDoubt, login.SentAt);
+            }
+            else
+            {
+                isLost = HasPassed(FirstPatience, login.HeardAt);
+            }
+
+            if (isLost)
                 login.Cancellation.Cancel();
         }
         else if (now >= notBefore || IsRefused)
         {
             CancellationTokenSource cancellation = new(Timeout, TimeProvider.System);
-            pending = (endpoint, now, cancellation);
             (GrpcChannel channel, string? skipped) = (endpoint.Channel, now < notBefore ? refusedPassword : null);
-            usesPool = channel.Threaded is null;
+            pending = new Attempt(endpoint, channel, now, now, cancellation);
             _ = Task.Factory.StartNew(
                 () => SendAsync(channel, skipped, cancellation),
                 CancellationToken.None,
-                usesPool ? TaskCreationOptions.None : TaskCreationOptions.LongRunning,
+                channel.Threaded is null ? TaskCreationOptions.None : TaskCreationOptions.LongRunning,
                 TaskScheduler.Default
             );
         }
@@ -96,9 +106,9 @@ internal sealed partial class EtcdLogin(
     /// <summary>Gives up the pending login if it needs the thread pool. The next probe begins another.</summary>
     public void AbandonOnPool()
     {
-        if (!usesPool)
+        if (pending is not { Channel.Threaded: null })
             return;
-        pending?.Cancellation.Cancel();
+        pending.Cancellation.Cancel();
         pending = null;
     }
 
@@ -119,6 +129,8 @@ internal sealed partial class EtcdLogin(
     }
 
     private static TimeSpan Doubled(TimeSpan first, int times) => first * (1 << Math.Min(times, 10));
+
+    private bool HasPassed(TimeSpan first, long since) => loop.Time.GetElapsedTime(since) >= Doubled(first, failures);
 
     /// <summary>Reads the password, and sends it unless it is the one to skip. Not on the loop.</summary>
     private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationTokenSource cancellation)
@@ -144,7 +156,7 @@ internal sealed partial class EtcdLogin(
         cancellation.Dispose();
         if (pending?.Cancellation != cancellation)
             return;
-        EtcdEndpoint endpoint = pending.Value.Endpoint;
+        EtcdEndpoint endpoint = pending.Endpoint;
         pending = null;
         if (disposed || sent is not { } reply)
             return;
@@ -186,6 +198,15 @@ internal sealed partial class EtcdLogin(
         Message = "The login of the etcd user '{User}' at {Endpoint} failed: {Reason}. Next try in {Seconds:F1} s."
     )]
     private static partial void LogFailed(ILogger logger, string user, Uri endpoint, string reason, double seconds);
+
+    /// <summary>A pending login. <c>HeardAt</c> is when its member last responded to a probe.</summary>
+    private sealed record Attempt(
+        EtcdEndpoint Endpoint,
+        GrpcChannel Channel,
+        long SentAt,
+        long HeardAt,
+        CancellationTokenSource Cancellation
+    );
 }
 
 /// <summary>A user of etcd.</summary>

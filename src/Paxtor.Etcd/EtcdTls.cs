@@ -9,8 +9,8 @@ using Paxtor.Transport;
 namespace Paxtor.Etcd;
 
 /// <summary>
-/// The TLS settings for connections to etcd. It accepts the files that etcdctl accepts, and reads them again for each
-/// connection. Thread-safe.
+/// The TLS settings for connections to etcd. It accepts the chains that etcdctl accepts, and reads the files again for
+/// each connection. Thread-safe.
 /// </summary>
 internal sealed class EtcdTls
 {
@@ -144,7 +144,8 @@ internal sealed class EtcdTls
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:CertificateFile '{file}' contains no PEM certificate with its private key: {e.Message}",
+                $"Paxtor:Etcd:CertificateFile '{file}' contains no PEM certificate with its private key, which must be "
+                    + $"RSA or ECDSA and have no passphrase: {e.Message}",
                 e
             );
         }

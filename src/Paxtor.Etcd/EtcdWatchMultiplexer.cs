@@ -179,7 +179,9 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
             OnCanceled(watch, answer);
         else if (answer.Events.Count > 0)
             Notify(watch, answer.Events, answer.Events[^1].Item.ModRevision);
-        else if (!answer.IsCreated && !answer.HasEvents && answer.Header.Revision >= watch.Next)
+        else if (answer.IsCreated)
+            watch.WasDenied = false;
+        else if (!answer.HasEvents && answer.Header.Revision >= watch.Next)
             Notify(watch, answer.Events, answer.Header.Revision);
     }
 
@@ -190,7 +192,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         stream = null;
         LogLost(logger, endpoint!.Address, reason.Message);
         if (EtcdErrors.Of(reason) == CallVerdict.NotAuthenticated)
-            endpoints.ForgetToken(endpoints.Token);
+            endpoints.ForgetToken(from.Token);
 
         // The pause protects a member that ends each stream at once.
         pauses = true;
@@ -201,7 +203,6 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
     private static void Notify(EtcdWatch watch, List<WatchEvent> events, long revision)
     {
         watch.Next = revision + 1;
-        watch.WasDenied = false;
         watch.Observer.OnEvents(events, revision);
     }
 
@@ -256,11 +257,11 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         }
 
         // An old token may be the cause. So try again with a new one before the watch ends.
-        watch.WasDenied = isDenied;
         GrpcStream lost = stream!;
+        watch.WasDenied = isDenied && lost.Token == endpoints.Token;
         lost.Close();
         if (isDenied)
-            endpoints.ForgetToken(endpoints.Token);
+            endpoints.ForgetToken(lost.Token);
         OnEnded(lost, GrpcReply.Broken($"etcd cancelled a watch: {answer.CancelReason}", sent: true));
     }
 

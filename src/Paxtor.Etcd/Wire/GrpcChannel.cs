@@ -160,7 +160,8 @@ internal sealed class GrpcChannel : IDisposable
     /// <summary>An exception and its cause, in one line.</summary>
     public static string Describe(Exception e) =>
         e is OperationCanceledException ? "the request timed out"
-        : e.InnerException is { } inner && inner.Message != e.Message ? $"{e.Message} ({inner.Message})"
+        : e.InnerException is { } inner && !e.Message.Contains(inner.Message, StringComparison.Ordinal)
+            ? $"{e.Message} ({inner.Message})"
         : e.Message;
 
     public void Dispose()

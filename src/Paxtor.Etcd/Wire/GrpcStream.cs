@@ -33,6 +33,9 @@ internal sealed class GrpcStream
         this.maxBytes = maxBytes;
     }
 
+    /// <summary>The user's token, or null. It stays the same when the node gets a newer one.</summary>
+    public string? Token { get; private init; }
+
     /// <summary>Opens a stream.</summary>
     public static GrpcStream Open(
         EventLoop loop,
@@ -43,7 +46,7 @@ internal sealed class GrpcStream
         IGrpcStreamHandler handler
     )
     {
-        GrpcStream stream = new(loop, handler, maxBytes);
+        GrpcStream stream = new(loop, handler, maxBytes) { Token = token };
         if (channel.Threaded is { } own)
             own.Begin(stream.threaded = new Http2Call(method, token, maxBytes, stream.Deliver, stream.PostEnd));
         else

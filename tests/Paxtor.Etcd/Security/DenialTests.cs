@@ -37,6 +37,8 @@ public sealed class DenialTests(UserTests.Etcd etcd) : IClassFixture<UserTests.E
             async () => await node.ListLocksAsync().ToListAsync(),
             async () => await node.Names.ListAsync().ToListAsync(),
             async () => await DiaryOf(node).ReadAsync(),
+            () => node.Admin.MoveNamesAsync("b"),
+            () => node.Admin.TakeNamesAsync("b"),
         ];
         foreach (Func<Task> call in calls)
             Assert.Contains(

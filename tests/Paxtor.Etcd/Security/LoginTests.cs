@@ -1,7 +1,13 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Etcd.Tests.Servers;
+using Paxtor.Etcd.Wire;
+using Paxtor.Foundation.Loop;
+using Paxtor.Tests.Conformance;
 
 namespace Paxtor.Etcd.Tests.Security;
 
@@ -14,6 +20,68 @@ public sealed class LoginTests
     [Fact]
     [Trait("Run", "Long")]
     public Task FortyNodes_WithRealPasswordHashes_LogInOnceEach() => LogInAsync(members: 1, nodes: 40, cost: 10);
+
+    /// <summary>A stream keeps the token with which it was opened, and may be refused long after that expired.</summary>
+    [Fact]
+    public async Task StreamsWithAnOldToken_CostNoFurtherLogin()
+    {
+        using EtcdCluster etcd = new(1, "http", "--bcrypt-cost=4");
+        await etcd.AddLimitedUserAsync();
+        EtcdOptions options = etcd.Options("app/");
+        (options.UserName, options.Password) = ("app", "secret");
+        await using StoreHost host = new();
+        EtcdStore store = await host.ConnectAsync(options);
+        LeaseId lease = new(4713);
+        await host.OnLoop(async () => await store.GrantLeaseAsync(lease, TimeSpan.FromMinutes(10)));
+        await UseStreamsAsync();
+
+        // This makes etcd forget all tokens.
+        etcd.Members[0].Control("--user=root:root", "auth", "disable");
+        etcd.Members[0].Control("auth", "enable");
+        await host.OnLoop(async () => await PutAsync());
+        int before = await CountLoginsAsync(etcd);
+        await UseStreamsAsync();
+        Assert.Equal(before, await CountLoginsAsync(etcd));
+
+        Task UseStreamsAsync() =>
+            host.OnLoop(async () =>
+                {
+                    KeyRange key = KeyRange.Single(StoreKey.FromText("a"));
+                    await new WatchRecorder(store, new WatchRequest(key, await PutAsync())).Await(1, Wait.Limit);
+                    await store.KeepAliveAsync(lease);
+                })
+                .WaitAsync(Wait.Limit);
+
+        async Task<long> PutAsync() =>
+            (await store.CommitAsync(Transaction.Of(Operation.Put(StoreKey.FromText("a"), default, lease)))).Revision;
+    }
+
+    [Fact]
+    public async Task LoginOnADeadConnection_IsGivenUp_WhenItsMemberRespondsOnANewOne()
+    {
+        using TcpListener silent = new(IPAddress.Loopback, 0);
+        silent.Start();
+        Uri address = new($"http://{silent.LocalEndpoint}");
+        EtcdEndpoint endpoint = new(address, () => new GrpcChannel(address, tls: null, Wait.Limit));
+        TaskCompletionSource<string?> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        SkippingClock clock = new();
+        using SerialLoop loop = new(clock, seed: 1, e => ended.TrySetException(e));
+        using EtcdLogin login = new(
+            loop,
+            new EtcdUser("app", static () => "secret"),
+            new ContinuityGuard(NullLogger.Instance),
+            NullLogger.Instance,
+            (_, failure) => ended.SetResult(failure)
+        );
+        loop.Post(login.TryAt, endpoint);
+        using Socket dead = await silent.AcceptSocketAsync();
+
+        clock.Skipped = TimeSpan.FromSeconds(20);
+        loop.Post(static e => e.Reconnect(), endpoint);
+        loop.Post(login.TryAt, endpoint);
+        Assert.Equal("the login failed: the request timed out", await ended.Task.WaitAsync(Wait.Limit));
+        endpoint.Reconnect();
+    }
 
     private static async Task LogInAsync(int members, int nodes, int cost)
     {
@@ -43,5 +111,12 @@ public sealed class LoginTests
         }
 
         return logins;
+    }
+
+    private sealed class SkippingClock : TimeProvider
+    {
+        public TimeSpan Skipped { get; set; }
+
+        public override long GetTimestamp() => base.GetTimestamp() + (long)(Skipped.TotalSeconds * TimestampFrequency);
     }
 }

@@ -339,8 +339,25 @@ internal sealed class NodeCommands : INodeCommands
         LoopAutoResetEvent changed = new(loop);
         using IDisposable registration = members.Observe(changed.Set);
         long until = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(timeToLive);
-        while (!members.IsLoaded && loop.Time.GetTimestamp() < until)
+        while (!members.IsLoaded)
+        {
+            try
+            {
+                // The list retries in silence. This read tells the caller of a denial or a missing quorum.
+                await Locks
+                    .Store.CommitAsync(Transaction.Of(Operation.Get(WellKnownKeys.TokenBase)))
+                    .ConfigureAwait(false);
+            }
+            catch (NoQuorumException) when (loop.Time.GetTimestamp() < until)
+            {
+                // The node may still be connecting.
+            }
+
+            if (members.IsLoaded || loop.Time.GetTimestamp() >= until)
+                break;
             await changed.WaitAsync(loop.Time.Until(until)).ConfigureAwait(false);
+        }
+
         Member[] found =
         [
             .. members.All.Where(m => m.Name == name || m.Name.StartsWith($"{name}@", StringComparison.Ordinal)),
