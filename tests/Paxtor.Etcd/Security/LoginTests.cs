@@ -74,7 +74,10 @@ public sealed class LoginTests
             (_, failure) => ended.SetResult(failure)
         );
         loop.Post(login.TryAt, endpoint);
-        using Socket dead = await silent.AcceptSocketAsync();
+        await using NetworkStream dead = new(await silent.AcceptSocketAsync(), ownsSocket: true);
+        byte[] sent = new byte[4096];
+        for (int count = 0; sent.AsSpan().IndexOf("secret"u8) < 0; )
+            count += await dead.ReadAtLeastAsync(sent.AsMemory(count), 1);
 
         clock.Skipped = TimeSpan.FromSeconds(20);
         loop.Post(static e => e.Reconnect(), endpoint);
