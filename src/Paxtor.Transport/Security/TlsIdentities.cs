@@ -15,7 +15,10 @@ internal sealed class TlsIdentities(IReadOnlyList<TlsIdentity> first) : IDisposa
 {
     private const char Separator = '.';
 
-    /// <summary>Replaced identities, kept until the end: on Windows and macOS their keys are files.</summary>
+    /// <summary>The most replaced identities that are kept. Older ones are left to the garbage collector.</summary>
+    internal const int MaxRetired = 8;
+
+    /// <summary>Replaced identities, disposed at the end: on Windows and macOS their keys are files.</summary>
     private readonly ConcurrentQueue<TlsIdentity> retired = new();
     private volatile IReadOnlyList<TlsIdentity> all = first;
 
@@ -29,6 +32,8 @@ internal sealed class TlsIdentities(IReadOnlyList<TlsIdentity> first) : IDisposa
     {
         foreach (TlsIdentity identity in all.Where(static i => i.OwnsCertificate))
             retired.Enqueue(identity);
+        while (retired.Count > MaxRetired)
+            retired.TryDequeue(out _);
         all = others;
     }
 

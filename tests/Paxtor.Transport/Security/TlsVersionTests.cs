@@ -148,6 +148,19 @@ public sealed class TlsVersionTests
     }
 
     [Fact]
+    public void Only_the_last_replaced_identities_are_kept()
+    {
+        using TlsIdentity first = Security.CreateIdentity("a@x", TimeProvider.System)!;
+        using (TlsIdentities identities = new([first]))
+        {
+            for (int i = 0; i <= TlsIdentities.MaxRetired; i++)
+                identities.Replace([Security.CreateIdentity("a@x", TimeProvider.System)!]);
+        }
+
+        Assert.NotEqual(0, first.Certificate.Handle);
+    }
+
+    [Fact]
     [Trait("Run", "Long")]
     public async Task The_tests_of_connections_and_credentials_pass_without_TLS_13()
     {
