@@ -32,6 +32,10 @@ catch (FormatException e)
 {
     return Output.Fail(ExitCodes.Usage, e.Message);
 }
+catch (FileNotFoundException e) when (e.FileName == CommandPlatform.Shell)
+{
+    return Output.Fail(ExitCodes.NotFound, e.Message);
+}
 
 ParseResult parsed = root.Parse(args, parser);
 if (UnknownOptions.Check(parsed) is { } unknown)

@@ -65,7 +65,8 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
     /// <exception cref="PoolException">
     /// Nothing was started. A setting is wrong, or the hosts file does not exist or cannot be read. Or this program has
     /// no files to send to workers, because it is published as a single file or compiled ahead of time. Or workers
-    /// would run on this machine, and it runs Windows or has no <c>sh</c>, or this user has no home directory.
+    /// would run on this machine, and this user has no home directory. Or only they could run jobs, and this machine
+    /// runs Windows or has no <c>sh</c>.
     /// </exception>
     public static async Task<WorkerPool> StartAsync(
         PoolOptions? options = null,
@@ -82,7 +83,9 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
         IReadOnlyList<PoolHost> hosts = options.Hosts is { } set
             ? HostList.Check(set)
             : HostsFile.Read(options.HostsFile);
-        WorkerPlatform.Check(hosts);
+        // A node of the application's cluster may be attached in place of a worker, or the master may run the jobs.
+        if (options is { Node: null, MasterTakesJobs: not true } && WorkerPlatform.ProblemOfAll(hosts) is { } problem)
+            throw new PoolException(problem);
         // Without a home directory, .NET has no place for certificates either, and its error would be less clear.
         if (hosts.Any(static h => h.IsHere))
             _ = UserHome.Directory();
@@ -173,9 +176,7 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(hosts);
-        IReadOnlyList<PoolHost> added = HostList.Check(hosts);
-        WorkerPlatform.Check(added);
-        return StartAllAsync(added);
+        return StartAllAsync(HostList.Check(hosts));
 
         async Task<PoolStartReport> StartAllAsync(IReadOnlyList<PoolHost> valid)
         {

@@ -39,10 +39,10 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
     }
 
     [Theory]
-    [InlineData(78, "workers require Linux or macOS", "pool", "start", "--host", "localhost")]
+    [InlineData(1, "workers require Linux or macOS", "pool", "start", "--host", "localhost")]
     [InlineData(78, "Commands require Linux", "pool", "map", "echo", ":::", "a")]
-    [InlineData(78, "cmd /c LINE", "pool", "run", "-S", ":", "echo a")]
-    [InlineData(64, "cmd /c LINE", "lock", "--quorum", "single", "key", "-c", "echo a")]
+    [InlineData(127, "cmd /c LINE", "pool", "run", "-S", ":", "echo a")]
+    [InlineData(127, "cmd /c LINE", "lock", "--quorum", "single", "key", "-c", "echo a")]
     public async Task CommandThatNeedsUnix_SaysSo(int expected, string message, params string[] arguments)
     {
         (int code, string text) = await Platform.RunAsync(Here, Programs.Command, arguments);

@@ -50,6 +50,7 @@ internal sealed class LockWords
     /// <param name="args">The command line, for the key and the options.</param>
     /// <param name="raw">The same with its original bytes, for the command.</param>
     /// <exception cref="FormatException">The line is wrong or ambiguous.</exception>
+    /// <exception cref="FileNotFoundException">The line has <c>-c</c>, and there is no shell.</exception>
     public static string[] Rewrite(RootCommand root, string[] args, string[] raw) =>
         new LockWords(root.Subcommands.Single(static c => c.Name == LockCommand.Name), args, raw).Rewrite();
 
@@ -90,7 +91,7 @@ internal sealed class LockWords
         string shell = Environment.GetEnvironmentVariable("SHELL") is { Length: > 0 } own ? own : CommandPlatform.Shell;
         return shell != CommandPlatform.Shell || (!OperatingSystem.IsWindows() && File.Exists(shell))
             ? [shell, "-c", line]
-            : throw new FormatException(CommandPlatform.NoShell("-c", shell));
+            : throw new FileNotFoundException(CommandPlatform.NoShell("-c", shell), shell);
     }
 
     /// <summary>Checks a command that no <c>--</c> precedes.</summary>

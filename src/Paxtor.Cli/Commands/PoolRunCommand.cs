@@ -48,6 +48,8 @@ internal static class PoolRunCommand
                     Dictionary<string, string> variables =
                         isRemote && OperatingSystem.IsLinux() ? CallerShell.Variables(CallerShell.IsFunction) : [];
                     string[] program = ProgramOf(parsed.GetRequiredValue(words), isRemote);
+                    if (!isRemote && program is ["sh", "-c", ..] && ProgramPath.Find("sh") is null)
+                        return Output.Fail(ExitCodes.NotFound, CommandPlatform.NoShell("A command line", "sh"));
                     if (!isRemote)
                         return await LocalCommand.RunAsync(program, variables, cancellationToken).ConfigureAwait(false);
                     PoolOptions options = new() { Name = Name };
@@ -70,9 +72,7 @@ internal static class PoolRunCommand
             return IsFunction(given[0]) ? ["bash", "-c", "\"$@\"", "bash", .. given] : given;
         string shell = OperatingSystem.IsLinux() ? CallerShell.Find() : "sh";
         if (!isRemote)
-            return shell != "sh" || ProgramPath.Find(shell) is not null
-                ? [shell, "-c", line]
-                : throw new PaxtorConfigurationException(CommandPlatform.NoShell("A command line", shell));
+            return [shell, "-c", line];
         // Another host may have the shell in another directory, and does not need it for a program with arguments.
         bool isProgram = ShellWords.Split(line) is [var name, ..] && !ShellWords.IsBuiltIn(name) && !IsFunction(name);
         return [isProgram ? "sh" : Path.GetFileName(shell), "-c", line];

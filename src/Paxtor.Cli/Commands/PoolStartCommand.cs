@@ -96,9 +96,9 @@ internal static class PoolStartCommand
         CancellationToken cancellationToken
     )
     {
-        // Before the node starts, which waits for its cluster.
-        if (WorkerPlatform.ProblemOf(options.Hosts ?? []) is { } problem)
-            throw new PaxtorConfigurationException(problem);
+        // WorkerPool would throw, which means an invalid configuration here.
+        if (cluster is null && WorkerPlatform.ProblemOfAll(options.Hosts ?? []) is { } problem)
+            return Output.Fail(ExitCodes.Failed, problem);
         PoolSocket socket = PoolSocket.Of(options.Name);
         if (await PoolServer.OpenAsync(socket, cancellationToken).ConfigureAwait(false) is not { } server)
         {

@@ -8,18 +8,18 @@ namespace Paxtor.Pool.Workers;
 /// </summary>
 internal static class WorkerPlatform
 {
-    /// <summary>Checks this machine, if it is one of the hosts.</summary>
+    /// <summary>Checks this machine, before it starts a worker.</summary>
     /// <exception cref="PoolException">It cannot run workers.</exception>
-    public static void Check(IEnumerable<PoolHost> hosts)
+    public static void Check()
     {
-        if (ProblemOf(hosts) is { } problem)
-            throw new PoolException(problem);
+        if (Problem() is { } problem)
+            throw new PoolException($"No worker can run on this machine: {problem}");
     }
 
-    /// <summary>Returns the message of <see cref="Check"/>, or null.</summary>
-    public static string? ProblemOf(IEnumerable<PoolHost> hosts) =>
-        Problem() is { } problem && hosts.FirstOrDefault(static h => h.IsHere) is { } here
-            ? $"No worker can run on this machine ({here.Name}): {problem}"
+    /// <summary>Returns why none of these hosts can run a worker; null if one may, or if there are none.</summary>
+    public static string? ProblemOfAll(IReadOnlyList<PoolHost> hosts) =>
+        hosts.Count > 0 && hosts.All(static h => h.IsHere) && Problem() is { } problem
+            ? $"No worker can run on this machine ({hosts[0].Name}): {problem}"
             : null;
 
     private static string? Problem()

@@ -160,6 +160,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 
     private static ShellProcess RunHere(PoolOptions options, WorkerLocation location)
     {
+        WorkerPlatform.Check();
         WorkerFiles files = WorkerFiles.OfThisProcess();
         ProgramCache.Fill(files);
         string id = NewId();

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.Versioning;
 using Paxtor.Cli.Pools;
+using Paxtor.Cli.Running;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Cli.Commands;
@@ -108,6 +109,8 @@ internal sealed class MapPlan : IDisposable
             here = pool.Hosts!.Sum(host => host.Slots ?? here);
         }
 
+        if (!parsed.GetValue(flags.DryRun))
+            CommandPlatform.RequireLinuxWithShell();
         int wanted = jobs is null ? here : MapValues.Slots(jobs, here)!.Value;
         int slots = Math.Min(wanted, ShellSlot.MaxCount);
         if (slots < wanted && jobs != "0")

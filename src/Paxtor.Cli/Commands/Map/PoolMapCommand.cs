@@ -53,7 +53,6 @@ internal static class PoolMapCommand
     [UnsupportedOSPlatform("windows")]
     private static async Task<int> RunAsync(MapFlags flags, ParseResult parsed, CancellationToken cancellationToken)
     {
-        CommandPlatform.RequireLinuxWithShell();
         // It may wait for a header, or count all inputs. Until this call has returned, a signal kills this process.
         using MapPlan plan = new(flags, parsed);
         using CommandMap map = new(plan.Options, cancellationToken);
