@@ -6,16 +6,19 @@
 
 program='' stop=''
 # A program in the background ignores SIGINT.
-trap 'stop=yes; [ -z "$program" ] || kill -TERM "$program" 2>/dev/null' TERM INT
-trap '[ -z "$program" ] || kill -HUP "$program" 2>/dev/null' HUP
+trap 'signalled=yes stop=yes; [ -z "$program" ] || kill -TERM "$program" 2>/dev/null' TERM INT
+trap 'signalled=yes; [ -z "$program" ] || kill -HUP "$program" 2>/dev/null' HUP
 exec 3<&0
 "$@" <&3 3<&- &
 program=$!
 [ -z "$stop" ] || kill -TERM "$program"
-# A signal also ends the wait.
-while kill -0 "$program" 2>/dev/null; do wait "$program"; done
-wait "$program"
-code=$?
+# A signal also ends the wait. Wait again only then: where sh is bash, it tells the exit code only once.
+while :; do
+    signalled=''
+    wait "$program"
+    code=$?
+    if [ -z "$signalled" ] || [ $code -le 128 ]; then break; fi
+done
 
 # At most 10 s, since the witness also waits for child processes of the program. The brackets hide grep from itself.
 checks=0

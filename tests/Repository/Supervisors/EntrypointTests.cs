@@ -1,6 +1,6 @@
 namespace Repository;
 
-/// <summary><c>deploy/entrypoint.sh</c>, with the shells of Debian's and Alpine's images.</summary>
+/// <summary><c>deploy/entrypoint.sh</c>, with the shells of Debian's, Alpine's and Azure Linux's images.</summary>
 public sealed class EntrypointTests
 {
     private static readonly string Script = Path.Combine(Tree.Root, "deploy/entrypoint.sh");
@@ -27,6 +27,7 @@ public sealed class EntrypointTests
     [Theory]
     [InlineData("sh")]
     [InlineData("busybox", "sh")]
+    [InlineData("bash", "--posix")]
     public async Task Program_GetsInputAndSigterm_AndItsExitCodeIsKept(params string[] shell)
     {
         const string program = """trap 'exit 7' TERM; read -r line; echo "$line $0"; read -r line""";
