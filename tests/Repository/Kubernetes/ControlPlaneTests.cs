@@ -219,6 +219,15 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         );
     }
 
+    [Fact]
+    public async Task Upgrade_ThatForgetsTheExistingSecret_IsRefused()
+    {
+        Site site = await Site.CreateAsync(plane, "forgotten");
+        await site.RunAsync($"helm install paxtor {Chart} --set existingSecret=mine");
+        (_, string output) = await site.TryAsync($"helm upgrade paxtor {Chart} --set image.tag=new");
+        Assert.Contains("Set existingSecret to mine", output, StringComparison.Ordinal);
+    }
+
     /// <summary>Helm waits for the job, whose command the test runs with the rights of its service account.</summary>
     [Fact]
     public async Task UpdateJob_RestartsTheVoters_WithItsOwnRights()

@@ -64,7 +64,7 @@ END
     fi
 }
 
-replicas=$(kubectl "$@" get statefulset "$name" --output jsonpath='{.spec.replicas}')
+replicas=$(kubectl "$@" get statefulset "$name" --output jsonpath='{.spec.replicas}') || usage 1 >&2
 [ "$replicas" -gt 0 ] || { echo "$name has no pods."; exit 0; }
 namespace=$(kubectl "$@" get statefulset "$name" --output jsonpath='{.metadata.namespace}')
 since=$(date +%s) said=
@@ -91,7 +91,8 @@ END
     said=$waiting
     if [ $(($(date +%s) - since)) -ge "$timeout" ]; then
         echo "The update has stopped after $timeout s without progress. 'kubectl describe pod' and 'paxtor status'" \
-            "show why a voter is not ready. Fix that, then run this again." >&2
+            "show why a voter is not ready. Fix that, then run this again. While two voters are not ready, the" \
+            "budget protects both: use 'kubectl delete pod' on those that need the update to work." >&2
         exit 1
     fi
     sleep 1

@@ -61,6 +61,12 @@ pxs1_{{ b64enc $random | replace "+" "-" | replace "/" "_" }}
 
 {{/* Refuses values that the schema cannot, and changes that would break the running voters. */}}
 {{- define "paxtor.check" -}}
+{{- if not (kindIs "string" .Values.image.tag) -}}
+  {{- fail "image.tag is a number, so 1.10 would become 1.1. Put it in quotes, or pass it with --set-string." -}}
+{{- end -}}
+{{- if regexMatch "://|@|:[^/]*$" .Values.image.repository -}}
+  {{- fail (printf "image.repository is '%s'. Leave out the scheme, and put the tag or TAG@DIGEST into image.tag." .Values.image.repository) -}}
+{{- end -}}
 {{- range $label := list "app" "app.kubernetes.io/name" "app.kubernetes.io/instance" -}}
   {{- if hasKey ($.Values.podLabels | default dict) $label -}}
     {{- fail (printf "podLabels contains '%s', which the chart sets itself. Use another label." $label) -}}
@@ -77,6 +83,14 @@ pxs1_{{ b64enc $random | replace "+" "-" | replace "/" "_" }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "paxtor.name" .) -}}
   {{- if gt (int .spec.replicas) (int $.Values.voters) -}}
     {{- fail (printf "voters is %v, but %v are running. First remove the last ones with 'paxtor quorum set', then with 'kubectl scale'." $.Values.voters .spec.replicas) -}}
+  {{- end -}}
+  {{- /* An upgrade without --reuse-values forgets existingSecret. */ -}}
+  {{- if not (or $.Values.existingSecret (lookup "v1" "Secret" $.Release.Namespace .metadata.name)) -}}
+    {{- range .spec.template.spec.volumes -}}
+      {{- if and (eq .name "secret") (ne .secret.secretName (include "paxtor.name" $)) -}}
+        {{- fail (printf "A new secret would lock out the running voters and their clients. Set existingSecret to %s." .secret.secretName) -}}
+      {{- end -}}
+    {{- end -}}
   {{- end -}}
   {{- range (first .spec.template.spec.containers).env -}}
     {{- if and (eq .name "PAXTOR_NAME") (ne .value (printf "$(POD)@$(POD).%s" (include "paxtor.domain" $))) -}}
