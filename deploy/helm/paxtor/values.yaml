@@ -3,7 +3,7 @@
 # The image that the repository's Dockerfile builds, in your registry.
 image:
   repository: paxtor
-  tag: latest
+  tag: latest # Quote a tag that looks like a number.
   pullPolicy: "" # Kubernetes' default for the tag.
 imagePullSecrets: [] # For example [{name: registry}].
 
@@ -23,12 +23,14 @@ fullnameOverride: ""
 existingSecret: ""
 
 # OnDelete: voters restart through files/update-voters.sh, which keeps the majority.
-# RollingUpdate: Kubernetes restarts them, which is safe only with its feature gate MaxUnavailableStatefulSet.
+# RollingUpdate: Kubernetes restarts them, which is known to be safe only in 1.34 with the feature gate
+# MaxUnavailableStatefulSet.
 updateStrategy: OnDelete
 updateJob:
   # An image with sh and kubectl. If it is set, a Job runs files/update-voters.sh after each upgrade and rollback.
   image: ""
-# How long a restarted voter is ready before the next one restarts. Keep it above the time for which DNS is cached.
+# How long a restarted voter is ready before the next one restarts. Keep it above the time for which DNS is cached,
+# which is 30 s by default.
 minReadySeconds: 35
 
 # Kubernetes does not allow these to change later.

@@ -11,7 +11,7 @@ groups:
           summary: No node of cluster {{ $labels.paxtor_cluster_name }} reaches a quorum.
           runbook_url: docs/runbook.md#no-quorum
 
-      # Without a voter, nobody may be left to report a missing quorum. Only voters have a term.
+      # Without a voter, nobody may be left to report a missing quorum. Only nodes that can vote have a term.
       - alert: PaxtorAllVotersDown
         expr: |
           group by (namespace, paxtor_cluster_name) (last_over_time(paxtor_quorum_term[1d]))
