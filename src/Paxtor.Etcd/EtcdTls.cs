@@ -81,7 +81,8 @@ internal sealed class EtcdTls
             foreach (X509ChainStatus status in element.ChainElementStatus)
                 flaws |= status.Status;
             if (
-                (flaws & ~(X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) == 0
+                (flaws & ~(X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot))
+                    == X509ChainStatusFlags.NoError
                 && trusted.Any(t => t.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span))
             )
                 return null;

@@ -66,8 +66,9 @@ internal sealed class GrpcChannel : IDisposable
         int maxBytes,
         CancellationToken cancellationToken
     ) =>
-        Threaded?.CallAsync(method, frame, token, maxBytes, cancellationToken)
-        ?? CallOnPoolAsync(method, frame, token, maxBytes, cancellationToken);
+        Threaded is null
+            ? CallOnPoolAsync(method, frame, token, maxBytes, cancellationToken)
+            : Threaded.CallAsync(method, frame, token, maxBytes, cancellationToken);
 
     /// <summary>Requests a page. Without TLS, etcd takes every HTTP/2 connection for gRPC.</summary>
     public async Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken)
