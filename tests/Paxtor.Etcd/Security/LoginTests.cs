@@ -21,7 +21,7 @@ public sealed class LoginTests
     [Trait("Run", "Long")]
     public Task FortyNodes_WithRealPasswordHashes_LogInOnceEach() => LogInAsync(members: 1, nodes: 40, cost: 10);
 
-    /// <summary>A stream keeps the token with which it was opened, and may be refused long after that expired.</summary>
+    /// <summary>A stream keeps the token with which it was opened, and may be refused when that has expired.</summary>
     [Fact]
     public async Task StreamsWithAnOldToken_CostNoFurtherLogin()
     {
