@@ -76,7 +76,8 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
     {
         Site site = await StartAsync(plane, "lost", Apply(Present));
         string volumes = await VolumesAsync(site);
-        await site.RunAsync("kubectl delete pods --selector app=paxtor");
+        // kubectl's own wait can miss the deletion of a pod that is replaced at once under the same name.
+        await site.RunAsync("kubectl delete pods --selector app=paxtor --wait=false");
         await site.UntilSettledAsync(3);
         Assert.Equal(3, site.Deleted.Count);
         Assert.Equal(volumes, await VolumesAsync(site));
