@@ -8,8 +8,8 @@ namespace Paxtor.AspNetCore.Dashboard;
 internal sealed class LockList : KeyList
 {
     /// <summary>
-    /// The queues of the locks that have not just one exclusive owner, by the identity of their entries. In the order
-    /// of the create revisions.
+    /// The queues that are more than one exclusive owner, or that of a singleton, by the identity of their entries. In
+    /// the order of the create revisions.
     /// </summary>
     private readonly Dictionary<object, List<Place>> queues = new(ReferenceEqualityComparer.Instance);
 
@@ -132,7 +132,8 @@ internal sealed class LockList : KeyList
     private void Keep(Entry entry, List<Place> queue)
     {
         entry.Lease = 0;
-        if (queue is [{ Mode.Kind: LockKind.Exclusive } owner])
+        // An entry has no room for the mark of a standby, which counts if the owner is read after it.
+        if (queue is [{ Mode.Kind: LockKind.Exclusive, IsStandby: false } owner])
         {
             entry.Lease = owner.Lease;
             entry.Other = owner.Slot;
