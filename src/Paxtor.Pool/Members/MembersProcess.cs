@@ -54,10 +54,9 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
 #pragma warning restore CA2007, MA0004, VSTHRD111
         finally
         {
-            if (pool.Control is { } control)
-                control.Strike(node, incarnation);
-            else
-                pool.Roster.Remove(member);
+            // A failing master ends these streams before its voter, and must not hand the next one an empty list.
+            if (!(pool.Limits.MasterFailover && pool.Node.ProcessRuntime.IsAborted))
+                Remove(member);
         }
     }
 
@@ -73,6 +72,14 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
         WorkerEnd? end = await pool.Ends.WhenEndedAsync(node, incarnation, cancellationToken);
 #pragma warning restore CA2007, MA0004, VSTHRD111
         yield return end?.Write() ?? "";
+    }
+
+    private void Remove(PoolMemberInfo member)
+    {
+        if (pool.Control is { } control)
+            control.Strike(member.Node, member.Incarnation);
+        else
+            pool.Roster.Remove(member);
     }
 
     private string? Admit(PoolMemberInfo member)

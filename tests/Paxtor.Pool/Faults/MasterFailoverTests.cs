@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Paxtor.Pool.Members;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Workers;
 
@@ -193,6 +194,12 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
             new JobOptions { Node = $"spread@{Sshd.HostA}" }
         );
         int other = await pool.RunAsync(() => Chores.ProcessId(), new JobOptions { Node = $"spread@{Sshd.HostB}" });
+        // A failing node ends its processes before its voter. What it writes in between is the next master's list.
+        IReadOnlyList<PoolMemberInfo> members = pool.Member.Roster.Now;
+        pool.Member.Node.ProcessRuntime.Abort();
+        await Wait.UntilAsync(() => pool.Member.Node.ProcessRuntime.Table.Snapshot().Count == 0);
+        await pool.Member.Node.Quorum.GetAsync();
+        Assert.Equal(members, pool.Member.Roster.Now);
         await pool.Member.Node.KillAsync();
         Signals.Send(other, Signals.SIGKILL);
         // Both workers, the next master, and two standbys.
