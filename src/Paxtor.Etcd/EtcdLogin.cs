@@ -30,13 +30,13 @@ internal sealed partial class EtcdLogin(
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
     /// <summary>How long the member of a first login may be silent while another responds. It doubles.</summary>
-    private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// How long a first login may take once its connection has been replaced. That connection may be dead, but more
     /// often its member is busy with the logins of others. It doubles.
     /// </summary>
-    private static readonly TimeSpan FirstDoubt = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan FirstDoubt = TimeSpan.FromSeconds(20);
 
     /// <summary>The first pause after a login that has failed. It doubles.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);

@@ -30,8 +30,15 @@ public sealed class LockListTests
     public void AQueue_LooksTheSame_InWhateverOrderItIsRead()
     {
         foreach (LockQueueRecord[] queue in from a in Kinds from b in Kinds from c in Kinds select new[] { a, b, c })
-            Assert.All<int[]>([[0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]], order =>
-                Assert.Equal(Read(queue, [0, 1, 2]), Read(queue, order))
+            Assert.All<int[]>(
+                [
+                    [0, 2, 1],
+                    [1, 0, 2],
+                    [1, 2, 0],
+                    [2, 0, 1],
+                    [2, 1, 0],
+                ],
+                order => Assert.Equal(Read(queue, [0, 1, 2]), Read(queue, order))
             );
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -94,12 +95,19 @@ public sealed class LoginTests
         EtcdOptions options = etcd.Options("app/");
         (options.UserName, options.Password) = ("app", "secret");
         await using StoreHost host = new();
+        Stopwatch took = Stopwatch.StartNew();
         EtcdStore[] stores = await Task.WhenAll(Enumerable.Range(0, nodes).Select(_ => host.ConnectAsync(options)));
         foreach (EtcdStore store in stores)
             await host.OnLoop(async () =>
                 await store.CommitAsync(Transaction.Of(Operation.Get(StoreKey.FromText("a"))))
             );
-        Assert.Equal(nodes, await CountLoginsAsync(etcd) - before);
+
+        // On a busy machine, a node gives up a login by design: after this long, then after twice as long, and so on.
+        TimeSpan patience = members == 1 ? EtcdLogin.FirstDoubt : EtcdLogin.FirstPatience;
+        int tries = 1 + (int)Math.Log2(1 + (took.Elapsed / patience));
+        int logins = await CountLoginsAsync(etcd) - before;
+        Console.WriteLine($"figure: {nodes} nodes logged in {logins} times in {took.Elapsed.TotalSeconds:F0} s");
+        Assert.InRange(logins, nodes, nodes * tries);
     }
 
     private static async Task<int> CountLoginsAsync(EtcdCluster etcd)

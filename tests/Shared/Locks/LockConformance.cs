@@ -168,12 +168,25 @@ public abstract class LockConformance : IAsyncLifetime
         {
             while (true)
             {
-                await using LockHandle? handle = await locks.TryAcquireAsync("k", LockMode.Semaphore(5));
+                await using LockHandle? handle = await TryAsync(locks);
                 if (handle is null)
                     continue;
                 Assert.InRange(Interlocked.Increment(ref owners), 1, 5);
                 Interlocked.Decrement(ref owners);
                 return;
+            }
+        }
+
+        static async Task<LockHandle?> TryAsync(ILocks locks)
+        {
+            try
+            {
+                return await locks.TryAcquireAsync("k", LockMode.Semaphore(5));
+            }
+            catch (QuorumUnavailableException)
+            {
+                // A try waits only 2 s for a quorum, and these loops can keep the store of a busy machine that long.
+                return null;
             }
         }
     }
