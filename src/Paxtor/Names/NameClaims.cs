@@ -173,6 +173,18 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
         }
     }
 
+    /// <summary>
+    /// Whether the process of a removed name still has its claim. A new spec shows that the claim is of a later one.
+    /// </summary>
+    /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    public async ValueTask<bool> IsHeldAfterRemovalAsync(LockKey key)
+    {
+        TransactionResult result = await store
+            .CommitAsync(Transaction.Of(Operation.Get(NameKeys.PermanentClaim(key)), Operation.Get(NameKeys.Spec(key))))
+            .ConfigureAwait(false);
+        return result.Results is [{ First: not null }, { First: null }];
+    }
+
     private static Transaction ClaimIn(
         Session session,
         LockKey key,

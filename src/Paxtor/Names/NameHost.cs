@@ -99,10 +99,15 @@ internal sealed class NameHost
     /// <summary>Whether a name is claimed for a process and not released. For tests.</summary>
     public bool HoldsClaimOf(Pid pid) => hosted.Values.Any(h => h.IsClaimed && h.Pid == pid);
 
-    /// <summary>Ends the process of a permanent name that was removed, if it is on this node.</summary>
-    public void Remove(LockKey key)
+    /// <summary>Ends the process of a permanent name on this node, if the name was removed after its claim.</summary>
+    public void EndIfRemoved(LockKey key)
     {
-        if (hosted.TryGetValue(key, out HostedName? name) && name.Request.Restart == NameRestart.Permanent)
+        if (
+            hosted.TryGetValue(key, out HostedName? name)
+            && name.Request.Restart == NameRestart.Permanent
+            && FindSpec?.Invoke(key) is { Spec: null } known
+            && known.SpecRevision >= name.Revision
+        )
             name.AskToExit(RemovedReason);
     }
 
@@ -323,6 +328,8 @@ internal sealed class NameHost
                 Metrics.Claimed();
                 NameLogMessages.Claimed(Log, request.Key, cell.Pid, name.Token);
                 cell.TakeClusterName(name);
+                // The watch may have reported a removal before the result of the claim came.
+                EndIfRemoved(request.Key);
                 if (name is StatefulName stateful && stateful.Read(claims.Store, result.Read) is { } problem)
                 {
                     begin.Drop(cell);

@@ -150,8 +150,7 @@ internal sealed class NodeNames : INames
                     LoopAutoResetEvent timer = new(service.Loop);
                     while (
                         !cancellationToken.IsCancellationRequested
-                        && await service.Claims.LookUpAsync(key).ConfigureAwait(false)
-                            is { Restart: NameRestart.Permanent }
+                        && await service.Claims.IsHeldAfterRemovalAsync(key).ConfigureAwait(false)
                     )
                         await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
                     return true;

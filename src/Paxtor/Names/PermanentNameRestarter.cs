@@ -262,6 +262,13 @@ internal sealed class PermanentNameRestarter
 
         foreach (KeyValue item in read.Values)
             Record(item.Key, item, item.ModRevision);
+
+        // A claim without a spec is that of a removed name, even if this node has never seen the spec.
+        foreach (PermanentName name in names.Values.Where(static n => n.Spec is null).ToArray())
+        {
+            if (!read.ContainsKey(NameKeys.Spec(name.Key)))
+                Record(NameKeys.Spec(name.Key), null, revision);
+        }
     }
 
     /// <summary>
@@ -307,7 +314,7 @@ internal sealed class PermanentNameRestarter
         name.Spec = null;
         name.Spec = item is null ? null : SpecRecord.Decode(item);
         if (name.Spec is null)
-            service.Host.Remove(name.Key);
+            service.Host.EndIfRemoved(name.Key);
         else if (!had && name.Claim is null)
             RecordUnclaimed(name, null);
     }

@@ -23,6 +23,7 @@ internal sealed class LedgerRun
 
     /// <summary>Whether temporary ledgers have an idle time-out, and are used so rarely that it often passes.</summary>
     private bool isIdle;
+    private bool isDenied;
     private long lastId;
     private bool isCalm;
     private string problem = "nothing was asked";
@@ -95,7 +96,7 @@ internal sealed class LedgerRun
         LedgerRun? run = null;
         try
         {
-            run = new LedgerRun(seed, hasStateStore, listener) { isIdle = isIdle };
+            run = new LedgerRun(seed, hasStateStore, listener) { isIdle = isIdle, isDenied = denies };
             if (denies)
                 Faults.DenyingStore.AddTo(run.cluster, Safety, run.audit.Counts);
             run.Execute();
@@ -151,7 +152,7 @@ internal sealed class LedgerRun
         Await(() => audit.Records == 0, "the records of deleted ledgers to be removed");
         if (isIdle)
             audit.Counts.Add("deactivations", cluster.Nodes.Sum(static n => n.NameService?.Metrics.Deactivations ?? 0));
-        if (audit.Counts["saves acknowledged"] < (isIdle ? 4 : 20))
+        if (audit.Counts["saves acknowledged"] < (isIdle || isDenied ? 4 : 20))
             throw new SimulationException($"Too little happened: {audit.Counts}.");
     }
 

@@ -1,5 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Loop;
 
 namespace Paxtor.Testing.Tests.Runs.Processes;
 
@@ -8,6 +9,9 @@ namespace Paxtor.Testing.Tests.Runs.Processes;
 /// <param name="refuses">Whether it refuses a transaction.</param>
 internal sealed class RefusingStore(ICoordinationStore inner, Predicate<Transaction> refuses) : ICoordinationStore
 {
+    /// <summary>Whether the result of a transaction comes a second after its commit.</summary>
+    public Predicate<Transaction>? AnswersLate { get; init; }
+
     public EventLoop Loop => inner.Loop;
 
     public StoreLimits Limits => inner.Limits;
@@ -17,9 +21,9 @@ internal sealed class RefusingStore(ICoordinationStore inner, Predicate<Transact
     public IDisposable ObserveQuorum(Action<bool> observer) => inner.ObserveQuorum(observer);
 
     public ValueTask<TransactionResult> CommitAsync(Transaction transaction) =>
-        refuses(transaction)
-            ? ValueTask.FromException<TransactionResult>(new NoQuorumException("The run refuses it."))
-            : inner.CommitAsync(transaction);
+        refuses(transaction) ? ValueTask.FromException<TransactionResult>(new NoQuorumException("The run refuses it."))
+        : AnswersLate?.Invoke(transaction) == true ? CommitLateAsync(transaction)
+        : inner.CommitAsync(transaction);
 
     public ValueTask<TimeSpan> GrantLeaseAsync(LeaseId lease, TimeSpan timeToLive) =>
         inner.GrantLeaseAsync(lease, timeToLive);
@@ -31,4 +35,11 @@ internal sealed class RefusingStore(ICoordinationStore inner, Predicate<Transact
     public IWatch Watch(WatchRequest request, IWatchObserver observer) => inner.Watch(request, observer);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    private async ValueTask<TransactionResult> CommitLateAsync(Transaction transaction)
+    {
+        TransactionResult result = await inner.CommitAsync(transaction).ConfigureAwait(false);
+        await new LoopAutoResetEvent(Loop).WaitAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(false);
+        return result;
+    }
 }

@@ -1,0 +1,117 @@
+using System.Runtime.CompilerServices;
+using Paxtor.Coordination;
+using Paxtor.Names;
+
+namespace Paxtor.Testing.Tests.Runs.Processes;
+
+/// <summary>The removal of a permanent name ends its process and returns, whatever its host has seen so far.</summary>
+public sealed class SimulatedRemovalTests
+{
+    private const string Host = "c2@sim";
+
+    private static readonly NameOptions OnHost = new()
+    {
+        Restart = NameRestart.Permanent,
+        Placement = static c => c.Single(static n => n.Member.Name == Host),
+    };
+
+    private Predicate<Transaction> refuses = static _ => false;
+    private Predicate<Transaction> answersLate = static _ => false;
+
+    [Fact]
+    public void BeforeItsHostHasReadTheNames()
+    {
+        refuses = static t => t.Then.Any(static o => o.Range.Start == NameKeys.Permanents);
+        Run(
+            async (node, name) =>
+            {
+                Pid pid = (await node.Processes.WhereIsAsync(name))!.Value;
+                Task<bool> removed = node.Names.RemoveAsync("key");
+                await node.Delay(TimeSpan.FromSeconds(2));
+                Assert.False(removed.IsCompleted);
+                refuses = static _ => false;
+                Assert.True(await removed);
+                Assert.False(await node.Processes.IsAliveAsync(pid));
+            }
+        );
+    }
+
+    [Fact]
+    public void BeforeItsHostKnowsThatItHasTheName()
+    {
+        answersLate = static t => t.Then.Any(static o => o.Range.Start == NameKeys.Spec("key") && o.Value.Length > 0);
+        Run(
+            async (node, name) =>
+            {
+                Task use = UseAsync(node, name);
+                while (!await node.Names.RemoveAsync("key"))
+                    await node.Delay(TimeSpan.FromMilliseconds(10));
+                await use;
+            }
+        );
+    }
+
+    [Fact]
+    public void WhileACallerCreatesItAgainAtOnce()
+    {
+        Run(
+            async (node, name) =>
+            {
+                Task removals = RemoveOftenAsync();
+                while (!removals.IsCompleted)
+                    await UseAsync(node, name);
+                await removals;
+
+                async Task RemoveOftenAsync()
+                {
+                    for (int i = 0; i < 20; i++)
+                    {
+                        await node.Delay(TimeSpan.FromMilliseconds(50));
+                        await node.Names.RemoveAsync("key");
+                    }
+                }
+            }
+        );
+    }
+
+    private static async Task UseAsync(SimulatedNode node, ProcessRef name)
+    {
+        try
+        {
+            await node.Processes.WhereIsAsync(name);
+        }
+        catch (ProcessException)
+        {
+            // It was removed while it started.
+        }
+
+        await node.Delay(TimeSpan.FromMilliseconds(1));
+    }
+
+    private void Run(Func<SimulatedNode, ProcessRef, Task> code, [CallerMemberName] string id = "")
+    {
+        SimulatedCluster cluster = new(
+            new Simulation(1),
+            new SimulatedClusterOptions { Voters = 1, Processes = new ProcessOptions().Add<Actor>() }
+        )
+        {
+            DecorateStore = (node, store) =>
+                node.Name == Host
+                    ? new RefusingStore(store, t => refuses(t)) { AnswersLate = t => answersLate(t) }
+                    : store,
+        };
+        using ProcessWorld world = new(cluster, id);
+        cluster.Start();
+        Assert.True(
+            cluster.Simulation.RunUntil(
+                () => cluster.Nodes.All(static n => n.ProcessRuntime!.Remoting!.Members.Count == 3),
+                TimeSpan.FromSeconds(30)
+            )
+        );
+        SimulatedNode caller = cluster["c1@sim"];
+        ProcessRef name = caller.Names.Name("key", ProcessSpec.For<Actor>(world.Id, "", false), OnHost);
+        Task done = caller.Run(() => code(caller, name));
+        Assert.True(cluster.Simulation.RunUntil(() => done.IsCompleted, TimeSpan.FromSeconds(30)), "It did not end.");
+        Assert.True(done.IsCompletedSuccessfully, done.Exception?.ToString());
+    }
+}
