@@ -1,3 +1,4 @@
+using Paxtor.Coordination;
 using Paxtor.Loop;
 using Paxtor.Node;
 using Paxtor.Testing.Tests.Runs.Faults;
@@ -203,7 +204,9 @@ internal sealed class NameRun
             else
                 await commands.TakeNamesAsync(node).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is PaxtorException or TimeoutException or ObjectDisposedException)
+        // ClusterAdmin, which the simulator lacks, turns the store's exception into the public one.
+        catch (Exception e)
+            when (e is PaxtorException or NoQuorumException or TimeoutException or ObjectDisposedException)
         {
             tenancy.Counts.Add("commands of an operator that ended in " + e.GetType().Name);
         }
