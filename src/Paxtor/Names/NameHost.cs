@@ -89,9 +89,7 @@ internal sealed class NameHost
     /// <summary>The metrics of this node's names.</summary>
     public NameMetrics Metrics { get; } = new();
 
-    /// <summary>
-    /// Returns the spec of a permanent name, if this node knows it. That saves a transaction that fails.
-    /// </summary>
+    /// <summary>Returns what this node knows of a permanent name: its spec, or when it was removed.</summary>
     public Func<LockKey, PermanentName?>? FindSpec { get; set; }
 
     public HostedName? Find(LockKey key) => hosted.GetValueOrDefault(key);

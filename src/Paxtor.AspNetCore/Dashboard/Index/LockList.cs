@@ -8,8 +8,8 @@ namespace Paxtor.AspNetCore.Dashboard;
 internal sealed class LockList : KeyList
 {
     /// <summary>
-    /// The queues that are more than one exclusive owner, or that of a singleton, by the identity of their entries. In
-    /// the order of the create revisions.
+    /// The queues of the locks that have not just one exclusive owner, and those of singletons, by the identity of
+    /// their entries. In the order of the create revisions.
     /// </summary>
     private readonly Dictionary<object, List<Place>> queues = new(ReferenceEqualityComparer.Instance);
 

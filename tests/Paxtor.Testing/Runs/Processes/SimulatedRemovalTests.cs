@@ -15,6 +15,7 @@ public sealed class SimulatedRemovalTests
         Placement = static c => c.Single(static n => n.Member.Name == Host),
     };
 
+    private SimulatedCluster cluster = null!;
     private Predicate<Transaction> refuses = static _ => false;
     private Predicate<Transaction> answersLate = static _ => false;
 
@@ -74,6 +75,29 @@ public sealed class SimulatedRemovalTests
         );
     }
 
+    [Fact]
+    public void WhileItWaitsToMove_ItIsNotCreatedAgain()
+    {
+        Run(
+            async (node, name) =>
+            {
+                Pid pid = (await node.Processes.WhereIsAsync(name))!.Value;
+                Task busy = node
+                    .Processes.Get<IActor>(pid)
+                    .CallAsync(pid, 1, TimeSpan.FromSeconds(3), default)
+                    .AsTask();
+                await node.Delay(TimeSpan.FromMilliseconds(100));
+                cluster[Host].Leave();
+                await node.Delay(TimeSpan.FromMilliseconds(500));
+                Assert.Equal(pid, await node.Names.LookupAsync("key"));
+                Assert.True(await node.Names.RemoveAsync("key"));
+                await Assert.ThrowsAsync<CallFaultedException>(() => busy);
+                await node.Delay(TimeSpan.FromSeconds(5));
+                Assert.Null(await node.Names.LookupAsync("key"));
+            }
+        );
+    }
+
     private static async Task UseAsync(SimulatedNode node, ProcessRef name)
     {
         try
@@ -90,7 +114,7 @@ public sealed class SimulatedRemovalTests
 
     private void Run(Func<SimulatedNode, ProcessRef, Task> code, [CallerMemberName] string id = "")
     {
-        SimulatedCluster cluster = new(
+        cluster = new SimulatedCluster(
             new Simulation(1),
             new SimulatedClusterOptions { Voters = 1, Processes = new ProcessOptions().Add<Actor>() }
         )
