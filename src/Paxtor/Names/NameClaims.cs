@@ -31,9 +31,9 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
     /// <param name="key">The name.</param>
     /// <param name="restart">Its kind.</param>
     /// <param name="claim">The process that is to have the name.</param>
-    /// <param name="spec">The process that a permanent name starts.</param>
+    /// <param name="spec">The process that a permanent name starts. Null if the name must exist already.</param>
     /// <param name="specRevision">
-    /// The mod revision of the spec in the store. 0 when it is not known. Then a start puts it with the claim.
+    /// The mod revision of the spec in the store. 0 when it is not known. Then the given spec is put with the claim.
     /// </param>
     /// <param name="movesFrom">The mod revision of the claim that this one replaces; 0 for none.</param>
     /// <param name="reads">The keys to read in the same transaction, after the claim.</param>
@@ -201,8 +201,8 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
         StoreKey specKey = NameKeys.Spec(key);
         bool isPermanent = restart == NameRestart.Permanent;
         Operation put = Operation.Put(isPermanent ? permanent : temporary, value, session.Lease);
-        // A move must not create a removed name again. It fails, and its result has the spec if there is one.
-        if (isPermanent && movesFrom != 0 && specRevision == 0)
+        // Then the claim fails, and its result has the spec if there is one.
+        if (isPermanent && spec is null && specRevision == 0)
             specRevision = long.MaxValue;
         Operation[] then = isPermanent && specRevision == 0 ? [put, Operation.Put(specKey, spec!.Encode())] : [put];
         if (reads.Length > 0)

@@ -307,13 +307,13 @@ internal sealed class NameHost
                 request.Restarts
             );
             long deadline = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(QuorumTimeout);
-            SpecRecord? spec = request.Restart == NameRestart.Permanent ? request.ToSpec() : null;
+            bool mayCreate = request is { Restart: NameRestart.Permanent, MovesFrom: 0, NeedsSpec: false };
             ClaimResult result = await claims
                 .ClaimAsync(
                     request.Key,
                     request.Restart,
                     claim,
-                    spec,
+                    mayCreate ? request.ToSpec() : null,
                     specRevision,
                     request.MovesFrom,
                     name is StatefulName { Reads: var reads } ? reads : [],
@@ -363,7 +363,7 @@ internal sealed class NameHost
                     when result.Spec is { } other && request.Conflict(other.Class, NameRestart.Permanent) is { } misuse:
                     return Conflict(misuse);
                 case ClaimOutcome.NothingToMove:
-                case ClaimOutcome.OtherSpec when result.Spec is null && request.IsRestart:
+                case ClaimOutcome.OtherSpec when result.Spec is null && (request.IsRestart || request.NeedsSpec):
                     return new StartNameReply(StartNameOutcome.Removed, Names: Count);
                 case ClaimOutcome.OtherSpec:
                     // The first use of the name has decided what it starts.

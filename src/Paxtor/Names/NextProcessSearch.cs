@@ -46,6 +46,7 @@ internal static class NextProcessSearch
                 HasMovedForMethod = method != 0 && started.HasMovedForMethod,
                 MovesFrom = 0,
                 IsRestart = true,
+                NeedsSpec = started.Restart == NameRestart.Permanent,
                 IsLastResort = service.Members.KeepsOutNames(node),
             };
             try

@@ -58,6 +58,9 @@ internal readonly ref struct StartNameFrame
     /// <summary>See <see cref="StartNameRequest.HasMovedForMethod"/>.</summary>
     public bool HasMovedForMethod { get; init; }
 
+    /// <summary>See <see cref="StartNameRequest.NeedsSpec"/>.</summary>
+    public bool NeedsSpec { get; init; }
+
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
@@ -80,6 +83,7 @@ internal readonly ref struct StartNameFrame
         writer.Bool(17, Stays);
         writer.Bool(18, HasMovedForMethod);
         writer.Int64(20, IdleTimeout);
+        writer.Bool(21, NeedsSpec);
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
@@ -96,6 +100,7 @@ internal readonly ref struct StartNameFrame
         bool permanent = false,
             stays = false,
             hasMoved = false,
+            needsSpec = false,
             fenced = false,
             declared = false,
             awaited = false,
@@ -167,6 +172,9 @@ internal readonly ref struct StartNameFrame
                 case 20:
                     idle = reader.Int64();
                     break;
+                case 21:
+                    needsSpec = reader.Bool();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -199,6 +207,7 @@ internal readonly ref struct StartNameFrame
             MovesTo = movesTo,
             Stays = stays,
             HasMovedForMethod = hasMoved,
+            NeedsSpec = needsSpec,
         };
     }
 
@@ -226,6 +235,7 @@ internal readonly ref struct StartNameFrame
             MovesTo = MovesTo,
             Stays = Stays,
             HasMovedForMethod = HasMovedForMethod,
+            NeedsSpec = NeedsSpec,
         };
 
     public static StartNameFrame Of(RequestId id, StartNameRequest request) =>
@@ -250,6 +260,7 @@ internal readonly ref struct StartNameFrame
             MovesTo = request.MovesTo,
             Stays = request.Stays,
             HasMovedForMethod = request.HasMovedForMethod,
+            NeedsSpec = request.NeedsSpec,
         };
 }
 

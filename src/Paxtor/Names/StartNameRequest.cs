@@ -34,8 +34,8 @@ internal sealed record StartNameRequest
     public int Restarts { get; init; }
 
     /// <summary>
-    /// Whether this is a restart, or a start for a reminder, and not a use of the name. It does not create a permanent
-    /// name that was removed meanwhile.
+    /// Whether this is a restart, or a start for a reminder, and not a use of the name. It gives up if the spec that
+    /// this node knows was removed meanwhile.
     /// </summary>
     public bool IsRestart { get; init; }
 
@@ -73,6 +73,12 @@ internal sealed record StartNameRequest
 
     /// <summary>Whether the process has moved for <see cref="Method"/>. See <see cref="MethodMoves"/>.</summary>
     public bool HasMovedForMethod { get; init; }
+
+    /// <summary>
+    /// Whether the start is for messages that an earlier process of a permanent name has left. Like a move, it does not
+    /// create the name if that was removed.
+    /// </summary>
+    public bool NeedsSpec { get; init; }
 
     /// <summary>
     /// Whether the name consists of the class and a key. Then the options that are declared for the class apply to it.

@@ -75,8 +75,10 @@ public sealed class SimulatedRemovalTests
         );
     }
 
-    [Fact]
-    public void WhileItWaitsToMove_ItIsNotCreatedAgain()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void WhileItWaitsToMove_ItIsNotCreatedAgain(bool hasMail)
     {
         Run(
             async (node, name) =>
@@ -86,12 +88,44 @@ public sealed class SimulatedRemovalTests
                     .Processes.Get<IActor>(pid)
                     .CallAsync(pid, 1, TimeSpan.FromSeconds(3), default)
                     .AsTask();
+                if (hasMail)
+                    node.Processes.Get<IActor>(name).Tell(pid, 2);
                 await node.Delay(TimeSpan.FromMilliseconds(100));
                 cluster[Host].Leave();
                 await node.Delay(TimeSpan.FromMilliseconds(500));
                 Assert.Equal(pid, await node.Names.LookupAsync("key"));
                 Assert.True(await node.Names.RemoveAsync("key"));
                 await Assert.ThrowsAsync<CallFaultedException>(() => busy);
+                await node.Delay(TimeSpan.FromSeconds(5));
+                Assert.Null(await node.Names.LookupAsync("key"));
+            }
+        );
+    }
+
+    [Fact]
+    public void WhileItExitsWithMessagesLeft_ItIsNotCreatedAgain()
+    {
+        Run(
+            async (node, name) =>
+            {
+                Pid pid = (await node.Processes.WhereIsAsync(name))!.Value;
+                await node.Processes.Get<IActor>(pid).ActAsync(ActKind.Lock, pid, 1, null);
+                // The release of its lock holds up that of its name.
+                refuses = static t => t.Then.Any(static o => o.Kind == OperationKind.Delete);
+                Task busy = node
+                    .Processes.Get<IActor>(name)
+                    .CallAsync(pid, 1, TimeSpan.FromSeconds(3), default)
+                    .AsTask();
+                node.Processes.Get<IActor>(name).Tell(pid, 2);
+                await node.Delay(TimeSpan.FromMilliseconds(100));
+                node.Processes.Exit(pid, ExitReason.Shutdown);
+                await Assert.ThrowsAnyAsync<PaxtorException>(() => busy);
+                await node.Delay(TimeSpan.FromMilliseconds(100));
+                Task<bool> removed = node.Names.RemoveAsync("key");
+                await node.Delay(TimeSpan.FromMilliseconds(500));
+                Assert.False(removed.IsCompleted);
+                refuses = static _ => false;
+                Assert.True(await removed);
                 await node.Delay(TimeSpan.FromSeconds(5));
                 Assert.Null(await node.Names.LookupAsync("key"));
             }

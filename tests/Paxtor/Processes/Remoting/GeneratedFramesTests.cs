@@ -289,7 +289,9 @@ public sealed class GeneratedFramesTests
     {
         Wired.NameStart start = Wired.NameStart.Parser.ParseFrom(Samples.NameStart().AsSpan(1));
         (start.Method, start.MovesTo, start.Stays, start.MovedForMethod) = (uint.MaxValue, "b@h", true, true);
+        start.NeedsSpec = true;
         StartNameRequest read = StartNameFrame.Read(start.ToByteArray()).ToRequest();
+        Assert.True(read.NeedsSpec);
         Assert.Equal(
             (uint.MaxValue, "b@h", true, true),
             (read.Method, read.MovesTo, read.Stays, read.HasMovedForMethod)
