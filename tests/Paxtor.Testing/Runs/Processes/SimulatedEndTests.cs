@@ -61,27 +61,8 @@ public sealed class SimulatedEndTests
     private void Run(
         Func<SimulatedCluster, ProcessWorld, SimulatedNode, Func<Task>> code,
         [CallerMemberName] string world = ""
-    )
-    {
-        SimulatedCluster cluster = new(
-            new Simulation(1),
-            new SimulatedClusterOptions { Voters = 1, Processes = new ProcessOptions().Add<Actor>() }
-        )
-        {
-            DecorateStore = (_, store) =>
-                new RefusingStore(store, t => refuses && t.Then.Any(static o => o.Kind == OperationKind.Delete)),
-        };
-        using ProcessWorld made = new(cluster, world);
-        cluster.Start();
-        Assert.True(
-            cluster.Simulation.RunUntil(
-                () => cluster.Nodes.All(static n => n.ProcessRuntime!.Remoting!.Members.Count == 3),
-                TimeSpan.FromSeconds(30)
-            )
+    ) =>
+        ProcessStory.Run(world, TimeSpan.FromMinutes(2), code, (_, store) =>
+            new RefusingStore(store, t => refuses && t.Then.Any(static o => o.Kind == OperationKind.Delete))
         );
-        SimulatedNode node = cluster["c1@sim"];
-        Task done = node.Run(code(cluster, made, node));
-        Assert.True(cluster.Simulation.RunUntil(() => done.IsCompleted, TimeSpan.FromMinutes(2)), "It did not end.");
-        Assert.True(done.IsCompletedSuccessfully, done.Exception?.ToString());
-    }
 }

@@ -132,6 +132,27 @@ public sealed class SimulatedRemovalTests
         );
     }
 
+    [Fact]
+    public void BeforeTheTargetOfItsMoveKnowsThatItHasTheName()
+    {
+        Run(
+            async (node, name) =>
+            {
+                Pid first = (await node.Processes.WhereIsAsync(name))!.Value;
+                StoreKey claim = NameKeys.PermanentClaim("key");
+                answersLate = t => t.Then.Any(o => o.Kind == OperationKind.Put && o.Range.Start == claim);
+                cluster[Host].Leave();
+                await node.Delay(TimeSpan.FromMilliseconds(500));
+                Pid? second = await node.Names.LookupAsync("key");
+                Assert.NotNull(second);
+                Assert.NotEqual(first, second);
+                Assert.True(await node.Names.RemoveAsync("key"));
+                await node.Delay(TimeSpan.FromSeconds(5));
+                Assert.Null(await node.Names.LookupAsync("key"));
+            }
+        );
+    }
+
     private static async Task UseAsync(SimulatedNode node, ProcessRef name)
     {
         try
@@ -146,30 +167,17 @@ public sealed class SimulatedRemovalTests
         await node.Delay(TimeSpan.FromMilliseconds(1));
     }
 
-    private void Run(Func<SimulatedNode, ProcessRef, Task> code, [CallerMemberName] string id = "")
-    {
-        cluster = new SimulatedCluster(
-            new Simulation(1),
-            new SimulatedClusterOptions { Voters = 1, Processes = new ProcessOptions().Add<Actor>() }
-        )
-        {
-            DecorateStore = (node, store) =>
-                node.Name == Host
-                    ? new RefusingStore(store, t => refuses(t)) { AnswersLate = t => answersLate(t) }
-                    : store,
-        };
-        using ProcessWorld world = new(cluster, id);
-        cluster.Start();
-        Assert.True(
-            cluster.Simulation.RunUntil(
-                () => cluster.Nodes.All(static n => n.ProcessRuntime!.Remoting!.Members.Count == 3),
-                TimeSpan.FromSeconds(30)
-            )
+    private void Run(Func<SimulatedNode, ProcessRef, Task> code, [CallerMemberName] string id = "") =>
+        ProcessStory.Run(
+            id,
+            TimeSpan.FromSeconds(30),
+            (made, world, caller) =>
+            {
+                cluster = made;
+                ProcessRef name = caller.Names.Name("key", ProcessSpec.For<Actor>(world.Id, "", false), OnHost);
+                return () => code(caller, name);
+            },
+            (node, store) =>
+                new RefusingStore(store, t => node.Name == Host && refuses(t)) { AnswersLate = t => answersLate(t) }
         );
-        SimulatedNode caller = cluster["c1@sim"];
-        ProcessRef name = caller.Names.Name("key", ProcessSpec.For<Actor>(world.Id, "", false), OnHost);
-        Task done = caller.Run(() => code(caller, name));
-        Assert.True(cluster.Simulation.RunUntil(() => done.IsCompleted, TimeSpan.FromSeconds(30)), "It did not end.");
-        Assert.True(done.IsCompletedSuccessfully, done.Exception?.ToString());
-    }
 }

@@ -112,23 +112,6 @@ public sealed class SimulatedSupervisorTests
         await ended;
     }
 
-    private static void Run(Func<SimulatedCluster, ProcessWorld, SimulatedNode, Func<Task>> code)
-    {
-        SimulatedCluster cluster = new(
-            new Simulation(1),
-            new SimulatedClusterOptions { Voters = 1, Processes = new ProcessOptions().Add<Actor>() }
-        );
-        using ProcessWorld world = new(cluster, nameof(SimulatedSupervisorTests));
-        cluster.Start();
-        Assert.True(
-            cluster.Simulation.RunUntil(
-                () => cluster.Nodes.All(static n => n.ProcessRuntime!.Remoting!.Members.Count == 3),
-                TimeSpan.FromSeconds(30)
-            )
-        );
-        SimulatedNode node = cluster["c1@sim"];
-        Task done = node.Run(code(cluster, world, node));
-        Assert.True(cluster.Simulation.RunUntil(() => done.IsCompleted, TimeSpan.FromHours(10)), "It did not end.");
-        Assert.True(done.IsCompletedSuccessfully, done.Exception?.ToString());
-    }
+    private static void Run(Func<SimulatedCluster, ProcessWorld, SimulatedNode, Func<Task>> code) =>
+        ProcessStory.Run(nameof(SimulatedSupervisorTests), TimeSpan.FromHours(10), code);
 }
