@@ -201,7 +201,7 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
         StoreKey specKey = NameKeys.Spec(key);
         bool isPermanent = restart == NameRestart.Permanent;
         Operation put = Operation.Put(isPermanent ? permanent : temporary, value, session.Lease);
-        // Then the claim fails, and its result has the spec if there is one.
+        // Without a spec to put, compare with a revision that none has. The refusal returns the spec, if there is one.
         if (isPermanent && spec is null && specRevision == 0)
             specRevision = long.MaxValue;
         Operation[] then = isPermanent && specRevision == 0 ? [put, Operation.Put(specKey, spec!.Encode())] : [put];
