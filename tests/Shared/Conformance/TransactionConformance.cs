@@ -194,6 +194,8 @@ public abstract class TransactionConformance : StoreConformance
             Assert.True(await Holds(Compare.ModIs(Key("a"), revision), Compare.CreateIs(Key("b"), 0)));
             Assert.False(await Holds(Compare.ModIs(Key("a"), revision), Compare.CreateIs(Key("b"), 7)));
             Assert.False(await Holds(Compare.ModIs(Key("a"), revision + 1), Compare.CreateIs(Key("b"), 0)));
+            Assert.False(await Holds(Compare.ModIs(Key("a"), long.MaxValue)));
+            Assert.False(await Holds(Compare.ModIs(Key("b"), long.MaxValue)));
         });
 
     [Fact]
