@@ -23,6 +23,12 @@ internal sealed class TimerQueue : LoopItem, IDisposable
     private bool firing;
     private int posted;
 
+    /// <summary>
+    /// The looks that <see cref="ShortTimers"/> still takes after the last short timer was armed; 0 if it does not watch.
+    /// </summary>
+    private int looksLeft;
+    private volatile bool isDisposed;
+
     public TimerQueue(SerialLoop loop)
     {
         this.loop = loop;
@@ -40,7 +46,20 @@ internal sealed class TimerQueue : LoopItem, IDisposable
 
     public LoopTimer Create(Action<object?> callback, object? state) => new Entry(this, callback, state);
 
-    public void Dispose() => wake.Dispose();
+    public void Dispose()
+    {
+        isDisposed = true;
+        wake.Dispose();
+    }
+
+    /// <summary>Fires due timers for <see cref="ShortTimers"/>. Returns whether it must look again.</summary>
+    public bool Look()
+    {
+        if (isDisposed)
+            return false;
+        FireWhenDue();
+        return Interlocked.Decrement(ref looksLeft) > 0;
+    }
 
     /// <summary>
     /// Fires due timers if the timer of .NET is late, because its callback waits for a thread of the pool.
@@ -117,7 +136,10 @@ internal sealed class TimerQueue : LoopItem, IDisposable
         }
 
         double milliseconds = Math.Ceiling((due - now) * 1000.0 / loop.Time.TimestampFrequency);
-        wake.Change(TimeSpan.FromMilliseconds(Math.Min(milliseconds, int.MaxValue)), Timeout.InfiniteTimeSpan);
+        if (!needsPool || milliseconds > ShortTimers.MaxMilliseconds)
+            wake.Change(TimeSpan.FromMilliseconds(Math.Min(milliseconds, int.MaxValue)), Timeout.InfiniteTimeSpan);
+        else if (Interlocked.Exchange(ref looksLeft, ShortTimers.MaxMilliseconds + 2) == 0)
+            ShortTimers.Watch(this);
     }
 
     private void Remove(Entry timer)
