@@ -43,6 +43,12 @@ internal sealed class FollowerProgress(ulong id, bool isLearner, ulong joinedAt,
     /// <summary>The leader's tick at which it last heard the follower.</summary>
     public long LastHeardTick { get; set; }
 
+    /// <summary>
+    /// When it got to <see cref="Match"/>, in an order among the followers. Of two that are equally far, the earlier is
+    /// the faster.
+    /// </summary>
+    public long MatchOrder { get; set; }
+
     /// <summary>The latest read round that the follower confirmed.</summary>
     public ulong AckedRound { get; private set; }
 

@@ -11,6 +11,7 @@ public sealed partial class RaftNode
     private int transferElapsed;
     private bool heartbeatDue;
     private bool notifyCommit;
+    private long matches;
 
     /// <summary>Appends an entry to the leader's log.</summary>
     /// <param name="kind">
@@ -110,7 +111,7 @@ public sealed partial class RaftNode
         followers = [];
         TransferTarget = 0;
         UncommittedBytes = 0;
-        heartbeatDue = notifyCommit = CommitNoticeDue = false;
+        heartbeatDue = notifyCommit = CommitNoticeDue = SparesPause = false;
     }
 
     private FollowerProgress[] MakeFollowers()
@@ -195,7 +196,11 @@ public sealed partial class RaftNode
         }
 
         if (news)
+        {
+            follower.MatchOrder = ++matches;
             CommitByMajority();
+        }
+
         FinishTransferIfReady(follower);
     }
 
@@ -434,6 +439,33 @@ public sealed partial class RaftNode
     /// <summary>Adds the missing commit notices to the next output.</summary>
     public void NotifyCommit() => notifyCommit = Role == RaftRole.Leader;
 
+    /// <summary>Whether spare followers get no entries for now. See <see cref="RaftOptions.PaceSpares"/>.</summary>
+    public bool SparesPause { get; private set; }
+
+    /// <summary>Adds the entries that spare followers lack to the next output.</summary>
+    public void ResumeSpares() => SparesPause = false;
+
+    /// <summary>Whether this node and faster followers make a majority without a follower.</summary>
+    private bool IsSpare(FollowerProgress follower)
+    {
+        if (!options.PaceSpares || follower.State != RaftPeerState.Replicate || TransferTarget != 0)
+            return false;
+        var faster = 1;
+        foreach (var other in followers)
+        {
+            if (
+                other is { IsLearner: false, State: RaftPeerState.Replicate }
+                && (
+                    other.Match > follower.Match
+                    || (other.Match == follower.Match && other.MatchOrder < follower.MatchOrder)
+                )
+            )
+                faster++;
+        }
+
+        return !follower.IsLearner && faster >= Configuration.QuorumSize;
+    }
+
     private void SendAsLeader()
     {
         CommitNoticeDue = false;
@@ -444,10 +476,15 @@ public sealed partial class RaftNode
             ConfirmReads(); // a single voter is a majority
         }
 
+        var pauses = SparesPause;
         foreach (var follower in followers)
         {
             if (heartbeatDue)
                 SendHeartbeat(follower);
+            var isSpare = follower.Next <= log.LastIndex && IsSpare(follower);
+            if (isSpare && pauses)
+                continue;
+            SparesPause |= isSpare;
             Replicate(follower);
         }
 

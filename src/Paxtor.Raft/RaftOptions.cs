@@ -55,6 +55,14 @@ public sealed record RaftOptions
     public bool DeferCommitNotices { get; init; }
 
     /// <summary>
+    /// Whether only the fastest followers that make a majority get each entry at once. The others are spares: after an
+    /// append, they get the next one only after <see cref="RaftNode.ResumeSpares"/>, which the driver calls a little
+    /// after <see cref="RaftNode.SparesPause"/>. So under load they sync less often, and a spare that overtakes a
+    /// follower takes its place. Default false.
+    /// </summary>
+    public bool PaceSpares { get; init; }
+
+    /// <summary>
     /// The number of entries that stay in memory below a snapshot. So a follower that is a little behind gets entries
     /// instead of the whole snapshot. Default 1,024.
     /// </summary>

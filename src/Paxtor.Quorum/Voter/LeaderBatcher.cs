@@ -13,12 +13,6 @@ namespace Paxtor.Quorum.Voter;
 /// </summary>
 internal sealed class LeaderBatcher
 {
-    /// <summary>
-    /// The greatest batch whose requests are told that they stand in the log. In greater ones, throughput matters more
-    /// than the time of one request.
-    /// </summary>
-    private const int ToldBatch = 8;
-
     private readonly QuorumVoterOptions options;
     private readonly TimeProvider clock;
     private readonly RaftNode raft;
@@ -47,6 +41,7 @@ internal sealed class LeaderBatcher
 
     /// <summary>Whether a request of this batch must not wait for others.</summary>
     private bool isUrgent;
+    private long batchNumber = 1;
 
     public LeaderBatcher(
         QuorumVoterOptions options,
@@ -85,17 +80,17 @@ internal sealed class LeaderBatcher
     public bool TakesOnlyDeletes { get; set; }
 
     /// <summary>
-    /// Whether the batch waits for the next request, to share its write to the disk. It has only releases of locks, for
-    /// which no request waits. After about 1 ms call <see cref="StopWaiting"/>.
+    /// The number of the batch that waits for the next request, to share its write to the disk; 0 if none does. No caller
+    /// waits for the commit of its requests. After about 1 ms call <see cref="StopWaiting"/>.
     /// </summary>
     /// <remarks>
     /// A caller that releases one lock and then acquires another would otherwise wait for two writes. The second would
     /// begin only when the first has ended.
     /// </remarks>
-    public bool Waits => batch.Told > 0;
+    public long Waiting => batch.Origins.IsEmpty ? 0 : batchNumber;
 
     /// <summary>Proposes the batch at the end of this turn, also if no other request comes.</summary>
-    public void StopWaiting() => isUrgent = true;
+    public void StopWaiting() => isUrgent = !batch.Origins.IsEmpty;
 
     /// <summary>Answers the requests that wait, because this voter is stopping.</summary>
     public void Stop(string message)
@@ -164,7 +159,7 @@ internal sealed class LeaderBatcher
     /// <summary>Proposes the commands of this turn as one entry, and requests the read index for its reads.</summary>
     public void Seal(RequestRouter router)
     {
-        if (!isUrgent && batch.Origins.Length <= ToldBatch && round.Items.Length == 0)
+        if (!isUrgent && round.Items.Length == 0 && raft is { Role: RaftRole.Leader, TransferTarget: 0 })
         {
             TellOrder(batch);
             return;
@@ -225,7 +220,7 @@ internal sealed class LeaderBatcher
 
         commands.BytesAlways(BatchCodec.CommandField, request);
         batch.Add(origin);
-        isUrgent |= !origin.MayWait;
+        isUrgent |= !origin.MayWait || kind != StoreRequestKind.Transaction;
     }
 
     private void SealIfFull(int more, RequestRouter router)
@@ -243,6 +238,7 @@ internal sealed class LeaderBatcher
         batch = writes.Rent();
         commands.Clear();
         isUrgent = false;
+        batchNumber++;
         RaftProposeResult result = raft.TryPropose(RaftEntryKind.Normal, data, out ulong index);
         if (result == RaftProposeResult.Accepted)
         {
@@ -271,8 +267,6 @@ internal sealed class LeaderBatcher
     /// <summary>Tells the clients of a batch, each once, that later requests will see it.</summary>
     private void TellOrder(WriteBatch ordered)
     {
-        if (ordered.Origins.Length > ToldBatch)
-            return;
         foreach (ref readonly RequestOrigin origin in ordered.Origins[ordered.Told..])
         {
             if (!origin.TellOrder)

@@ -33,16 +33,6 @@ internal sealed partial class QuorumVoter : INetworkHandler
     /// </summary>
     public const ulong VoterRequestBit = 1UL << 63;
 
-    /// <summary>
-    /// The delay after which a leader without new entries sends followers the commit index. Only the watches on a
-    /// follower wait for it. Under load the next append has the commit index, which saves a third of the messages
-    /// between voters.
-    /// </summary>
-    private static readonly TimeSpan CommitNoticeDelay = TimeSpan.FromMilliseconds(1);
-
-    /// <summary>The longest time that a release of a lock waits for a request with which it shares a write.</summary>
-    private static readonly TimeSpan BatchWait = TimeSpan.FromMilliseconds(1);
-
     private static readonly TimeSpan WaitingLogPause = TimeSpan.FromSeconds(10);
 
     /// <summary>The time in which a follower applies what it has missed, before it asks for the events.</summary>
@@ -68,8 +58,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
     private readonly VoterStatusBroadcaster status;
     private readonly LoopTimer ticker;
     private readonly ElectionTimer elections;
-    private readonly LoopTimer commitNotice;
-    private readonly LoopTimer batchWait;
+    private readonly LeaderDelays delays;
     private readonly Wake wake;
     private readonly LogMemory received = new();
     private RecoveredState? recovered;
@@ -91,8 +80,6 @@ internal sealed partial class QuorumVoter : INetworkHandler
 
     /// <summary>The <see cref="RaftDriver.StatusSince"/> for which this voter has asked for the events.</summary>
     private long historyOf;
-    private bool commitNoticeArmed;
-    private bool batchWaitArmed;
     private bool started;
     private bool stopped;
     private Action? leaveDone;
@@ -176,8 +163,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         );
         ticker = loop.CreateTimer(static s => ((QuorumVoter)s!).Guarded(static m => m.Tick()), this);
         elections = new ElectionTimer(this);
-        commitNotice = loop.CreateTimer(static s => ((QuorumVoter)s!).Guarded(static m => m.NotifyCommit()), this);
-        batchWait = loop.CreateTimer(static s => ((QuorumVoter)s!).Guarded(static m => m.EndBatchWait()), this);
+        delays = new LeaderDelays(loop);
         wake = new Wake(loop);
     }
 
@@ -339,6 +325,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
             MaxUncommittedBytes = options.MaxUncommittedBytes,
             SnapshotTailEntries = options.SnapshotTailEntries,
             DeferCommitNotices = true,
+            PaceSpares = true,
             ReadConfiguration = QuorumMembers.ReadConfiguration,
         };
         RaftNode raft = new(raftOptions, initial, loop.Random);
@@ -478,20 +465,6 @@ internal sealed partial class QuorumVoter : INetworkHandler
             watches.Suspend();
     }
 
-    /// <summary>Makes the core send commit notices at the end of this turn.</summary>
-    private void NotifyCommit()
-    {
-        commitNoticeArmed = false;
-        driver?.Raft.NotifyCommit();
-    }
-
-    /// <summary>Makes the leader propose at the end of this turn what waits for other requests.</summary>
-    private void EndBatchWait()
-    {
-        batchWaitArmed = false;
-        driver?.StopWaiting();
-    }
-
     private void EndTurn()
     {
         if (!started)
@@ -504,18 +477,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
             RefreshMembers();
             if (driver.WantsTurn)
                 wake.Post();
-            if (raft.CommitNoticeDue && !commitNoticeArmed)
-            {
-                commitNoticeArmed = true;
-                commitNotice.Arm(CommitNoticeDelay);
-            }
-
-            if (driver.BatchWaits && !batchWaitArmed)
-            {
-                batchWaitArmed = true;
-                batchWait.Arm(BatchWait);
-            }
-
+            delays.Update(driver);
             elections.Schedule(raft);
         }
 
@@ -577,8 +539,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         stopped = true;
         ticker.Cancel();
         elections.Cancel();
-        commitNotice.Cancel();
-        batchWait.Cancel();
+        delays.Cancel();
         watches.Stop();
         driver?.Stop();
     }

@@ -249,8 +249,8 @@ internal sealed class RaftDriver
         batcher.Stop("The voter stopped before it proposed the request.");
     }
 
-    /// <inheritdoc cref="LeaderBatcher.Waits"/>
-    public bool BatchWaits => batcher.Waits;
+    /// <inheritdoc cref="LeaderBatcher.Waiting"/>
+    public long WaitingBatch => batcher.Waiting;
 
     /// <inheritdoc cref="LeaderBatcher.StopWaiting"/>
     public void StopWaiting() => batcher.StopWaiting();
