@@ -62,6 +62,12 @@ internal interface IDiskFile : IDisposable
     /// <summary>Writes bytes at an offset. The file grows if necessary.</summary>
     void Write(long offset, ReadOnlySpan<byte> bytes);
 
+    /// <summary>
+    /// Writes like <see cref="Write"/>, into a file that has only zeros from the offset to its end, and does not grow.
+    /// After the first call, the file is only appended to, each time where the last call ended, and synced.
+    /// </summary>
+    void Append(long offset, ReadOnlySpan<byte> bytes) => Write(offset, bytes);
+
     /// <summary>Reads bytes at an offset. It fills the buffer unless the file ends before.</summary>
     /// <returns>The number of bytes read.</returns>
     int Read(long offset, Span<byte> bytes);

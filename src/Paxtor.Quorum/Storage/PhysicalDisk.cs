@@ -163,9 +163,25 @@ internal sealed class PhysicalDisk : IDisk
             FileShare.ReadWrite | FileShare.Delete
         );
 
+        private DirectAppender? direct;
+        private bool hasAppended;
+
         public long Length => RandomAccess.GetLength(handle);
 
         public void Write(long offset, ReadOnlySpan<byte> bytes) => RandomAccess.Write(handle, bytes, offset);
+
+        public void Append(long offset, ReadOnlySpan<byte> bytes)
+        {
+            if (!hasAppended && Environment.GetEnvironmentVariable("K_DIRECT") != "0")
+                direct = DirectAppender.TryBegin(handle, offset);
+            hasAppended = true;
+            if (direct is null)
+                Write(offset, bytes);
+            else if (offset == direct.End)
+                direct.Append(bytes);
+            else
+                throw new InvalidOperationException("An append does not follow the one before.");
+        }
 
         public int Read(long offset, Span<byte> bytes)
         {

@@ -319,7 +319,7 @@ internal sealed class WriteAheadLog : IDisposable
         if (group.Length < bytes)
             group = new byte[Math.Max(bytes, Math.Min(group.Length * 2, GroupStreamBytes))];
         chain = WalFrame.WriteGroup(group, stream.Written, position, written + 1, synced, chain, salt);
-        file.Write(position, group.AsSpan(0, bytes));
+        file.Append(position, group.AsSpan(0, bytes));
         position += bytes;
         WrittenBytes += bytes;
         written++;
