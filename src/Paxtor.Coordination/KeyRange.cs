@@ -43,14 +43,11 @@ public readonly record struct KeyRange
     {
         if (prefix.IsEmpty)
             return From(NoEnd);
-        byte[] end = prefix.Span.ToArray();
-        int last = end.Length - 1;
-        while (last >= 0 && end[last] == 0xFF)
-            last--;
-        if (last < 0)
+        byte[] end = prefix.Span.TrimEnd((byte)0xFF).ToArray();
+        if (end.Length == 0)
             return From(prefix);
-        end[last]++;
-        return new KeyRange(prefix, new StoreKey(end[..(last + 1)]));
+        end[^1]++;
+        return new KeyRange(prefix, new StoreKey(end));
     }
 
     /// <summary>Makes a range without an end.</summary>

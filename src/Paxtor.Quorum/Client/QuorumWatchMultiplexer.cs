@@ -109,6 +109,8 @@ internal sealed class QuorumWatchMultiplexer
             return;
         watch.Next = revision + 1;
         refusals = 0;
+        if (events.FirstInQueue != 0 && watch.Observer is ILockQueueObserver waiter)
+            waiter.OnFirstInQueue(events.FirstInQueue);
         watch.Observer.OnEvents(
             first == 0 ? changes : new ArraySegment<WatchEvent>(changes, first, changes.Length - first),
             revision

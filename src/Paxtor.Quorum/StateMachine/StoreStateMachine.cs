@@ -11,6 +11,8 @@ namespace Paxtor.Quorum.StateMachine;
 /// </summary>
 internal sealed class StoreStateMachine
 {
+    private const int ShortKey = 128;
+
     private readonly StoreStateMachineOptions options;
     private readonly StoreState state = new();
     private readonly TransactionRunner runner;
@@ -77,8 +79,34 @@ internal sealed class StoreStateMachine
     public StoreRecord? Find(ReadOnlySpan<byte> key) => state.Keys.Find(key);
 
     /// <summary>Counts the keys that begin with some bytes.</summary>
-    public int CountUnder(ReadOnlySpan<byte> prefix) =>
-        state.Keys.CountIn(new KeyInterval(KeyRange.Prefix(StoreKey.Copy(prefix))));
+    public int CountUnder(ReadOnlySpan<byte> prefix) => state.Keys.CountIn(Under(prefix, stackalloc byte[ShortKey]));
+
+    /// <summary>
+    /// Returns the create revision of the first entry in the lock queue to which a key belongs; 0 if the queue is empty,
+    /// or the key is not that of an entry.
+    /// </summary>
+    public long FirstInQueueOf(ReadOnlySpan<byte> entry)
+    {
+        const int LeaseAndSlotBytes = 16;
+        if (
+            entry.Length <= WellKnownKeys.Locks.Length + LeaseAndSlotBytes
+            || !entry.StartsWith(WellKnownKeys.Locks.Span)
+        )
+            return 0;
+        KeyInterval queue = Under(entry[..^LeaseAndSlotBytes], stackalloc byte[ShortKey]);
+        StoreRecord? first = null;
+        state.Keys.ByCreateRevision(queue, descending: false, long.MaxValue, new Span<StoreRecord>(ref first!));
+        return first?.CreateRevision ?? 0;
+    }
+
+    /// <summary>Returns the keys that begin with some bytes. Its end is in the buffer, if that is large enough.</summary>
+    private static KeyInterval Under(ReadOnlySpan<byte> prefix, Span<byte> buffer)
+    {
+        if (prefix is [] or [.., 0xFF] || !prefix.TryCopyTo(buffer))
+            return new KeyInterval(KeyRange.Prefix(StoreKey.Copy(prefix)));
+        buffer[prefix.Length - 1]++;
+        return new KeyInterval(prefix, buffer[..prefix.Length]);
+    }
 
     /// <summary>Calls an action for each record of a range, in the order of their keys.</summary>
     /// <param name="range">The range.</param>

@@ -7,9 +7,14 @@ namespace Paxtor.Quorum.Voter;
 /// <summary>
 /// The watches of a connection. Changes that find no room in its queue stay in the store's history, and are sent later.
 /// </summary>
-internal sealed class ConnectionWatches(PeerConnection connection, Outbox outbox, WatchHub hub, Action needsRetry)
-    : IWatchSink
+internal sealed class ConnectionWatches(
+    PeerConnection connection,
+    Outbox outbox,
+    StoreStateMachine machine,
+    Action needsRetry
+) : IWatchSink
 {
+    private readonly WatchHub hub = machine.Watches;
     private readonly Dictionary<ulong, StoreWatcher> open = [];
     private readonly List<StoreWatcher> paused = [];
     private readonly List<StoreWatcher> resuming = [];
@@ -120,7 +125,11 @@ internal sealed class ConnectionWatches(PeerConnection connection, Outbox outbox
             return true;
         }
 
-        new WatchEventsFrame { Watch = watcher.Id }.WriteHead(outbox.Head, encoded.Length);
+        long first =
+            watcher.Group.Range.IsSingle && batch.Changes is [.., { Kind: WatchEventKind.Delete } removal]
+                ? machine.FirstInQueueOf(removal.Record.Key)
+                : 0;
+        new WatchEventsFrame { Watch = watcher.Id, FirstInQueue = first }.WriteHead(outbox.Head, encoded.Length);
         if (outbox.TrySend(connection, encoded))
             return true;
         paused.Add(watcher);

@@ -109,8 +109,7 @@ internal sealed class RequestRouter
         )
         {
             TellOrder = frame.TellOrder,
-            MayWait =
-                frame.TellOrder && !frame.LazyUnderPrefix.IsEmpty && machine.CountUnder(frame.LazyUnderPrefix) <= 1,
+            MayWait = MayWait(frame),
         };
         if (frame.Operation == RequestOperation.Status)
             voter.AnswerStatus(origin);
@@ -233,6 +232,15 @@ internal sealed class RequestRouter
         int at = 0;
         while (forwards.TryTakeNext(ref at, null, long.MaxValue, out Forwarded forwarded))
             AnswerLost(forwarded, message);
+    }
+
+    /// <summary>See <see cref="Coordination.Transaction.LazyUnderPrefix"/>.</summary>
+    private bool MayWait(in RequestFrame frame)
+    {
+        if (frame.LazyUnderPrefix.IsEmpty)
+            return false;
+        int queued = machine.CountUnder(frame.LazyUnderPrefix);
+        return frame.TellOrder ? queued <= 1 : queued > 2;
     }
 
     private void AnswerLost(in Forwarded forwarded, string message) =>

@@ -44,7 +44,7 @@ internal sealed class WatchServer
             return; // the frame came before the connection was lost
         if (connection.Watches is null)
         {
-            connection.Watches = new ConnectionWatches(connection, outbox, machine.Watches, ArmRetry);
+            connection.Watches = new ConnectionWatches(connection, outbox, machine, ArmRetry);
             watching.Add(connection);
         }
 

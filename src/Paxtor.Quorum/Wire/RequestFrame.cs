@@ -68,9 +68,7 @@ internal readonly ref struct RequestFrame
     /// <summary>Whether the sender wants to hear <see cref="ResponseStatus.Ordered"/> before the answer.</summary>
     public bool TellOrder { get; init; }
 
-    /// <summary>
-    /// With <see cref="TellOrder"/>: the request may wait for others, if at most one key begins with these bytes.
-    /// </summary>
+    /// <summary>See <see cref="Coordination.Transaction.LazyUnderPrefix"/>.</summary>
     public ReadOnlySpan<byte> LazyUnderPrefix { get; init; }
 
     /// <summary>The <c>StoreRequest</c>, as <see cref="StoreCodec"/> writes it. Empty for a status request.</summary>

@@ -175,7 +175,9 @@ internal static partial class StoreCodec
         ProtoReader reader = new(Member(response, StoreFields.ResponseTransaction));
         bool succeeded = false;
         long revision = 0;
-        List<OperationResult> results = [];
+        OperationResult? first = null,
+            second = null;
+        List<OperationResult>? more = null;
         while (reader.Next(out int field))
         {
             switch (field)
@@ -187,7 +189,13 @@ internal static partial class StoreCodec
                     revision = reader.Int64();
                     break;
                 case StoreFields.ResultOperation:
-                    results.Add(ReadOperationResult(reader.Bytes()));
+                    OperationResult result = ReadOperationResult(reader.Bytes());
+                    if (first is null)
+                        first = result;
+                    else if (second is null)
+                        second = result;
+                    else
+                        (more ??= [first, second]).Add(result);
                     break;
                 default:
                     reader.Skip();
@@ -195,7 +203,7 @@ internal static partial class StoreCodec
             }
         }
 
-        return new TransactionResult(succeeded, revision, [.. results]);
+        return new TransactionResult(succeeded, revision, more?.ToArray() ?? CommonResults.Of(first, second));
     }
 
     /// <summary>Writes the answer to a grant or keep-alive; with 0, the answer to a revocation.</summary>
@@ -325,7 +333,9 @@ internal static partial class StoreCodec
 
         if (kind is < OperationKind.Get or > OperationKind.Delete)
             throw new WireFormatException("the result of an operation is of an unknown kind");
-        return new OperationResult(kind, items?.ToArray() ?? (first is null ? [] : [first]), count);
+        return first is null
+            ? CommonResults.WithoutItems(kind, count)
+            : new OperationResult(kind, items?.ToArray() ?? [first], count);
     }
 
     /// <summary>Returns the bytes of the expected field of a response.</summary>

@@ -115,11 +115,18 @@ internal readonly ref struct WatchEventsFrame
     /// </summary>
     public ReadOnlySpan<byte> Payload { get; init; }
 
+    /// <summary>
+    /// If the watched key is a removed entry of a lock's queue: the create revision of the first entry now. Otherwise,
+    /// and from older voters, 0.
+    /// </summary>
+    public long FirstInQueue { get; init; }
+
     /// <summary>Writes the frame without the bytes of the payload. They must follow as the body.</summary>
     public void WriteHead(ProtoWriter writer, int payloadLength)
     {
         writer.Raw([(byte)FrameKind.WatchEvents]);
         writer.UInt64(1, Watch);
+        writer.Int64(3, FirstInQueue);
         FrameHead.BytesLength(writer, 2, payloadLength);
     }
 
@@ -128,6 +135,7 @@ internal readonly ref struct WatchEventsFrame
     public static WatchEventsFrame Read(ReadOnlySpan<byte> message)
     {
         ulong watch = 0;
+        long first = 0;
         ReadOnlySpan<byte> payload = default;
         ProtoReader reader = new(message);
         while (reader.Next(out int field))
@@ -140,13 +148,21 @@ internal readonly ref struct WatchEventsFrame
                 case 2:
                     payload = reader.Bytes();
                     break;
+                case 3:
+                    first = reader.Int64();
+                    break;
                 default:
                     reader.Skip();
                     break;
             }
         }
 
-        return new WatchEventsFrame { Watch = watch, Payload = payload };
+        return new WatchEventsFrame
+        {
+            Watch = watch,
+            Payload = payload,
+            FirstInQueue = first,
+        };
     }
 }
 

@@ -21,9 +21,8 @@ namespace Paxtor.Locks;
 /// <para>An acquisition does not watch its own entry. The store removes the entry with the lease, whose end the watch
 /// of the session's key reports. The entry is also read again before the lock is owned.</para>
 /// </remarks>
-internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
+internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
 {
-    private readonly LockKey key;
     private readonly KeyRange queue;
     private StoreKey entryKey;
     private long slot = -1;
@@ -36,7 +35,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     private long readAt;
     private bool mustCheckQueue;
 
-    /// <summary>Whether the owner before it, on this node, has released the lock.</summary>
+    /// <summary>Whether the owner before it, on this node, has released the lock, or its entry is the first.</summary>
     private bool hasTurn;
 
     /// <summary>Whether the lock belongs to the next entry of the queue, if that is one of the same session.</summary>
@@ -49,20 +48,11 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     /// <summary>The acquisition of the same session that waits for the removal of this entry.</summary>
     private ExclusiveAcquisition? successor;
 
-    /// <summary>
-    /// The first entry of the queue, as read by the transaction that removed the entry before this one. Null when that
-    /// transaction read nothing.
-    /// </summary>
-    private KeyValue? firstSeen;
-
     public ExclusiveAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
         : base(service, owner, pid, key)
     {
-        this.key = key;
-        queue = LockQueueKeys.QueueOf(key);
+        queue = service.QueueKeys.QueueOf(key);
     }
-
-    public override ReadOnlySpan<LockKey> Keys => new(in key);
 
     public override LockMode Mode => LockMode.Exclusive;
 
@@ -88,6 +78,9 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
             WakeUp.Set();
     }
 
+    /// <summary>If this entry was the first at some revision, it owns the lock, as if it had read the queue.</summary>
+    void ILockQueueObserver.OnFirstInQueue(long first) => hasTurn |= first == createRevision;
+
     /// <summary>The watch has ended, so changes may have been missed. The queue is read again.</summary>
     void IWatchObserver.OnEnded(StoreException reason)
     {
@@ -97,11 +90,10 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     }
 
     /// <inheritdoc/>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
     protected override async ValueTask<Entered?> EnterAsync(Session session)
     {
         TakeSlot(session);
-        byte[] value = Service.Encode(NewRecord());
         RetryBackoff backoff = new(Loop.Random);
         while (IsWanted && !session.IsLost)
         {
@@ -111,8 +103,10 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
             FencedResult commit;
             try
             {
-                Transaction transaction = waits ? EnterLast(session, value) : EnterIfEmpty(session, value);
+                Transaction transaction = waits ? EnterLast(session) : EnterIfEmpty(session);
                 commit = session.Fence.Judge(await Service.Store.CommitAsync(transaction).ConfigureAwait(false), used);
+                if (waits)
+                    Service.Transactions.Return(transaction);
             }
             catch (InvalidStoreRequestException e)
             {
@@ -170,7 +164,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     }
 
     /// <inheritdoc/>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
     protected override async ValueTask<bool> WaitForTurnAsync(Session session)
     {
         RetryBackoff backoff = new(Loop.Random);
@@ -178,7 +172,6 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
         {
             BeginToWait();
             mustCheckQueue = watchRefused = false;
-            firstSeen = null;
             ExclusiveAcquisition? ahead = FindAhead(session, predecessor!);
             IWatch? watch = null;
             if (ahead is null)
@@ -200,13 +193,6 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
             if (!IsInLine)
                 return false;
             if (hasTurn)
-                return true;
-            if (
-                firstSeen is { } first
-                && first.Key == entryKey
-                && first.CreateRevision == createRevision
-                && first.Lease == session.Lease
-            )
                 return true;
 
             // The store refuses watches beyond its limit. An acquisition without a watch reads the queue at intervals.
@@ -257,10 +243,13 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     /// Reads an entry, and the last entry of the queue up to a create revision. Tries again until a quorum answers.
     /// </summary>
     /// <returns>Null when the session is over.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
     private async ValueTask<QueueView?> ReadAsync(Session session, StoreKey entry, long before)
     {
-        Transaction transaction = Transaction.Of(Operation.Get(entry), ReadEnd(last: true, before)) with
+        Transaction transaction = Transaction.Of(
+            Operation.Get(entry),
+            QueueTransactions.ReadEnd(queue, last: true, before)
+        ) with
         {
             Trace = Trace,
         };
@@ -269,13 +258,6 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
             .ConfigureAwait(false);
         return result is null ? null : new QueueView(result.Results[0].First, result.Results[1].First, result.Revision);
     }
-
-    /// <summary>Reads the first or the last entry of the queue.</summary>
-    private Operation ReadEnd(bool last, long upTo = 0) =>
-        Operation.Get(queue, SortTarget.CreateRevision, last, limit: 1, maxCreateRevision: upTo) with
-        {
-            IgnoresCount = true,
-        };
 
     /// <summary>Records the entry before this one, or that there is none.</summary>
     private Entered Found(KeyValue? before, long revision)
@@ -293,20 +275,13 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     public override KeyValue[] FindBlockers(OperationResult[] results) =>
         results[0].First is { } first && first.Key != entryKey ? [first] : [];
 
-    private Transaction EnterLast(Session session, byte[] value) =>
-        new(
-            [session.Fence.Compare, Compare.CreateIs(entryKey, 0)],
-            [ReadEnd(last: true), Operation.Put(entryKey, value, session.Lease)],
-            session.ReadKey
-        )
-        {
-            Trace = Trace,
-        };
+    private Transaction EnterLast(Session session) =>
+        Service.Transactions.EnterLast(session, queue, entryKey, NewRecord(), Trace);
 
-    private Transaction EnterIfEmpty(Session session, byte[] value) =>
+    private Transaction EnterIfEmpty(Session session) =>
         new(
             [session.Fence.Compare, Compare.NoneIn(queue)],
-            [Operation.Put(entryKey, value, session.Lease)],
+            [Operation.Put(entryKey, Service.Encode(NewRecord()), session.Lease)],
             [Operation.Get(session.Key), Operation.Get(queue, SortTarget.CreateRevision, limit: 1)]
         )
         {
@@ -325,7 +300,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     private void TakeSlot(Session session)
     {
         slot = Service.Slots.Take(Key, this);
-        entryKey = LockQueueKeys.EntryIn(queue, session.Lease, slot);
+        entryKey = Service.QueueKeys.EntryIn(Key, queue, session.Lease, slot);
         createRevision = 0;
         isPassedOn = false;
         SlotTaken();
@@ -372,7 +347,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
     /// <para>Counter-example to taking the removal alone for a grant: A owns the lock, B and C wait, and B is
     /// cancelled. The removal of B's entry does not make C the owner.</para>
     /// </remarks>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    [AsyncMethodBuilder(typeof(LoopMethodBuilder))]
     protected override async ValueTask RemoveAsync(
         Session session,
         LoopCompletion<bool>? firstTry,
@@ -387,17 +362,9 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
             try
             {
                 bool reads = successor is not null;
-                Transaction transaction = new(
-                    [],
-                    reads ? [Operation.Delete(entryKey), ReadEnd(last: false)] : [Operation.Delete(entryKey)],
-                    []
-                )
-                {
-                    Trace = trace,
-                    Ordered = firstTry,
-                    LazyUnderPrefix = queue.Start,
-                };
+                Transaction transaction = Service.Transactions.Remove(queue, entryKey, reads, trace, firstTry);
                 TransactionResult result = await Service.Store.CommitAsync(transaction).ConfigureAwait(false);
+                Service.Transactions.Return(transaction);
                 if (reads)
                     first = result.Results[1].First;
                 break;
@@ -414,12 +381,13 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, IWatchObserver
         ReturnSlots(mayComeLate);
         if (successor is { } next)
         {
-            next.firstSeen = first;
+            next.hasTurn |= first?.CreateRevision == next.createRevision;
             next.mustCheckQueue = true;
             next.WakeUp.Set();
         }
 
-        firstTry?.TrySetResult(true);
+        if (firstTry?.TrySetResult(true) == false)
+            Service.Transactions.Return(firstTry);
     }
 
     // Records in the store since when the owner has the lock. An entry contains the time of its request, but the

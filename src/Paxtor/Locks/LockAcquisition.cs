@@ -25,10 +25,10 @@ internal abstract class LockAcquisition : SessionResource
     public static readonly TimeSpan RecordedWait = TimeSpan.FromSeconds(1);
 
     private readonly LockService service;
-    private readonly EventLoop loop;
+    private readonly LockKey key;
     private readonly LockOwnerState? owner;
-    private readonly LoopAutoResetEvent wake;
-    private readonly List<LockRequest> requests = new(1);
+    private List<LockRequest> requests;
+    private LoopAutoResetEvent? wake;
     private TwoStepCancellation? lostSource;
 
     /// <summary>
@@ -59,15 +59,14 @@ internal abstract class LockAcquisition : SessionResource
     protected LockAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
     {
         this.service = service;
-        loop = service.Loop;
         this.owner = owner;
         Pid = pid;
-        Key = key;
-        wake = new LoopAutoResetEvent(loop);
-        AskedAt = loop.Time.GetTimestamp();
+        this.key = key;
+        requests = service.RequestLists.Rent();
+        AskedAt = Loop.Time.GetTimestamp();
     }
 
-    protected enum Phase
+    protected enum Phase : byte
     {
         /// <summary>No quorum has answered the last request yet.</summary>
         Contacting,
@@ -84,15 +83,15 @@ internal abstract class LockAcquisition : SessionResource
         Ending,
     }
 
-    public EventLoop Loop => loop;
+    public EventLoop Loop => service.Loop;
 
     public LockService Service => service;
 
     /// <summary>The key of the lock. With several locks, a list of their keys.</summary>
-    public LockKey Key { get; }
+    public LockKey Key => key;
 
     /// <summary>The keys of all its locks.</summary>
-    public abstract ReadOnlySpan<LockKey> Keys { get; }
+    public virtual ReadOnlySpan<LockKey> Keys => new(in key);
 
     /// <summary>The mode in which it holds its locks, or will.</summary>
     public abstract LockMode Mode { get; }
@@ -111,8 +110,9 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>The fencing token, once the lock is held.</summary>
     public long Token { get; private set; }
 
-    /// <summary>Its place in the service's list.</summary>
-    public LinkedListNode<LockAcquisition>? ListNode { get; set; }
+    /// <summary>Its neighbours in the <see cref="AcquisitionList"/>.</summary>
+    internal LockAcquisition? Earlier,
+        Later;
 
     /// <summary>
     /// Whether it has waited for a while, and its caller has other locks. So it can be in a deadlock.
@@ -178,7 +178,7 @@ internal abstract class LockAcquisition : SessionResource
     {
         get
         {
-            lock (requests)
+            lock (service.LostGate)
             {
                 if (notifiedLost)
                     return new CancellationToken(canceled: true);
@@ -226,7 +226,7 @@ internal abstract class LockAcquisition : SessionResource
             case Phase.Contacting:
                 requests.Add(request);
                 request.ExpectQuorum();
-                wake.Set();
+                wake?.Set();
                 break;
             case Phase.Waiting:
                 requests.Add(request);
@@ -253,14 +253,14 @@ internal abstract class LockAcquisition : SessionResource
             BecomeLeftover();
         }
 
-        wake.Set();
+        wake?.Set();
     }
 
     /// <summary>Gives the answer to its last request when its entries are removed, or cannot be at present.</summary>
     public void AfterLeaving(Action answer)
     {
         if (phase == Phase.Ending && leftover is not null && HasQuorum && !IsLost)
-            lastAnswer = new DelayedAnswer(loop, answer);
+            lastAnswer = new DelayedAnswer(Loop, answer);
         else
             answer();
     }
@@ -269,11 +269,11 @@ internal abstract class LockAcquisition : SessionResource
     public void AnswerTries()
     {
         MustAnswerTries = true;
-        wake.Set();
+        wake?.Set();
     }
 
     /// <summary>Ends its present pause, because a session is established or the quorum is back.</summary>
-    public void Wake() => wake.Set();
+    public void Wake() => wake?.Set();
 
     /// <summary>
     /// Answers the requests that do not wait in the queue with the owner that the store has named. Requests that are
@@ -317,7 +317,7 @@ internal abstract class LockAcquisition : SessionResource
             ReturnSlots(mayComeLate: false);
         }
 
-        wake.Set();
+        wake?.Set();
     }
 
     /// <summary>
@@ -348,8 +348,8 @@ internal abstract class LockAcquisition : SessionResource
         }
 
         PassOn();
-        LoopCompletion<bool> firstTry = new(loop);
-        LoopTasks.Run(loop, RemoveAsync(session, firstTry, hold.Trace));
+        LoopCompletion<bool> firstTry = service.Transactions.RentOrdered();
+        LoopTasks.Run(Loop, RemoveAsync(session, firstTry, hold.Trace));
         return new ValueTask(firstTry, 0);
     }
 
@@ -369,7 +369,7 @@ internal abstract class LockAcquisition : SessionResource
         Abandon(makeError);
         if (phase != Phase.Held)
         {
-            LoopCompletion<bool> left = new(loop);
+            LoopCompletion<bool> left = new(Loop);
             AfterLeaving(() => left.TrySetResult(true));
             return new ValueTask(left, 0);
         }
@@ -442,8 +442,8 @@ internal abstract class LockAcquisition : SessionResource
             {
                 if (lost.CancelLost())
                     lost.RunLostCallbacks();
-                lost.loop.Post(
-                    static l => LoopTasks.Run(l.loop, l.ReleaseAsync(new LockHold(l, mustEndNode: false))),
+                lost.Loop.Post(
+                    static l => LoopTasks.Run(l.Loop, l.ReleaseAsync(new LockHold(l, mustEndNode: false))),
                     lost
                 );
             },
@@ -478,7 +478,7 @@ internal abstract class LockAcquisition : SessionResource
     /// <inheritdoc/>
     public override string ToString() => $"The lock {Key} (token {Token}, owner {Pid})";
 
-    protected LoopAutoResetEvent WakeUp => wake;
+    protected LoopAutoResetEvent WakeUp => wake ??= new LoopAutoResetEvent(Loop);
 
     protected List<LockRequest> Requests => requests;
 
@@ -518,11 +518,11 @@ internal abstract class LockAcquisition : SessionResource
     /// Runs until the lock is owned. If no request needs the acquisition any more, it ends when its entries are
     /// removed, or when the session has ended.
     /// </summary>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    [AsyncMethodBuilder(typeof(LoopMethodBuilder))]
     public async ValueTask RunAsync()
     {
         if (!service.Leftovers.IsEmpty)
-            await service.Leftovers.WaitAsync(this, wake).ConfigureAwait(false);
+            await service.Leftovers.WaitAsync(this, WakeUp).ConfigureAwait(false);
         while (IsWanted)
         {
             if (service.Sessions.Valid is not { } session)
@@ -530,7 +530,7 @@ internal abstract class LockAcquisition : SessionResource
                 if (service.Sessions.Denial is { } denial)
                     Refused(denial);
                 else
-                    await wake.WaitAsync().ConfigureAwait(false);
+                    await WakeUp.WaitAsync().ConfigureAwait(false);
                 continue;
             }
 
@@ -538,7 +538,7 @@ internal abstract class LockAcquisition : SessionResource
                 continue;
             Session = session;
             Withdrawal = Withdrawal.None;
-            enteredAt = loop.Time.GetTimestamp();
+            enteredAt = Loop.Time.GetTimestamp();
             Entered? found = await EnterAsync(session).ConfigureAwait(false);
             service.Admission.Leave();
             if (found is { } entered)
@@ -612,7 +612,7 @@ internal abstract class LockAcquisition : SessionResource
     protected async ValueTask AnswerTriesAsync()
     {
         MustAnswerTries = false;
-        Withdrawal = await LockWithdrawal.RunAsync(this, service.Store, wake).ConfigureAwait(false);
+        Withdrawal = await LockWithdrawal.RunAsync(this, service.Store, WakeUp).ConfigureAwait(false);
     }
 
     /// <summary>Makes later tries of this node wait until the entries are removed, if it has any.</summary>
@@ -677,7 +677,7 @@ internal abstract class LockAcquisition : SessionResource
 
     /// <summary>The value of the entries while it waits.</summary>
     public LockQueueRecord NewRecord() =>
-        new(Pid, (loop.Time.GetUtcNow() - loop.Time.GetElapsedTime(enteredAt)).ToUnixTimeMilliseconds())
+        new(Pid, (Loop.Time.GetUtcNow() - Loop.Time.GetElapsedTime(enteredAt)).ToUnixTimeMilliseconds())
         {
             Mode = Mode,
             IsStandby = IsStandby,
@@ -712,7 +712,7 @@ internal abstract class LockAcquisition : SessionResource
     {
         Session = session;
         bool isAdmitted = await service
-            .Admission.WaitAsync(wake, this, static a => a.IsWanted && !a.IsLost)
+            .Admission.WaitAsync(WakeUp, this, static a => a.IsWanted && !a.IsLost)
             .ConfigureAwait(false);
         foreach (LockRequest request in requests)
             request.Admitted();
@@ -723,16 +723,16 @@ internal abstract class LockAcquisition : SessionResource
     {
         phase = Phase.Held;
         Token = checked(session.TokenBase + CreateRevision);
-        heldSince = loop.Time.GetTimestamp();
+        heldSince = Loop.Time.GetTimestamp();
         LockMetrics.HeldChanged(1);
         service.OnAcquired(this);
         // This does not change the list: each request is taken off its acquisition before it is answered.
         foreach (LockRequest request in requests)
             Give(request);
-        requests.Clear();
         calls?.Dispose();
-        if (loop.Time.GetElapsedTime(enteredAt) >= RecordedWait)
-            RecordOwnership(NewRecord() with { AcquiredAtMs = loop.Time.GetUtcNow().ToUnixTimeMilliseconds() });
+        requests = service.RequestLists.Return(requests);
+        if (Loop.Time.GetElapsedTime(enteredAt) >= RecordedWait)
+            RecordOwnership(NewRecord() with { AcquiredAtMs = Loop.Time.GetUtcNow().ToUnixTimeMilliseconds() });
     }
 
     private void Give(LockRequest request)
@@ -753,7 +753,7 @@ internal abstract class LockAcquisition : SessionResource
     /// <returns>Whether the signal may have callbacks, which have not run.</returns>
     private bool CancelLost()
     {
-        lock (requests)
+        lock (service.LostGate)
         {
             notifiedLost = true;
             lostSource?.Mark();
@@ -772,6 +772,6 @@ internal abstract class LockAcquisition : SessionResource
     {
         HoldEnded();
         LockMetrics.HeldChanged(-1);
-        LockMetrics.Held(loop.Time.GetElapsedTime(heldSince).TotalSeconds);
+        LockMetrics.Held(Loop.Time.GetElapsedTime(heldSince).TotalSeconds);
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 
@@ -111,7 +112,9 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
             return new ValueTask(earlier.Task);
         MarkDisposed();
         Activity? span = PaxtorTelemetry.Activities.HasListeners() ? Trace = LockSpan.Begin(this) : null;
-        acquisition.Loop.PostPaced(static hold => hold.Finish(), this);
+        Release release = Spares<Release>.Take() ?? new Release();
+        release.Hold = this;
+        acquisition.Loop.Post(release);
         // A lost lock needs no release. So the caller does not wait for the loop, which may have stopped.
         Task released = acquisition.IsLost ? Task.CompletedTask : done.Task;
         if (span is not null)
@@ -121,7 +124,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
 
     private void Finish() => LoopTasks.Run(acquisition.Loop, FinishAsync());
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    [AsyncMethodBuilder(typeof(LoopMethodBuilder))]
     private async ValueTask FinishAsync()
     {
         await acquisition.ReleaseAsync(this).ConfigureAwait(false);
@@ -133,5 +136,23 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
         WaiveFailFast();
         CallerLock?.Leave();
         disposed = true;
+    }
+
+    /// <summary>Takes a release to the loop.</summary>
+    private sealed class Release : LoopItem, ISpare<Release>
+    {
+        public LockHold? Hold { get; set; }
+
+        public (Release? Below, int Count) Place { get; set; }
+
+        internal override bool IsPaced => true;
+
+        public override void Run()
+        {
+            LockHold hold = Hold!;
+            Hold = null;
+            Spares<Release>.Give(this);
+            hold.Finish();
+        }
     }
 }

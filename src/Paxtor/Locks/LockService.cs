@@ -30,7 +30,7 @@ internal sealed class LockService
     private readonly string node;
     private readonly long incarnation;
     private readonly LockServiceOptions options;
-    private readonly LinkedList<LockAcquisition> acquisitions = new();
+    private readonly AcquisitionList acquisitions = [];
     private readonly ProtoWriter scratch = new(128);
     private readonly IDisposable quorumRegistration;
     private readonly LoopTimer inspectionTimer;
@@ -61,6 +61,8 @@ internal sealed class LockService
         store.Loop.AssertCurrent();
         LockMetrics.Publish();
         Store = new AdmittingStore(store, log);
+        Loop = store.Loop;
+        Transactions = new QueueTransactions(store);
         Admission = new AdmissionGate(Store);
         Sessions = sessions;
         this.node = new Pid(node, incarnation, 0).Node;
@@ -86,7 +88,7 @@ internal sealed class LockService
     /// <summary>Limits the number of acquisitions that are putting their entries into queues.</summary>
     public AdmissionGate Admission { get; }
 
-    public EventLoop Loop => Store.Loop;
+    public EventLoop Loop { get; }
 
     public SessionManager Sessions { get; }
 
@@ -101,6 +103,15 @@ internal sealed class LockService
 
     /// <summary>The slots of this node's acquisitions in their queues.</summary>
     public LockQueueSlots Slots { get; } = new();
+
+    public QueueTransactions Transactions { get; }
+
+    public RecentQueueKeys QueueKeys { get; } = new();
+
+    public RequestLists RequestLists { get; } = new();
+
+    /// <summary>Guards the making and the cancelling of <see cref="LockHandle.Lost"/>.</summary>
+    public Lock LostGate { get; } = new();
 
     public LockLeftovers Leftovers { get; } = new();
 
@@ -221,7 +232,7 @@ internal sealed class LockService
             ? new ExclusiveAcquisition(this, request.Owner, request.Pid, request.Key)
             : new LockSetAcquisition(this, request.Owner, request.Pid, request.Keys.ToArray(), request.Options.Mode);
         added.IsSlowLogged = added.IsStandby = request.Options.IsStandby;
-        added.ListNode = acquisitions.AddLast(added);
+        acquisitions.Add(added);
         request.Owner?.Add(added);
         added.Join(request);
         LoopTasks.Run(Loop, added.RunAsync());
@@ -291,13 +302,7 @@ internal sealed class LockService
     /// <summary>
     /// Removes an acquisition from the list: the lock was released or lost, or no request waits for it any more.
     /// </summary>
-    public void Remove(LockAcquisition acquisition)
-    {
-        if (acquisition.ListNode is not { } listed)
-            return;
-        acquisition.ListNode = null;
-        acquisitions.Remove(listed);
-    }
+    public void Remove(LockAcquisition acquisition) => acquisitions.Remove(acquisition);
 
     public void OnAcquired(LockAcquisition acquisition)
     {

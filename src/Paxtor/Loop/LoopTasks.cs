@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Paxtor.Foundation.Loop;
 
@@ -13,7 +14,7 @@ internal static class LoopTasks
     public static void Run(EventLoop loop, ValueTask recipe)
     {
         if (!recipe.IsCompletedSuccessfully)
-            _ = ObserveAsync(loop, recipe);
+            (Spares<Observer>.Take() ?? new Observer()).Watch(loop, recipe);
     }
 
     /// <summary>
@@ -57,17 +58,43 @@ internal static class LoopTasks
         }
     }
 
-    private static async Task ObserveAsync(EventLoop loop, ValueTask recipe)
+    /// <summary>Takes the outcome of a task that no one awaits.</summary>
+    private sealed class Observer : ISpare<Observer>
     {
-        try
+        private readonly Action onEnded;
+        private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter awaiter;
+        private EventLoop? loop;
+
+        public Observer() => onEnded = OnEnded;
+
+        public (Observer? Below, int Count) Place { get; set; }
+
+        public void Watch(EventLoop on, ValueTask recipe)
         {
-            await recipe.ConfigureAwait(false);
+            (loop, awaiter) = (on, recipe.ConfigureAwait(false).GetAwaiter());
+            if (awaiter.IsCompleted)
+                OnEnded();
+            else
+                awaiter.UnsafeOnCompleted(onEnded);
         }
-#pragma warning disable CA1031 // The loop throws it again, and reports it to the node.
-        catch (Exception e)
-#pragma warning restore CA1031
+
+        private void OnEnded()
         {
-            loop.Post(static error => ExceptionDispatchInfo.Throw(error), e);
+            try
+            {
+#pragma warning disable VSTHRD002 // The task is completed.
+                awaiter.GetResult();
+#pragma warning restore VSTHRD002
+            }
+#pragma warning disable CA1031 // The loop throws it again, and reports it to the node.
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                loop!.Post(static error => ExceptionDispatchInfo.Throw(error), e);
+            }
+
+            (loop, awaiter) = (null, default);
+            Spares<Observer>.Give(this);
         }
     }
 }

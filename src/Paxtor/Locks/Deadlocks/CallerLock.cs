@@ -16,8 +16,9 @@ internal sealed class CallerLock(Pid pid, LockOwnerState? owner)
     /// <summary>The greatest number of locks that are remembered for a caller: the last ones.</summary>
     private const int MaxLocks = 16;
 
-    // An array of small objects, and no chain: in a chain, each lock of an endless loop could keep the one before.
-    private static readonly AsyncLocal<CallerLock[]?> Current = new();
+    // An array of small objects, and no chain: in a chain, each lock of an endless loop could keep the one before. A
+    // single lock, which is most common, is stored without an array.
+    private static readonly AsyncLocal<object?> Current = new();
     private volatile bool hasEnded;
 
     private Pid Pid => pid;
@@ -29,14 +30,14 @@ internal sealed class CallerLock(Pid pid, LockOwnerState? owner)
     public static Pid[] OthersThan(Pid own)
     {
         CallerLock[] locks = Open(Current.Value);
-        return locks.Length == 0 ? [] : [.. locks.Select(static l => l.Pid).Distinct().Where(p => p != own)];
+        return locks.Length == 0 ? [] : [.. locks.Select(static l => l.Pid).Except([own])];
     }
 
     /// <summary>Adds the lock to those of the running code, and of all code that it calls from now on.</summary>
     public void Enter()
     {
         CallerLock[] locks = Open(Current.Value);
-        Current.Value = locks.Length == 0 ? [this] : [this, .. locks.Take(MaxLocks - 1)];
+        Current.Value = locks.Length == 0 ? this : (CallerLock[])[this, .. locks.Take(MaxLocks - 1)];
     }
 
     /// <summary>Ends it: the lock was released, or not acquired.</summary>
@@ -46,12 +47,14 @@ internal sealed class CallerLock(Pid pid, LockOwnerState? owner)
     public void Leave()
     {
         End();
-        if (Current.Value is { } locks && Array.IndexOf(locks, this) >= 0)
+        object? locks = Current.Value;
+        if (locks == this || (locks is CallerLock[] several && Array.IndexOf(several, this) >= 0))
             Current.Value = Open(locks) is { Length: > 0 } left ? left : null;
     }
 
-    private static CallerLock[] Open(CallerLock[]? locks) =>
-        locks is null || Array.TrueForAll(locks, static l => l.HasEnded) ? []
+    private static CallerLock[] Open(object? current) =>
+        current is CallerLock { HasEnded: false } only ? [only]
+        : current is not CallerLock[] locks || Array.TrueForAll(locks, static l => l.HasEnded) ? []
         : Array.TrueForAll(locks, static l => !l.HasEnded) ? locks
         : Array.FindAll(locks, static l => !l.HasEnded);
 }

@@ -30,7 +30,10 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
     /// <summary>See <see cref="LockOptions.IsStandby"/>. Only informational; older nodes do not set it.</summary>
     public bool IsStandby { get; init; }
 
-    public byte[] Encode(ProtoWriter scratch)
+    public byte[] Encode(ProtoWriter scratch) => Write(scratch).ToArray();
+
+    /// <summary>Encodes it in a writer, whose earlier content is lost.</summary>
+    public ReadOnlySpan<byte> Write(ProtoWriter scratch)
     {
         scratch.Clear();
         scratch.String(1, Pid.Node);
@@ -51,7 +54,7 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
         if (Call is not null)
             scratch.String(11, Call);
         scratch.Bool(12, IsStandby);
-        return scratch.Written.ToArray();
+        return scratch.Written;
     }
 
     /// <summary>
