@@ -333,7 +333,8 @@ internal sealed class LogWorkerSteps
             return true;
         }
 
-        return storage.Log.Background();
+        storage.GrowReserve();
+        return storage.Log.Background(hasRoom: monitor.Room.Problem is null);
     }
 
     private void SaveStep(SnapshotData snapshot)

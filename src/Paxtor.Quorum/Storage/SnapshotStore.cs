@@ -51,7 +51,7 @@ internal sealed class SnapshotStore
         // Includes the header, the checksums and the rest of a block.
         long needed = snapshot.LengthBytes + (snapshot.LengthBytes / 64) + 4096;
         long free = disk.FreeBytes;
-        if (free < needed && free + options.ReserveBytes >= needed && disk.Exists(Reserve))
+        if (free < needed && disk.Exists(Reserve) && free + ReservedBytes() >= needed)
             disk.Delete(Reserve);
         return new SnapshotWriter(disk, snapshot, clusterId, options.BackgroundStepBytes);
     }
@@ -87,16 +87,15 @@ internal sealed class SnapshotStore
     /// Creates the file that reserves space, if the disk has enough. Without it, a full disk would have no space for
     /// the small snapshot after many deletes. Then the large snapshot before it could not be deleted, nor the log.
     /// </summary>
-    public void KeepReserve()
+    /// <param name="segmentBytes">The length of the log's current segment. The file grows with it.</param>
+    public void KeepReserve(long segmentBytes)
     {
+        int bytes = (int)Math.Min(options.ReserveBytes, segmentBytes);
         try
         {
             using IDiskFile file = disk.Exists(Reserve) ? disk.Open(Reserve) : disk.Create(Reserve);
-            byte[] zeros =
-                file.Length < options.ReserveBytes
-                    ? new byte[Math.Min(options.BackgroundStepBytes, options.ReserveBytes)]
-                    : [];
-            for (long at = file.Length; at < options.ReserveBytes; at += zeros.Length)
+            byte[] zeros = file.Length < bytes ? new byte[Math.Min(options.BackgroundStepBytes, bytes)] : [];
+            for (long at = file.Length; at < bytes; at += zeros.Length)
                 file.Write(at, zeros);
         }
         catch (Exception e) when (RetryPause.MayPass(e))
@@ -119,5 +118,11 @@ internal sealed class SnapshotStore
 
         if (removed)
             disk.SyncDirectory();
+    }
+
+    private long ReservedBytes()
+    {
+        using IDiskFile file = disk.Open(Reserve);
+        return file.Length;
     }
 }

@@ -10,28 +10,39 @@ namespace Paxtor.Quorum.Storage;
 /// filled. Otherwise a crash could leave a file of zeros under the name of a segment.
 /// <para>If this fails, for example on a full disk, it is tried again after a pause. The log does not need the file
 /// until it takes it.</para>
+/// <para>Each segment is <see cref="Growth"/> times as long as the one before, up to the full size. A reused file that
+/// the disk does not let grow keeps its length, so the log continues in the files that it has.</para>
 /// </remarks>
 internal sealed class SpareSegment : IDisposable
 {
+    private const int Growth = 4;
+
+    /// <summary>The usual step. A commit that arrives during a step waits for it, so it is small.</summary>
+    private const int SmallStepBytes = 64 << 10;
+
     private readonly IDisk disk;
-    private readonly int lengthBytes;
+    private readonly StorageOptions options;
     private readonly byte[] zeros;
     private readonly RetryPause pause;
     private IOException? keptFree;
     private IDiskFile? file;
+    private bool isReused;
+    private long lengthBytes;
+    private long leastBytes;
     private long zeroed;
 
-    public SpareSegment(IDisk disk, StorageOptions options)
+    /// <param name="disk">The directory.</param>
+    /// <param name="options">The limits.</param>
+    /// <param name="currentBytes">The length of the log's current segment; 0 for a new log.</param>
+    public SpareSegment(IDisk disk, StorageOptions options, long currentBytes)
     {
         this.disk = disk;
-        lengthBytes = options.SegmentBytes;
+        this.options = options;
         pause = new RetryPause(options.Time);
-        zeros = new byte[Math.Min(options.BackgroundStepBytes, lengthBytes)];
-        if (!disk.Exists(WalFileNames.Spare))
-            return;
-        file = disk.Open(WalFileNames.Spare);
-        if (file.Length > lengthBytes)
-            Discard();
+        zeros = new byte[Math.Min(options.BackgroundStepBytes, options.SegmentBytes)];
+        Follow(currentBytes);
+        if (disk.Exists(WalFileNames.Spare))
+            Reuse();
     }
 
     /// <summary>Whether there is a file, ready or not.</summary>
@@ -43,28 +54,42 @@ internal sealed class SpareSegment : IDisposable
     /// <summary>The error of the last attempt to prepare the file; null if it succeeded.</summary>
     public Exception? Problem => pause.Problem ?? keptFree;
 
+    /// <summary>Whether the file can be a segment without growing.</summary>
+    private bool SufficesAsItIs => isReused && file!.Length >= leastBytes && file.Length % WalFrame.SectorBytes == 0;
+
     /// <summary>Reuses the file of a released segment. There must be no other file.</summary>
     public void Recycle(string segment)
     {
         disk.Rename(segment, WalFileNames.Spare);
         disk.SyncDirectory();
-        file = disk.Open(WalFileNames.Spare);
-        if (file.Length > lengthBytes)
-            Discard();
+        Reuse();
 
         // Its blocks exist, so it also works on a full disk.
         pause.Reset();
         keptFree = null;
     }
 
-    /// <summary>
-    /// Fills the next part of the file with zeros, durably. Returns false after a failure, until the pause is over.
-    /// </summary>
-    /// <param name="keepFree">The space in bytes that a new file must leave free on the disk.</param>
-    public bool TryStep(long keepFree)
+    /// <summary>Makes the next segment at least this long, for a record that a smaller one would not hold.</summary>
+    public void Require(long bytes)
     {
-        if (!pause.IsOver)
+        leastBytes = Math.Max(leastBytes, Math.Min(bytes, options.SegmentBytes));
+        while (lengthBytes < leastBytes)
+            lengthBytes = Math.Min(Growth * lengthBytes, options.SegmentBytes);
+    }
+
+    /// <summary>
+    /// Fills the next part of the file with zeros, durably. Returns false if no part is due, and after a failure, until
+    /// the pause is over.
+    /// </summary>
+    /// <param name="share">The share of the file that is due, from 0 to 1. After a failure, all of it is.</param>
+    /// <param name="keepFree">The space in bytes that a new or growing file must leave free on the disk.</param>
+    public bool TryStep(double share, long keepFree)
+    {
+        long due = (Problem is null ? (long)(share * lengthBytes) : lengthBytes) - zeroed;
+        if (IsReady || due < Math.Min(Math.Min(SmallStepBytes, zeros.Length), lengthBytes - zeroed) || !pause.IsOver)
             return false;
+        if (zeroed == 0 && SufficesAsItIs && disk.FreeBytes < keepFree + lengthBytes - file!.Length)
+            lengthBytes = file.Length;
         bool isKept = keepFree > 0 && file is null && disk.FreeBytes < keepFree + lengthBytes;
         keptFree = isKept
             ? keptFree ?? new IOException("No space left, except what is reserved for a snapshot.")
@@ -73,7 +98,7 @@ internal sealed class SpareSegment : IDisposable
             return false;
         try
         {
-            Step();
+            Step(due);
         }
         catch (Exception e) when (RetryPause.MayPass(e))
         {
@@ -92,7 +117,7 @@ internal sealed class SpareSegment : IDisposable
     {
         while (!IsReady)
         {
-            if (!TryStep(keepFree: 0))
+            if (!TryStep(share: 1, keepFree: 0))
                 return false;
         }
 
@@ -106,16 +131,40 @@ internal sealed class SpareSegment : IDisposable
             throw new InvalidOperationException("A segment is taken before it is ready.");
         IDiskFile taken = file!;
         file = null;
+        isReused = false;
         zeroed = 0;
+        Follow(lengthBytes);
         return taken;
     }
 
     public void Dispose() => file?.Dispose();
 
-    private void Step()
+    private void Follow(long currentBytes)
+    {
+        leastBytes = Math.Min(options.FirstSegmentBytes, options.SegmentBytes);
+        lengthBytes = Math.Clamp(Growth * currentBytes, leastBytes, options.SegmentBytes);
+    }
+
+    private void Reuse()
+    {
+        file = disk.Open(WalFileNames.Spare);
+        isReused = file.Length <= options.SegmentBytes;
+        if (isReused)
+            lengthBytes = Math.Max(lengthBytes, WholeSectors(file.Length));
+        else
+            Discard();
+    }
+
+    private static long WholeSectors(long bytes) =>
+        (bytes + WalFrame.SectorBytes - 1) / WalFrame.SectorBytes * WalFrame.SectorBytes;
+
+    private void Step(long due)
     {
         file ??= disk.Exists(WalFileNames.Spare) ? disk.Open(WalFileNames.Spare) : disk.Create(WalFileNames.Spare);
-        int count = (int)Math.Min(zeros.Length, lengthBytes - zeroed);
+
+        // Whole small steps, so that no page is written twice.
+        long wanted = Math.Max(SmallStepBytes, due / SmallStepBytes * SmallStepBytes);
+        int count = (int)Math.Min(Math.Min(zeros.Length, wanted), lengthBytes - zeroed);
         file.Write(zeroed, zeros.AsSpan(0, count));
         file.DataSync();
         zeroed += count;
@@ -123,15 +172,18 @@ internal sealed class SpareSegment : IDisposable
 
     /// <summary>
     /// Begins again after a failure. The whole file is filled again, because a failed sync may have lost earlier
-    /// writes. A file that is shorter than a segment is deleted, so that a snapshot can use the space.
+    /// writes. A file that cannot be a segment is deleted, so that a snapshot can use the space.
     /// </summary>
     private void StartAgain()
     {
         zeroed = 0;
+        if (SufficesAsItIs)
+            lengthBytes = file!.Length;
         if (file is null || file.Length == lengthBytes)
             return;
         file.Dispose();
         file = null;
+        isReused = false;
         try
         {
             disk.Delete(WalFileNames.Spare);

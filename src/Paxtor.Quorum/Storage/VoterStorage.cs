@@ -25,6 +25,9 @@ internal sealed class VoterStorage : IDisposable
     private ulong olderSnapshot;
     private long snapshotBytes;
 
+    /// <summary>The length of the log's segment when the reserve was last checked.</summary>
+    private long reservedFor;
+
     /// <summary>
     /// Whether recovery found that the latest snapshot is damaged, and no new one was marked since. Then the older one
     /// is still needed.
@@ -179,7 +182,7 @@ internal sealed class VoterStorage : IDisposable
 
             log = created;
             snapshots = new SnapshotStore(disk, options, identity.ClusterId);
-            snapshots.KeepReserve();
+            KeepReserve();
         }
         else
         {
@@ -223,7 +226,14 @@ internal sealed class VoterStorage : IDisposable
 
         // Without the log between them, the older snapshot cannot replace the newer one.
         KeepFrom(reset || IsShort ? index : before);
-        Snapshots.KeepReserve();
+        KeepReserve();
+    }
+
+    /// <summary>Lets the space that is reserved for a snapshot grow with the log's segments.</summary>
+    public void GrowReserve()
+    {
+        if (Log.SegmentBytes > reservedFor)
+            KeepReserve();
     }
 
     /// <summary>
@@ -246,6 +256,12 @@ internal sealed class VoterStorage : IDisposable
     {
         log?.Dispose();
         disk.Dispose();
+    }
+
+    private void KeepReserve()
+    {
+        reservedFor = Log.SegmentBytes;
+        Snapshots.KeepReserve(reservedFor);
     }
 
     /// <summary>Deletes the snapshots before a given one, except the latest, and the log before it.</summary>
@@ -425,7 +441,7 @@ internal sealed class VoterStorage : IDisposable
         else
             notes.Add(found.Damage);
         snapshotBytes = log.KeptFreeBytes = found.Snapshot?.LengthBytes ?? 0;
-        snapshots.KeepReserve();
+        KeepReserve();
         Recovered = new RecoveredState(found.Wal.Replay.HardState, found.Snapshot, found.Entries, notes);
     }
 

@@ -53,13 +53,14 @@ internal sealed class WriteAheadLog : IDisposable
     private RaftHardState hardState;
     private bool failed;
 
-    private WriteAheadLog(IDisk disk, StorageOptions options, UInt128 clusterId, ulong nodeId)
+    private WriteAheadLog(IDisk disk, StorageOptions options, UInt128 clusterId, ulong nodeId, long fileLength)
     {
         this.disk = disk;
         this.options = options;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
-        spare = new SpareSegment(disk, options);
+        this.fileLength = fileLength;
+        spare = new SpareSegment(disk, options, fileLength);
         file = null!;
     }
 
@@ -87,6 +88,9 @@ internal sealed class WriteAheadLog : IDisposable
     /// </summary>
     public long KeptFreeBytes { get; set; }
 
+    /// <summary>The length of the current segment, in bytes.</summary>
+    public long SegmentBytes => fileLength;
+
     /// <summary>Whether less than a quarter of the current segment is free.</summary>
     public bool IsNearlyFull => Remaining < fileLength / 4;
 
@@ -96,7 +100,7 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>Creates an empty log, durably.</summary>
     public static WriteAheadLog Create(IDisk disk, StorageOptions options, UInt128 clusterId, ulong nodeId)
     {
-        var log = new WriteAheadLog(disk, options, clusterId, nodeId);
+        var log = new WriteAheadLog(disk, options, clusterId, nodeId, fileLength: 0);
         if (!log.spare.TryFinish())
             throw log.spare.Problem!;
         log.NextSegment();
@@ -114,10 +118,9 @@ internal sealed class WriteAheadLog : IDisposable
         IEnumerable<(ulong Sequence, ulong MaxIndex)> older
     )
     {
-        var log = new WriteAheadLog(disk, options, clusterId, nodeId)
+        var log = new WriteAheadLog(disk, options, clusterId, nodeId, last.LengthBytes)
         {
             file = disk.Open(last.Name),
-            fileLength = last.LengthBytes,
             position = last.End,
             sequence = last.Sequence,
             salt = WalFrame.Salt(clusterId, nodeId, last.Sequence),
@@ -264,15 +267,20 @@ internal sealed class WriteAheadLog : IDisposable
     /// Does a short step of the deletion of old segments, or of the preparation of the next one. Returns false if there
     /// is nothing to do.
     /// </summary>
-    public bool Background()
+    /// <remarks>
+    /// The next segment is prepared as the current one fills, and is ready when that is half full. Prepared at once, it
+    /// would delay every commit for as long as that takes.
+    /// </remarks>
+    /// <param name="hasRoom">
+    /// Whether the disk has plenty of space. Then one released segment stays until it can be reused, because deleting a
+    /// file and allocating another delays commits.
+    /// </param>
+    public bool Background(bool hasRoom = false)
     {
         CheckUsable();
-        bool release = segments.Count > 0 && segments[0].MaxIndex < releaseBefore;
-        bool prepare = !spare.IsReady && (spare.Exists || position > fileLength / 2);
-        if (!release && !prepare)
-            return false;
+        bool release = IsReleased(0) && (!hasRoom || !spare.Exists || IsReleased(1));
         if (!release)
-            return spare.TryStep(segments.Count > 0 ? KeptFreeBytes : 0);
+            return spare.TryStep(Math.Min(1, 2.0 * position / fileLength), segments.Count > 0 ? KeptFreeBytes : 0);
         Guard(static log => log.ReleaseOldest());
         return true;
     }
@@ -286,6 +294,8 @@ internal sealed class WriteAheadLog : IDisposable
 
     /// <summary>The space for groups in the segment, in bytes. The last sector is for the seal.</summary>
     private long Remaining => fileLength - position - WalFrame.SectorBytes;
+
+    private bool IsReleased(int older) => segments.Count > older && segments[older].MaxIndex < releaseBefore;
 
     /// <summary>
     /// Makes space for another record in the current group and segment. Returns false if it does not fit, and there is
@@ -302,9 +312,14 @@ internal sealed class WriteAheadLog : IDisposable
             Guard(static log => log.WriteGroup());
         if (Fits(record, isMark))
             return true;
+        bool needsNext = WalFrame.GroupBytes(record) > Remaining;
+
+        // One sector is for the header, and one for the seal.
+        if (needsNext)
+            spare.Require(WalFrame.GroupBytes(record) + (2 * WalFrame.SectorBytes) + MarkReserveBytes);
         if (!spare.TryFinish())
             return false;
-        if (WalFrame.GroupBytes(record) > Remaining)
+        if (needsNext)
             Guard(static log => log.NextSegment());
         Require(WalFrame.GroupBytes(record) <= Remaining, "Any one record fits a new segment.");
         return true;
