@@ -10,30 +10,39 @@ internal sealed class RecentQueueKeys
     private const int Places = 1024;
     private const int KeyBytesMax = 128;
 
-    private (LockKey Key, KeyRange Queue, StoreKey Entry)[]? recent;
+    private Place[]? recent;
 
     /// <inheritdoc cref="LockQueueKeys.QueueOf"/>
     public KeyRange QueueOf(LockKey key)
     {
         if (key.Encoded.Length > KeyBytesMax)
             return LockQueueKeys.QueueOf(key);
-        ref var place = ref PlaceOf(key);
+        ref Place place = ref PlaceOf(key);
         if (place.Key != key)
-            place = (key, LockQueueKeys.QueueOf(key), default);
+            place = new Place { Key = key, Queue = LockQueueKeys.QueueOf(key) };
         return place.Queue;
     }
 
     /// <inheritdoc cref="LockQueueKeys.EntryIn"/>
     public StoreKey EntryIn(LockKey key, KeyRange queue, LeaseId lease, long slot)
     {
-        ref var place = ref PlaceOf(key);
+        ref Place place = ref PlaceOf(key);
         if (place.Key != key)
             return LockQueueKeys.EntryIn(queue, lease, slot);
-        if (!LockQueueKeys.IsEntry(place.Entry, lease, slot))
-            place.Entry = LockQueueKeys.EntryIn(queue, lease, slot);
-        return place.Entry;
+        ref StoreKey entry = ref (slot & 1) == 0 ? ref place.Even : ref place.Odd;
+        if (!LockQueueKeys.IsEntry(entry, lease, slot))
+            entry = LockQueueKeys.EntryIn(queue, lease, slot);
+        return entry;
     }
 
-    private ref (LockKey Key, KeyRange Queue, StoreKey Entry) PlaceOf(LockKey key) =>
-        ref (recent ??= new (LockKey, KeyRange, StoreKey)[Places])[key.GetHashCode() & (Places - 1)];
+    private ref Place PlaceOf(LockKey key) => ref (recent ??= new Place[Places])[key.GetHashCode() & (Places - 1)];
+
+    /// <summary>It has two entries, since a caller acquires again before its last entry is removed.</summary>
+    private struct Place
+    {
+        public LockKey Key;
+        public KeyRange Queue;
+        public StoreKey Even;
+        public StoreKey Odd;
+    }
 }
