@@ -167,6 +167,7 @@ public sealed partial class RaftNode
             return;
         heartbeatElapsed = 0;
         heartbeatDue = true;
+        ResumeSpares();
         WatchLearners();
         foreach (var follower in followers)
             follower.HeartbeatSent(LastFor(follower));

@@ -37,6 +37,32 @@ public sealed class TimerTests : IDisposable
         Assert.Equal(["10", "10 too", "20", "30"], fired);
     }
 
+    // With the real clock, a thread of their own fires short timers, and a timer of .NET the others.
+    [Fact]
+    public async Task Short_and_long_timers_in_any_order_all_fire_and_never_early()
+    {
+        TaskCompletionSource<int> early = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using SerialLoop real = new(TimeProvider.System, 1, early.SetException);
+        Queue<int> lengths = new([1, 1, 30, 2, 5, 4, 15, 1, 0, 3]);
+        (long armedAt, TimeSpan length, int count) = (0, TimeSpan.Zero, 0);
+        LoopTimer? timer = null;
+        void Next()
+        {
+            count += TimeProvider.System.GetElapsedTime(armedAt) < length ? 1 : 0;
+            if (!lengths.TryDequeue(out int milliseconds))
+            {
+                early.SetResult(count);
+                return;
+            }
+
+            (armedAt, length) = (TimeProvider.System.GetTimestamp(), TimeSpan.FromMilliseconds(milliseconds));
+            (timer ??= real.CreateTimer(_ => Next(), null)).Arm(length);
+        }
+
+        real.Post(new Act(Next));
+        Assert.Equal(0, await early.Task.WaitAsync(Wait.Limit, TestContext.Current.CancellationToken));
+    }
+
     [Fact]
     public void Arming_again_moves_a_timer_both_ways_and_cancelling_stops_it()
     {

@@ -22,6 +22,36 @@ public sealed class PhysicalDiskTests : IDisposable
             Assert.Equal("12345:23456\n", await RunAsync("stat", "-c", "%u:%g", file));
     }
 
+    // With whole blocks, Linux appends with direct I/O. Each opening is a restart in the middle of a block.
+    [Theory]
+    [InlineData(4 << 20)]
+    [InlineData((4 << 20) + 512)]
+    public void Appends_OfAnyLength_KeepWhatIsBeforeAndAfterThem(int length)
+    {
+        Random random = new(length);
+        byte[] expected = new byte[length];
+        using var disk = PhysicalDisk.OpenDirectory(folder.Path);
+        using (IDiskFile made = disk.Create("log"))
+            made.Write(0, expected);
+        for (int end = 0; end < length; )
+        {
+            using (IDiskFile file = disk.Open("log"))
+            {
+                for (int i = 0; i < 12 && end < length; i++)
+                {
+                    int count = Math.Min(length - end, 512 * random.Next(1, i % 4 == 3 ? 1_200 : 18));
+                    random.NextBytes(expected.AsSpan(end, count));
+                    file.Append(end, expected.AsSpan(end, count));
+                    end += count;
+                }
+
+                file.DataSync();
+            }
+
+            Assert.True(expected.AsSpan().SequenceEqual(File.ReadAllBytes(Path.Combine(folder.Path, "log"))));
+        }
+    }
+
     [Fact]
     public void Files_AreMadeWrittenReadRenamedListedAndDeleted()
     {

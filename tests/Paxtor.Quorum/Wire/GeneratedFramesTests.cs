@@ -173,7 +173,7 @@ public sealed class GeneratedFramesTests
         );
         byte[] events = Samples.Written(static w =>
         {
-            new WatchEventsFrame { Watch = 6 }.WriteHead(w, 1);
+            new WatchEventsFrame { Watch = 6, FirstInQueue = 7 }.WriteHead(w, 1);
             w.Raw([1]);
         });
         Assert.Equal(
@@ -183,6 +183,7 @@ public sealed class GeneratedFramesTests
                 Proto.WatchEvents.Parser.ParseFrom(events.AsSpan(1)).Payload.Length
             )
         );
+        Assert.Equal(7, Proto.WatchEvents.Parser.ParseFrom(events.AsSpan(1)).FirstInQueue);
     }
 
     [Fact]

@@ -48,6 +48,7 @@ internal sealed partial class RaftFuzz
                 SnapshotTailEntries = tail,
                 MaxUncommittedBytes = 200,
                 MaxPendingReads = 20,
+                PaceSpares = seed % 3 == 0,
             }
         );
         if (!changes)
