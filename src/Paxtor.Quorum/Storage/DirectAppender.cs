@@ -49,13 +49,18 @@ internal sealed class DirectAppender
         {
             // An odd block, so that a disk with larger sectors refuses it.
             Span<byte> block = appender.buffer.Span[..BlockBytes];
+            long last = end - (end % BlockBytes);
             if (
                 RandomAccess.Read(file, block, BlockBytes) == BlockBytes
-                && RandomAccess.Read(file, block, end - (end % BlockBytes)) == BlockBytes
+                && RandomAccess.Read(file, block, last) == BlockBytes
             )
+            {
+                // A file system may accept direct reads, and still refuse such writes.
+                RandomAccess.Write(file, block, last);
                 return appender;
+            }
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // A fault of the disk itself shows again at the write through the page cache.
         }

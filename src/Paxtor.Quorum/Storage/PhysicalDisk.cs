@@ -172,7 +172,7 @@ internal sealed class PhysicalDisk : IDisk
 
         public void Append(long offset, ReadOnlySpan<byte> bytes)
         {
-            if (!hasAppended && Environment.GetEnvironmentVariable("K_DIRECT") != "0")
+            if (!hasAppended)
                 direct = DirectAppender.TryBegin(handle, offset);
             hasAppended = true;
             if (direct is null)

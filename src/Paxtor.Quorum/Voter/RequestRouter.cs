@@ -240,7 +240,8 @@ internal sealed class RequestRouter
         if (frame.LazyUnderPrefix.IsEmpty)
             return false;
         int queued = machine.CountUnder(frame.LazyUnderPrefix);
-        return frame.TellOrder ? queued <= 1 : queued > 2;
+        // Each request that is not answered yet may be the release of one of the entries.
+        return frame.TellOrder ? queued <= 1 : queued > responder.InFlight + 1;
     }
 
     private void AnswerLost(in Forwarded forwarded, string message) =>

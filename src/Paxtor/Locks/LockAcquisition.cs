@@ -478,7 +478,8 @@ internal abstract class LockAcquisition : SessionResource
     /// <inheritdoc/>
     public override string ToString() => $"The lock {Key} (token {Token}, owner {Pid})";
 
-    protected LoopAutoResetEvent WakeUp => wake ??= new LoopAutoResetEvent(Loop);
+    /// <summary>Made at the first wait, which most never need. It is set then, for all changes before.</summary>
+    protected LoopAutoResetEvent WakeUp => wake ??= new LoopAutoResetEvent(Loop, isSet: true);
 
     protected List<LockRequest> Requests => requests;
 
