@@ -171,11 +171,12 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
             long found = Interlocked.CompareExchange(ref word, (seen & ~StatusMask) | (long)end, seen);
             if (found == seen)
             {
-                if (
-                    StatusOf(seen) == PendingReplyStatus.Awaited
-                    && (turn is null || continuationContext is not null || !turn.TryRunInline(this))
-                )
+                if (StatusOf(seen) != PendingReplyStatus.Awaited)
+                    return true;
+                if (turn is null || continuationContext is not null)
                     QueueContinuation();
+                else
+                    turn.ScheduleReply(this);
                 return true;
             }
 

@@ -60,23 +60,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private volatile ProcessPhase phase;
 
-    /// <summary>The most turns in a row that inline continuations can cause on one thread.</summary>
-    private const int MaxInlineDepth = 8;
-
-    /// <summary>
-    /// The number of continuations that this thread has run inline in a row, with the current one. 0 when it runs none.
-    /// </summary>
-    [ThreadStatic]
-    private static int threadInlineDepth;
-
-    /// <summary>The reply that <see cref="TryRunInline"/> has accepted. Used only in the turn.</summary>
+    /// <summary>The reply that <see cref="ScheduleReply"/> runs inline. Used only in the turn.</summary>
     private PendingReply? inlineReply;
-
-    /// <summary>
-    /// The number of inline continuations in a row that have led to this turn. Written by the thread that queues the
-    /// process.
-    /// </summary>
-    private byte inlineDepth;
 
     /// <summary>Makes a process that is in the table and not queued yet.</summary>
     /// <param name="runtime">The node's runtime.</param>
@@ -216,11 +201,10 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             return;
         }
 
-        PendingReply? continuation;
-        // Read this before the turn. Afterwards the process may already be in its next turn.
-        byte depth = inlineDepth;
-        inlineDepth = 0;
         AmbientState ambient = new();
+        bool isClean = runtime.RunsInline && ambient.IsClean;
+        ThreadRunQueue? opened = isClean ? ThreadRunQueue.TryOpen() : null;
+        PendingReply? continuation = null;
         try
         {
             continuation = RunTurn(ambient);
@@ -230,11 +214,11 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 #pragma warning restore CA1031
         {
             runtime.Broken(e);
-            return;
         }
 
         if (continuation is not null)
-            RunContinuation(continuation, depth, ambient.IsClean);
+            RunContinuation(continuation, isClean);
+        opened?.RunAndClose(ambient);
     }
 
     private void QueueTurn() => runtime.Scheduler.Queue(this);
@@ -260,7 +244,12 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         bool goesOn = RunMessages(ambient, ref handled, out PendingReply? continuation);
         if (handled > 0)
             metrics.Turn(handled);
-        if (goesOn)
+        if (!goesOn)
+            return continuation;
+        // Behind its replies, whose callers are likely to call again.
+        if (ThreadRunQueue.Current is { IsEmpty: false } queue)
+            queue.Add(this);
+        else
             QueueTurn();
         return continuation;
     }
@@ -286,7 +275,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
                 if (message is null)
                     return false;
                 if (continuation is not null)
-                    runtime.Scheduler.Queue(continuation);
+                    QueueReply(continuation);
                 continuation = null;
             }
 
@@ -583,28 +572,34 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     // Continuations that run inline: after a turn, on the same thread.
 
     /// <summary>
-    /// Accepts the continuation of a reply to run inline. It runs on this thread right after the turn, when the process
-    /// may already run on another thread. Only the reply to the last message in the mailbox is accepted. A call to a
-    /// process with little work then passes through one queue instead of two. No code of the application runs between
-    /// the acceptance and the continuation, so that nothing can wait for it. Calls that the continuation makes go
-    /// through a queue again, so that no caller keeps the thread.
+    /// Schedules the continuation of a reply that was made in this turn. That of the last message in the mailbox runs
+    /// on this thread right after the turn, when the process may already run on another thread. A call to a process
+    /// with little work then passes through one queue instead of two. No code of the application runs between the reply
+    /// and that continuation, so that nothing can wait for it.
     /// </summary>
-    /// <returns>False when the continuation must be queued.</returns>
-    public bool TryRunInline(PendingReply reply)
+    public void ScheduleReply(PendingReply reply)
     {
         if (
-            batch is not null
-            || inlineReply is not null
-            || !runtime.RunsInline
-            || kind.Interleaves
-            || !ReferenceEquals(Volatile.Read(ref head), MailboxSentinel.Running)
+            batch is null
+            && inlineReply is null
+            && runtime.RunsInline
+            && !kind.Interleaves
+            && ReferenceEquals(Volatile.Read(ref head), MailboxSentinel.Running)
         )
-            return false;
-        inlineReply = reply;
-        return true;
+            inlineReply = reply;
+        else
+            QueueReply(reply);
     }
 
-    private void RunContinuation(PendingReply reply, byte depth, bool isClean)
+    private void QueueReply(PendingReply reply)
+    {
+        if (runtime.RunsInline && ThreadRunQueue.Current is { } queue)
+            queue.Add(reply);
+        else
+            runtime.Scheduler.Queue(reply);
+    }
+
+    private void RunContinuation(PendingReply reply, bool isClean)
     {
         if (!isClean)
         {
@@ -612,29 +607,24 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             return;
         }
 
-        threadInlineDepth = depth + 1;
+        ThreadRunQueue.Current?.TakesWakeUp = true;
         reply.Execute();
-        threadInlineDepth = 0;
     }
 
     /// <summary>
-    /// Queues the process, whose mailbox has got its first message. If an inline continuation has sent that message,
-    /// the process goes to the local queue of this thread, which is likely to serve it best. Other threads take work
-    /// from that queue only when they have no other work. Each continuation can do so for one process only, and only a
-    /// few times in a row, because the local queue has priority over the global one.
+    /// Queues the process, whose mailbox has got its first message. If the continuation of a reply has sent that
+    /// message, the process stays on this thread, which is likely to serve it best.
     /// </summary>
     private void QueueIdle()
     {
-        int depth = threadInlineDepth;
-        if (depth is 0 or > MaxInlineDepth)
+        if (runtime.RunsInline && ThreadRunQueue.Current is { TakesWakeUp: true } queue)
         {
-            inlineDepth = 0;
-            runtime.Scheduler.Queue(this);
-            return;
+            queue.TakesWakeUp = false;
+            queue.Add(this);
         }
-
-        inlineDepth = (byte)depth;
-        threadInlineDepth = 0;
-        runtime.Scheduler.QueueLocal(this);
+        else
+        {
+            QueueTurn();
+        }
     }
 }

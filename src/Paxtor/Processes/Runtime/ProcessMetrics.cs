@@ -5,11 +5,11 @@ internal sealed class ProcessMetrics
 {
     private const int Stripes = 16;
 
-    /// <summary>Each counter has its own cache line.</summary>
+    /// <summary>Each counter has its own cache line. The first line has none: it holds the array's length.</summary>
     private const int Padding = 8;
 
     private readonly long[] exited = new long[Enum.GetValues<ExitKind>().Length];
-    private readonly long[] handled = new long[Stripes * Padding];
+    private readonly long[] handled = new long[(Stripes + 1) * Padding];
     private long refused;
 
     /// <summary>The number of messages that full mailboxes refused.</summary>
@@ -21,7 +21,7 @@ internal sealed class ProcessMetrics
         get
         {
             long sum = 0;
-            for (int i = 0; i < Stripes; i++)
+            for (int i = 1; i <= Stripes; i++)
                 sum += Volatile.Read(ref handled[i * Padding]);
             return sum;
         }
@@ -38,5 +38,5 @@ internal sealed class ProcessMetrics
     /// Counts the messages of a turn. It is called once for each turn, and each thread uses another counter.
     /// </summary>
     public void Turn(int messages) =>
-        Interlocked.Add(ref handled[(Environment.CurrentManagedThreadId & (Stripes - 1)) * Padding], messages);
+        Interlocked.Add(ref handled[((Environment.CurrentManagedThreadId & (Stripes - 1)) + 1) * Padding], messages);
 }

@@ -120,7 +120,7 @@ internal sealed partial class ProcessRuntime
     public bool CopiesMessages { get; init; }
 
     /// <summary>
-    /// Whether the continuation of a turn's last reply may run inline. See <see cref="ProcessCell.TryRunInline"/>.
+    /// Whether the continuation of a turn's last reply may run inline. See <see cref="ProcessCell.ScheduleReply"/>.
     /// False in the simulator, whose runs must repeat. There, all code goes through one queue.
     /// </summary>
     public bool RunsInline { get; }

@@ -18,13 +18,10 @@ internal abstract class ProcessScheduler
 
     /// <summary>Runs an item soon, after the items that are queued, and never inside this call. Thread-safe.</summary>
     public abstract void Queue(IThreadPoolWorkItem item);
-
-    /// <summary>Queues an item, preferably on this thread and before the items of other threads. Thread-safe.</summary>
-    public virtual void QueueLocal(IThreadPoolWorkItem item) => Queue(item);
 }
 
 /// <summary>
-/// Runs processes on the .NET thread pool, usually from its global queue. On a thread's local queue, two processes that
+/// Runs processes on the .NET thread pool, from its global queue. On a thread's local queue, two processes that
 /// call each other would keep the thread and block all others.
 /// </summary>
 /// <param name="time">The clock.</param>
@@ -37,7 +34,4 @@ internal sealed class ThreadPoolScheduler(TimeProvider time, TimeProvider? callT
 
     public override void Queue(IThreadPoolWorkItem item) =>
         ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
-
-    public override void QueueLocal(IThreadPoolWorkItem item) =>
-        ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: true);
 }

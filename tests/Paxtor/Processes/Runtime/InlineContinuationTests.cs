@@ -52,6 +52,47 @@ public sealed class InlineContinuationTests
         Assert.All(await Task.WhenAll(pairs).WaitAsync(Wait.Limit), static count => Assert.True(count > 0));
     }
 
+    /// <summary>The replies of one turn are queued on one thread, and each continuation blocks its thread.</summary>
+    [Fact]
+    public async Task ContinuationsOfOneTurnWaitForEachOther_AllRun()
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        (_, IProbe probe) = await node.ProbeAsync(new Board());
+        using Barrier both = new(2);
+        await Task.WhenAll(Task.Run(CallAndMeetAsync), Task.Run(CallAndMeetAsync));
+        Assert.Equal(2 * Rounds, await probe.AddAsync(0));
+
+        async Task CallAndMeetAsync()
+        {
+            for (int i = 0; i < Rounds; i++)
+            {
+                await probe.AddAsync(1).ConfigureAwait(false);
+                Assert.True(both.SignalAndWait(Wait.Limit, TestContext.Current.CancellationToken));
+            }
+        }
+    }
+
+    /// <summary>Each process has more callers than a turn has messages, and there are more than threads.</summary>
+    [Fact]
+    public async Task CrowdsThatCallWithoutEnd_LetOthersRun()
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        using CancellationTokenSource over = new();
+        List<Task<int>> callers = [];
+        for (int i = 0; i < 2 * Environment.ProcessorCount; i++)
+        {
+            (_, IProbe probe) = await node.ProbeAsync(new Board());
+            callers.AddRange(Enumerable.Range(0, 100).Select(_ => Task.Run(() => CallAsync(probe, over.Token))));
+        }
+
+        (_, IProbe bystander) = await node.ProbeAsync(new Board());
+        for (int i = 1; i <= Rounds / 10; i++)
+            Assert.Equal(i, await bystander.AddAsync(1).AsTask().WaitAsync(Wait.Limit));
+
+        await over.CancelAsync();
+        Assert.All(await Task.WhenAll(callers).WaitAsync(Wait.Limit), static count => Assert.True(count > 0));
+    }
+
     private static async Task<int> CallAsync(IProbe probe, CancellationToken cancellationToken)
     {
         int sum = 0;
