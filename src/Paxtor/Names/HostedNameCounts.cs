@@ -69,23 +69,19 @@ internal sealed class HostedNameCounts(NameService service)
     /// <param name="isCapable">Whether a node has a suitable version of the class.</param>
     public List<NameCandidate> Candidates(string className, ICollection<string> without, Predicate<Member> isCapable)
     {
-        bool hasSoundOpen = false;
+        List<NameCandidate> open = [];
         List<NameCandidate> all = [];
         foreach (Member member in service.Members.All)
         {
             if (!member.Declares(className) || without.Contains(member.Name) || !isCapable(member))
                 continue;
-            all.Add(new NameCandidate(member.Public, Of(member.Name)));
-            hasSoundOpen = hasSoundOpen || (!member.KeepsOutNames && !IsBroken(member.Name, className));
+            NameCandidate candidate = new(member.Public, Of(member.Name));
+            all.Add(candidate);
+            if (!member.KeepsOutNames)
+                open.Add(candidate);
         }
 
-        for (int i = all.Count - 1; hasSoundOpen && i >= 0; i--)
-        {
-            if (service.Members.KeepsOutNames(all[i].Member.Name))
-                all.RemoveAt(i);
-        }
-
-        return all;
+        return open.Exists(c => !IsBroken(c.Member.Name, className)) ? open : all;
     }
 
     /// <summary>Whether so many starts of a class in a row have failed on a node that the node is the cause.</summary>
@@ -99,15 +95,17 @@ internal sealed class HostedNameCounts(NameService service)
     /// </summary>
     public NameCandidate Choose(IReadOnlyList<NameCandidate> candidates, string className)
     {
-        if (failing.Count > 0 && Sound(candidates, className) is { Length: > 0 } sound)
-            candidates = sound;
+        if (failing.Count > 0)
+        {
+            NameCandidate[] sound = [.. candidates.Where(c => !IsFailing(c.Member.Name, className))];
+            if (sound.Length > 0)
+                candidates = sound;
+        }
+
         if (candidates.Count == 1)
             return candidates[0];
         int first = service.Loop.Random.Next(candidates.Count);
         int second = (first + 1 + service.Loop.Random.Next(candidates.Count - 1)) % candidates.Count;
         return candidates[second].Names < candidates[first].Names ? candidates[second] : candidates[first];
     }
-
-    private NameCandidate[] Sound(IReadOnlyList<NameCandidate> candidates, string className) =>
-        [.. candidates.Where(c => !IsFailing(c.Member.Name, className))];
 }

@@ -368,10 +368,10 @@ internal sealed class NameResolver(NameService service)
 
         public NameLookup First { get; }
 
-        public List<NameLookup> Lookups { get; } = new(1);
+        public List<NameLookup> Lookups { get; } = [];
 
         /// <summary>The nodes that were asked without success, or cannot be reached.</summary>
-        public List<string> Tried { get; } = new(1);
+        public List<string> Tried { get; } = [];
 
         /// <summary>The method for which a node is being chosen: that of the oldest lookup.</summary>
         public ContractMethod? Method { get; set; }

@@ -13,9 +13,6 @@ namespace Paxtor.Names;
 /// <summary>The parts that make up the names of one node.</summary>
 internal sealed class NameService : IClusterNames
 {
-    /// <summary>On the loop.</summary>
-    private readonly ProtoWriter replyWriter = new(128);
-
     public NameService(
         ICoordinationStore store,
         SessionManager sessions,
@@ -293,7 +290,12 @@ internal sealed class NameService : IClusterNames
         try
         {
             StartNameReply reply = await Moves.StartAsync(request, address.Link.Name).ConfigureAwait(false);
-            Reply(address, Idle.TimeoutOf(request) is { } idle ? reply with { IdleTimeout = idle } : reply);
+            ProtoWriter writer = new(128);
+            StartNameReplyCodec.Write(
+                writer,
+                Idle.TimeoutOf(request) is { } idle ? reply with { IdleTimeout = idle } : reply
+            );
+            address.Payload(writer.Written);
         }
         catch (LimitReachedException e)
         {
@@ -302,7 +304,12 @@ internal sealed class NameService : IClusterNames
         catch (AccessDeniedException e)
         {
             // Another node may have the rights that this one lacks.
-            Reply(address, new StartNameReply(StartNameOutcome.Leaving, Text: e.Message, Names: Host.Count));
+            ProtoWriter writer = new(128);
+            StartNameReplyCodec.Write(
+                writer,
+                new StartNameReply(StartNameOutcome.Leaving, Text: e.Message, Names: Host.Count)
+            );
+            address.Payload(writer.Written);
         }
         catch (PaxtorException e)
         {
@@ -311,13 +318,6 @@ internal sealed class NameService : IClusterNames
             else
                 Runtime.Scheduler.Queue(new FailedStart(address, e));
         }
-    }
-
-    private void Reply(ReplyAddress address, StartNameReply reply)
-    {
-        replyWriter.Clear();
-        StartNameReplyCodec.Write(replyWriter, reply);
-        address.Payload(replyWriter.Written);
     }
 
     /// <summary>Sends an error off the loop, because serializing its cause runs code of the application.</summary>

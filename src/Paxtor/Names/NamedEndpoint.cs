@@ -233,29 +233,9 @@ internal sealed class NamedEndpoint(
 
         while (true)
         {
-            ResolvedName resolved;
-            try
-            {
-                // Not by FindAsync: one more async method would cost every first call.
-                resolved = found
-                    ?? Resolve(
-                        await names
-                            .FindAsync(
-                                spec,
-                                TRequest.Method,
-                                dead?.Pid ?? default,
-                                unreachable,
-                                Left(begun),
-                                cancellationToken
-                            )
-                            .ConfigureAwait(OwnContext.IsCurrent)
-                    );
-            }
-            catch (ProcessNotFoundException e) when (options.Timeout > TimeSpan.Zero)
-            {
-                throw NotActivated(TRequest.Method, e);
-            }
-
+            ResolvedName resolved = found
+                ?? await FindAsync(TRequest.Method, dead, unreachable, Left(begun), cancellationToken)
+                    .ConfigureAwait(OwnContext.IsCurrent);
             found = null;
             await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
             // From here on, a mailbox or a connection counts it.
