@@ -10,6 +10,8 @@ internal sealed class AcquisitionList : IReadOnlyCollection<LockAcquisition>
 
     public int Count { get; private set; }
 
+    public bool Has(LockAcquisition acquisition) => acquisition.Earlier is not null || acquisition == first;
+
     public void Add(LockAcquisition acquisition)
     {
         acquisition.Earlier = last;
@@ -24,9 +26,9 @@ internal sealed class AcquisitionList : IReadOnlyCollection<LockAcquisition>
     /// <summary>Removes an acquisition, if it is in the list.</summary>
     public void Remove(LockAcquisition acquisition)
     {
-        (LockAcquisition? earlier, LockAcquisition? later) = (acquisition.Earlier, acquisition.Later);
-        if (earlier is null && !ReferenceEquals(first, acquisition))
+        if (!Has(acquisition))
             return;
+        (LockAcquisition? earlier, LockAcquisition? later) = (acquisition.Earlier, acquisition.Later);
         if (earlier is null)
             first = later;
         else

@@ -142,6 +142,9 @@ internal sealed class LockService
     /// </summary>
     public int Acquisitions => acquisitions.Count;
 
+    /// <summary>Whether an acquisition is one of <see cref="Acquisitions"/>, for tests.</summary>
+    public bool Lists(LockAcquisition acquisition) => acquisitions.Has(acquisition);
+
     /// <summary>
     /// Returns a pid that was never used before. Its number is even, while those of processes are odd. Thread-safe.
     /// </summary>

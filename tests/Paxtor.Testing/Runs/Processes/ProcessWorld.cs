@@ -81,7 +81,7 @@ internal sealed class ProcessWorld : IDisposable
     {
         if (reason.Kind == ExitKind.NoConnection || !ByPid.TryGetValue(pid, out Life? life))
             return;
-        if (life.Acquisitions.Exists(static p => p.ListNode is not null))
+        if (life.Acquisitions.Exists(static p => p.Service.Lists(p)))
             throw new InvalidOperationException($"{pid} is told to have ended, and its locks are not released.");
         if (LocksInStore().Find(e => e.Pid == pid) is { Key: not null } left)
             throw new InvalidOperationException(
