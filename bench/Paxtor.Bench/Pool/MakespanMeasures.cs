@@ -16,7 +16,7 @@ internal static class MakespanMeasures
     private const double MeanMicroseconds = 15_000;
     private const int Workers = 3;
 
-    public static async IAsyncEnumerable<MakespanRow> RunAsync(int rounds)
+    public static async IAsyncEnumerable<MakespanRow> RunAsync(int rounds, TimeSpan warm)
     {
         using ILoggerFactory log = PoolMeasures.Log();
         await using WorkerPool pool = await WorkerPool.StartAsync(
@@ -24,19 +24,21 @@ internal static class MakespanMeasures
             log
         );
         double rate = PoolJobs.Calibrate();
-        // Before the measurement, each worker gets the code and compiles it.
-        await foreach (
-            JobResult<int, int> warm in pool.MapAsync(Enumerable.Repeat(2_000, 300), size => PoolJobs.Work(size, rate))
-        )
-            _ = warm.Result;
+        // Before the measurement, each worker gets the code, and all processes compile it.
+        long started = TimeProvider.System.GetTimestamp();
+        do
+        {
+            await MapAsync(pool, [.. Enumerable.Repeat(200, 300)], rate);
+        } while (TimeProvider.System.GetElapsedTime(started) < warm);
         foreach (JobSizes sizes in JobSizes.All)
         {
             for (int round = 0; round < rounds; round++)
             {
                 int[] jobs = Draw(sizes, round);
+                // Before each round, as in Erlang, because the speed of a virtual machine drifts.
+                rate = PoolJobs.Calibrate();
                 long begun = TimeProvider.System.GetTimestamp();
-                await foreach (JobResult<int, int> result in pool.MapAsync(jobs, size => PoolJobs.Work(size, rate)))
-                    _ = result.Result;
+                await MapAsync(pool, jobs, rate);
                 yield return new MakespanRow(
                     "Paxtor",
                     sizes.Name,
@@ -75,6 +77,12 @@ internal static class MakespanMeasures
         }
 
         File.Delete(file);
+    }
+
+    private static async Task MapAsync(WorkerPool pool, int[] jobs, double rate)
+    {
+        await foreach (JobResult<int, int> result in pool.MapAsync(jobs, size => PoolJobs.Work(size, rate)))
+            _ = result.Result;
     }
 
     private static int[] Draw(JobSizes sizes, int round)

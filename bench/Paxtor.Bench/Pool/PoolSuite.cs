@@ -41,7 +41,7 @@ internal sealed class PoolSuite : ISuite
 
         if (IsChosen("makespan"))
         {
-            List<MakespanRow> rows = await ListAsync(MakespanMeasures.RunAsync(options.Rounds));
+            List<MakespanRow> rows = await ListAsync(MakespanMeasures.RunAsync(options.Rounds, warm));
             if (erlang is var (program, erlc) && IsChosen("erlang"))
                 rows.AddRange(await ListAsync(MakespanMeasures.RunErlangAsync(program, erlc, options.Rounds)));
             report.AddWithoutDisk(

@@ -80,6 +80,9 @@ internal static class WorkerRuntimeConfig
         SortedDictionary<string, string> properties = new(StringComparer.Ordinal)
         {
             ["System.Runtime.TieredPGO"] = "false",
+            // After the usual 30 calls, each worker would recompile the pool's own code during its first jobs, for
+            // most of a second. Hot methods get here at once, and long loops are optimized while they run.
+            ["System.Runtime.TieredCompilation.CallCountThreshold"] = "5000",
         };
         // AppContext has the values that are in effect, but cannot list their names.
         foreach (string name in Files().Where(File.Exists).SelectMany(NamesIn).Where(Travels))

@@ -57,6 +57,34 @@ public sealed class LargeValueTests
     }
 
     [Fact]
+    public void ManyJobs_WithOneLargeMutableArgument_AreWarnedAboutOnce()
+    {
+        TestLog log = new();
+        CopiedArguments copied = new(log);
+        JsonPayloadSerializer serializer = new();
+        byte[] bytes = new byte[CopiedArguments.LargeBytes];
+        Send(() => LengthOf(bytes), changes: false);
+        Send(() => Work.Echo(bytes), changes: true);
+        Assert.Empty(log.Entries);
+        Send(() => Work.Echo(bytes), changes: false);
+        string line = Assert.Single(log.Lines);
+        Assert.Contains("Warning: Each job of Work.Echo", line, StringComparison.Ordinal);
+        Assert.Contains("IReadOnlyDictionary", line, StringComparison.Ordinal);
+
+        void Send<T>(Expression<Func<T>> call, bool changes)
+        {
+            CapturedJob job = JobCapture.Capture(call, serializer);
+            for (int i = 0; i < 2 * CopiedArguments.ManyJobs; i++)
+            {
+                bytes[0] = changes ? (byte)i : (byte)0;
+                copied.Count(job.Method, job.Method.Encode(job, serializer).Values);
+            }
+        }
+    }
+
+    public static int LengthOf([ImmutableObject(true)] byte[] bytes) => bytes.Length;
+
+    [Fact]
     public async Task ArgumentAndResult_LargerThanAMessage_ComeWhole()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();

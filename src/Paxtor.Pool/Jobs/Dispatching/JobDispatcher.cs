@@ -39,6 +39,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     private readonly LoadBalancer balancer;
     private readonly JobOutputs outputs;
     private readonly ILogger log;
+    private readonly CopiedArguments copied;
     private readonly ITimer giveBack;
     private long lastNumber;
 
@@ -65,6 +66,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     {
         this.localMember = localMember;
         this.log = log;
+        copied = new CopiedArguments(log);
         this.balancer = balancer;
         Placer = new JobPlacer(localMember, balancer);
         Results = new JobResultCounts(localMember.Time);
@@ -579,6 +581,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     {
         EncodedCall call = job.Method.Encode(job, Serializer);
         job.SentBytes = call.OwnBytes;
+        copied.Count(job.Method, call.Values);
         return new()
         {
             Origin = Node,
