@@ -12,12 +12,18 @@ public sealed class ProcessOptions
         [typeof(Supervisor)] = new(typeof(Supervisor)),
     };
     private readonly Dictionary<Type, string> clients = [];
+    private IPayloadSerializer? serializer;
 
     /// <summary>
     /// Writes and reads the types that Paxtor does not write itself. Paxtor writes numbers, text, bytes, dates, GUIDs,
     /// pids and enumerations. Set the same serializer on every node. Default: System.Text.Json.
     /// </summary>
-    public IPayloadSerializer Serializer { get; set; } = new JsonPayloadSerializer();
+    public IPayloadSerializer Serializer
+    {
+        // Made late, so that the start of a node can load System.Text.Json in parallel with its other work.
+        get => LazyInitializer.EnsureInitialized(ref serializer, static () => new JsonPayloadSerializer());
+        set => serializer = value;
+    }
 
     /// <summary>
     /// Whether messages between processes of this node are written and read, as if they went to another node. Tests on

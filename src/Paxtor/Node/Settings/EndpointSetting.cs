@@ -25,7 +25,8 @@ internal static class EndpointSetting
     /// </summary>
     public static string? ReadAdvertise(string? setting, string? listen)
     {
-        string? text = ReadListen(setting);
+        if (ReadListen(setting) is not { } text)
+            return null;
         (string host, string port) = Split(text);
         return host is not ['[', ..] && port == Split(listen).Port && Is(AddressFamily.InterNetworkV6, host)
             ? $"[{host}]{port}"

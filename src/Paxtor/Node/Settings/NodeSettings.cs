@@ -98,6 +98,7 @@ internal sealed class NodeSettings
     public static NodeSettings Read(PaxtorOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
+        StartWarmUp.Begin(votes: options.Engine is null && options.DataDirectory is not null);
         List<string> warnings = EngineSetting.IgnoredConnection(options) is { } ignored ? [ignored] : [];
         TimingSetting.Check(options, warnings);
         string cluster = SettingText.Clean(options.Cluster) ?? "";
