@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
@@ -27,7 +28,7 @@ internal static class FileParsers
         BackgroundStepBytes = 4 << 10,
     };
     private static readonly VoterAddress[] Voters = [new("v1@sim", "sim:1"), new("v2@sim", "sim:2")];
-    private static readonly UInt128 Cluster = new(5, 6);
+    private static readonly Id128 Cluster = new(5, 6);
     private static readonly StoredIdentity Identity = VoterIdentity.Configured(Voters[0].Name, Voters) with
     {
         ClusterId = Cluster,

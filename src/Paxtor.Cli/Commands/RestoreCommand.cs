@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Paxtor.Node;
+using Paxtor.Quorum;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
 
@@ -73,7 +74,7 @@ internal static class RestoreCommand
                     {
                         TakenAt = takenAt,
                     };
-                    (UInt128 id, long tokensAbove) = ClusterRestore.Make(
+                    (Id128 id, long tokensAbove) = ClusterRestore.Make(
                         state,
                         voters,
                         directory,

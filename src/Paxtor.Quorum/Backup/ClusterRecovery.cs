@@ -37,7 +37,7 @@ internal static class ClusterRecovery
             old.State.Encode(),
             tokens
         );
-        UInt128 id = ClusterRestore.NewClusterId();
+        Id128 id = ClusterRestore.NewClusterId();
         IDisk added = DirectoryReplacement.Begin(disk);
         VoterDirectoryWriter.Make(added, options, self.Name, [new VoterAddress(self.Name, self.Endpoint)], id, begin);
         string source = string.Create(
@@ -94,4 +94,4 @@ internal static class ClusterRecovery
 /// <param name="ClusterId">The id of the new cluster.</param>
 /// <param name="TokensAbove">A number that is lower than all its fencing tokens.</param>
 /// <param name="OldFiles">The prefix that the files of the old cluster have now.</param>
-internal sealed record RecoveredCluster(UInt128 ClusterId, long TokensAbove, string OldFiles);
+internal sealed record RecoveredCluster(Id128 ClusterId, long TokensAbove, string OldFiles);

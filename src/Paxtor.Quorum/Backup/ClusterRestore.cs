@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Paxtor.Foundation.Files;
 using Paxtor.Quorum.Client;
@@ -27,7 +26,7 @@ internal static class ClusterRestore
     /// The directory is not empty, or no higher fencing tokens are possible.
     /// </exception>
     /// <exception cref="Foundation.Wire.WireFormatException">The state is malformed.</exception>
-    public static (UInt128 ClusterId, long TokensAbove) Make(
+    public static (Id128 ClusterId, long TokensAbove) Make(
         IReadOnlyList<ReadOnlyMemory<byte>> state,
         IReadOnlyList<VoterAddress> voters,
         string directory,
@@ -41,7 +40,7 @@ internal static class ClusterRestore
                     + "existing one: specify a directory that does not exist."
             );
         (IReadOnlyList<ReadOnlyMemory<byte>> begin, long tokensAbove) = Begin(state, tokens);
-        UInt128 id = NewClusterId();
+        Id128 id = NewClusterId();
         string staging = Path.Combine(directory, $"incomplete-{id:x32}");
         List<string> made = [staging];
         try
@@ -82,8 +81,7 @@ internal static class ClusterRestore
     }
 
     /// <summary>Draws the id of a new cluster.</summary>
-    internal static UInt128 NewClusterId() =>
-        BinaryPrimitives.ReadUInt128LittleEndian(RandomNumberGenerator.GetBytes(16));
+    internal static Id128 NewClusterId() => Id128.Read(RandomNumberGenerator.GetBytes(16));
 
     /// <summary>
     /// Makes the initial state of the new cluster, and a number that is lower than all its fencing tokens.

@@ -25,7 +25,7 @@ internal static class VoterDirectoryWriter
         StorageOptions options,
         string name,
         IReadOnlyList<VoterAddress> voters,
-        UInt128 clusterId,
+        Id128 clusterId,
         IReadOnlyList<ReadOnlyMemory<byte>> state
     )
     {

@@ -45,7 +45,7 @@ internal sealed partial class ClusterChoice(IReadOnlyList<VoterAddress> configur
     }
 
     /// <summary>The cluster that this client has chosen; 0 until then.</summary>
-    public UInt128 ClusterId { get; private set; }
+    public Id128 ClusterId { get; private set; }
 
     /// <summary>Whether no answer can change the choice any more.</summary>
     public bool IsSettled { get; private set; }
@@ -57,7 +57,7 @@ internal sealed partial class ClusterChoice(IReadOnlyList<VoterAddress> configur
     public string Problem { get; private set; } = "";
 
     /// <summary>Whether the voters of a cluster must not be used.</summary>
-    public bool Refuses(UInt128 clusterId) => clusterId != 0 && (clusterId != ClusterId || IsDisputed);
+    public bool Refuses(Id128 clusterId) => clusterId != 0 && (clusterId != ClusterId || IsDisputed);
 
     /// <summary>Records the status of a node.</summary>
     public void Hear(string name, in VoterStatusFrame status)
@@ -161,5 +161,5 @@ internal sealed partial class ClusterChoice(IReadOnlyList<VoterAddress> configur
     /// <param name="KnowsChangedVoters">
     /// Whether it tells a list of voters. An empty directory passes on that of the cluster that its node uses.
     /// </param>
-    private readonly record struct Answer(UInt128 ClusterId, bool HadQuorum, bool KnowsChangedVoters);
+    private readonly record struct Answer(Id128 ClusterId, bool HadQuorum, bool KnowsChangedVoters);
 }

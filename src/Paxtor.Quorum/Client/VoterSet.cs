@@ -41,7 +41,7 @@ internal sealed class VoterSet
     private ulong listIndex;
 
     /// <summary>The cluster of the node that has told <see cref="list"/>; 0 if it has none.</summary>
-    private UInt128 listCluster;
+    private Id128 listCluster;
 
     /// <summary>Whether the connections may differ from those that are needed.</summary>
     private bool isStale = true;
@@ -372,7 +372,7 @@ internal sealed class VoterSet
         (list, listIndex, listCluster, isStale) = (told, status.MembersIndex, status.ClusterId, true);
 
         // A voter of another cluster would pass the list on as that of its own.
-        UInt128 own = Local?.Status.ClusterId ?? 0;
+        Id128 own = Local?.Status.ClusterId ?? 0;
         if (own == 0 || own == status.ClusterId)
             local?.OnVoters(listIndex, list);
     }

@@ -87,7 +87,7 @@ internal sealed class FormationProtocol
     public StoredIdentity Identity => identity;
 
     /// <summary>The id of the cluster; 0 while the state is empty.</summary>
-    public UInt128 ClusterId => identity.ClusterId;
+    public Id128 ClusterId => identity.ClusterId;
 
     /// <summary>The names of the voters that have not sent their state on the current connection.</summary>
     public string Missing =>
@@ -273,7 +273,7 @@ internal sealed class FormationProtocol
             allPromised = true,
             oneFormed = false,
             oneAhead = false;
-        UInt128 prepared = 0;
+        Id128 prepared = 0;
         foreach (FormationVoter voter in voters)
         {
             if (
@@ -318,17 +318,17 @@ internal sealed class FormationProtocol
         }
     }
 
-    private UInt128 Draw()
+    private Id128 Draw()
     {
         Span<byte> bytes = stackalloc byte[16];
         do
         {
             random.NextBytes(bytes);
         } while (bytes.IndexOfAnyExcept((byte)0) < 0);
-        return System.Buffers.Binary.BinaryPrimitives.ReadUInt128LittleEndian(bytes);
+        return Id128.Read(bytes);
     }
 
-    private void Save(FormationState state, UInt128 clusterId)
+    private void Save(FormationState state, Id128 clusterId)
     {
         saving = true;
         worker.SaveIdentity(WithKeys() with { State = state, ClusterId = clusterId });

@@ -24,9 +24,9 @@ internal sealed partial class SoleVoterGuard(QuorumVoterOptions options, ILogger
     private readonly List<string> unheard = [.. options.Voters.Select(static v => v.Name).Except([options.Name])];
 
     /// <summary>The nodes of other clusters. They stay when the connection is lost: it may be a partition.</summary>
-    private readonly SortedDictionary<string, UInt128> rivals = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, Id128> rivals = new(StringComparer.Ordinal);
 
-    private UInt128 clusterId;
+    private Id128 clusterId;
     private bool isSole;
     private bool isFoundedAlone;
     private bool hasOtherMembers;

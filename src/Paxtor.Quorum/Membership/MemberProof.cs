@@ -26,12 +26,12 @@ internal static class MemberProof
     }
 
     /// <summary>Returns the data that a voter signs for a command.</summary>
-    public static byte[] Of(UInt128 clusterId, MembershipCommand command)
+    public static byte[] Of(Id128 clusterId, MembershipCommand command)
     {
         ProtoWriter writer = new(256);
         writer.String(1, "paxtor command");
-        writer.Fixed64(2, (ulong)(clusterId >> 64));
-        writer.Fixed64(3, (ulong)clusterId);
+        writer.Fixed64(2, clusterId.High);
+        writer.Fixed64(3, clusterId.Low);
         writer.Bytes(4, command.ToBytes(signed: false));
         return writer.Written.ToArray();
     }

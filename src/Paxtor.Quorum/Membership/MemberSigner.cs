@@ -10,7 +10,7 @@ namespace Paxtor.Quorum.Membership;
 /// <param name="ClusterId">The cluster of the voter.</param>
 /// <param name="Id">The Raft id of the voter.</param>
 /// <param name="Key">The key in its directory.</param>
-internal sealed record MemberSigner(UInt128 ClusterId, ulong Id, MemberKey Key)
+internal sealed record MemberSigner(Id128 ClusterId, ulong Id, MemberKey Key)
 {
     /// <summary>
     /// The members when the voter joined the cluster. At least the voter itself can be asked for the others.

@@ -82,8 +82,8 @@ internal static class IdentityStore
         var body = new ProtoWriter(256);
         body.String(1, identity.NodeName);
         body.UInt64(2, identity.NodeId);
-        body.Fixed64(3, (ulong)(identity.ClusterId >> 64));
-        body.Fixed64(4, (ulong)identity.ClusterId);
+        body.Fixed64(3, identity.ClusterId.High);
+        body.Fixed64(4, identity.ClusterId.Low);
         body.UInt64(5, (ulong)identity.State);
         foreach (StoredVoter voter in identity.Voters)
         {
@@ -186,7 +186,7 @@ internal static class IdentityStore
             NodeName = name,
             NodeId = id,
             Voters = voters,
-            ClusterId = new UInt128(high, low),
+            ClusterId = new Id128(high, low),
             State = (FormationState)state,
             Joined = joined,
             HasLists = hasLists,

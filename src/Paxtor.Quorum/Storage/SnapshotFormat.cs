@@ -52,11 +52,11 @@ internal static class SnapshotFormat
             && name == Name(index, term);
     }
 
-    public static byte[] Header(SnapshotData snapshot, UInt128 clusterId)
+    public static byte[] Header(SnapshotData snapshot, Id128 clusterId)
     {
         var body = new ProtoWriter(256);
-        body.Fixed64(1, (ulong)(clusterId >> 64));
-        body.Fixed64(2, (ulong)clusterId);
+        body.Fixed64(1, clusterId.High);
+        body.Fixed64(2, clusterId.Low);
         body.UInt64(3, snapshot.Meta.Index);
         body.UInt64(4, snapshot.Meta.Term);
         foreach (ulong voter in snapshot.Meta.Configuration.Voters)
@@ -70,7 +70,7 @@ internal static class SnapshotFormat
         return bytes;
     }
 
-    public static (RaftSnapshot Meta, UInt128 ClusterId, long LengthBytes) ReadHeaderBody(ReadOnlySpan<byte> body)
+    public static (RaftSnapshot Meta, Id128 ClusterId, long LengthBytes) ReadHeaderBody(ReadOnlySpan<byte> body)
     {
         ulong high = 0,
             low = 0,
@@ -115,7 +115,7 @@ internal static class SnapshotFormat
             }
         }
 
-        return (Describe(index, term, voters, learners, members), new UInt128(high, low), (long)length);
+        return (Describe(index, term, voters, learners, members), new Id128(high, low), (long)length);
     }
 
     /// <summary>Makes the description of a snapshot that was read from a file or from another voter.</summary>

@@ -24,7 +24,7 @@ internal sealed class SnapshotReader : IDisposable
     /// <exception cref="StorageException">
     /// The snapshot is damaged, of another cluster, or of a newer version.
     /// </exception>
-    public SnapshotReader(IDisk disk, string name, UInt128 clusterId, ulong index, ulong term)
+    public SnapshotReader(IDisk disk, string name, Id128 clusterId, ulong index, ulong term)
     {
         this.disk = disk;
         this.name = name;
@@ -78,7 +78,7 @@ internal sealed class SnapshotReader : IDisposable
     /// <summary>Closes the file.</summary>
     public void Dispose() => file.Dispose();
 
-    private (RaftSnapshot Meta, long DataBytes) ReadHeader(UInt128 clusterId)
+    private (RaftSnapshot Meta, long DataBytes) ReadHeader(Id128 clusterId)
     {
         var prefix = new byte[SnapshotFormat.HeaderBytes];
         if (file.Read(0, prefix) < prefix.Length || !SnapshotFormat.TryReadPrefix(prefix, out int bodyBytes))
@@ -90,7 +90,7 @@ internal sealed class SnapshotReader : IDisposable
         {
             if (file.Read(prefix.Length, body) < bodyBytes || !SnapshotFormat.IsWhole(prefix, body))
                 throw Damaged(0, "the header's checksum does not match");
-            (RaftSnapshot found, UInt128 cluster, long length) = SnapshotFormat.ReadHeaderBody(body);
+            (RaftSnapshot found, Id128 cluster, long length) = SnapshotFormat.ReadHeaderBody(body);
             return cluster == clusterId
                 ? (found, length)
                 : throw new StorageMismatchException(

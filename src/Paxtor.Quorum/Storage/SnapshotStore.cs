@@ -13,9 +13,9 @@ internal sealed class SnapshotStore
 
     private readonly IDisk disk;
     private readonly StorageOptions options;
-    private readonly UInt128 clusterId;
+    private readonly Id128 clusterId;
 
-    public SnapshotStore(IDisk disk, StorageOptions options, UInt128 clusterId)
+    public SnapshotStore(IDisk disk, StorageOptions options, Id128 clusterId)
     {
         this.disk = disk;
         this.options = options;

@@ -11,14 +11,14 @@ internal sealed class SnapshotWriter : IDisposable
     private readonly string name;
     private readonly string temporary;
     private readonly byte[] buffer;
-    private readonly UInt128 clusterId;
+    private readonly Id128 clusterId;
     private readonly IDiskFile file;
     private long position;
     private int chunk;
     private int offset;
     private uint crc;
 
-    public SnapshotWriter(IDisk disk, SnapshotData snapshot, UInt128 clusterId, int stepBytes)
+    public SnapshotWriter(IDisk disk, SnapshotData snapshot, Id128 clusterId, int stepBytes)
     {
         this.disk = disk;
         this.snapshot = snapshot;

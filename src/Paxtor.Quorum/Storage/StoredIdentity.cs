@@ -13,7 +13,7 @@ internal sealed record StoredIdentity
     public required IReadOnlyList<StoredVoter> Voters { get; init; }
 
     /// <summary>The id of the cluster; 0 while the state is <see cref="FormationState.Empty"/>.</summary>
-    public UInt128 ClusterId { get; init; }
+    public Id128 ClusterId { get; init; }
 
     /// <summary>The state of the cluster's formation.</summary>
     public FormationState State { get; init; }

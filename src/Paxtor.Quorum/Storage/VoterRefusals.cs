@@ -62,7 +62,7 @@ internal static class VoterRefusals
         + "same voters on all nodes.";
 
     /// <summary>The message about two voters with the data of different clusters.</summary>
-    public static string OtherCluster(string peer, UInt128 theirs, string self, UInt128 own) =>
+    public static string OtherCluster(string peer, Id128 theirs, string self, Id128 own) =>
         $"{peer} belongs to cluster {Hex(theirs)}, and {self} to {Hex(own)}. One of them has the data directory of "
         + "another cluster. Give that voter its own directory back. If the directory is lost, start the voter with an "
         + "empty one, and run 'paxtor quorum replace' with its name. Leave the data directories of the other voters "
@@ -70,7 +70,7 @@ internal static class VoterRefusals
 
     /// <summary>The message about a node of another cluster that was never a voter of this one.</summary>
     // Both sides show it, so it must not say which one gives way.
-    public static string TwoClusters(string peer, UInt128 theirs, string self, UInt128 own) =>
+    public static string TwoClusters(string peer, Id128 theirs, string self, Id128 own) =>
         $"{peer} belongs to cluster {Hex(theirs)}, and {self} to {Hex(own)}. Two clusters would grant the same locks. "
         + "Choose the cluster whose data you want to keep. Stop the nodes of every other cluster, move their data "
         + "directories aside, list all voters in their Paxtor:Quorum, and start them again. If the node that you keep "
@@ -78,7 +78,7 @@ internal static class VoterRefusals
         + "'paxtor quorum replace' if they were voters of that cluster before.";
 
     /// <summary>The message about the only voter of a cluster that has found another cluster.</summary>
-    public static string SoleVoterStops(string peer, UInt128 theirs, string self, UInt128 own) =>
+    public static string SoleVoterStops(string peer, Id128 theirs, string self, Id128 own) =>
         $"{self} is the only voter of its cluster, as after a run with Paxtor:Quorum 'single', and grants no locks. "
         + TwoClusters(peer, theirs, self, own)
         + $" If {peer} is permanently gone, or is meant to be in another cluster, restart {self} without it in "
@@ -123,7 +123,7 @@ internal static class VoterRefusals
     /// <param name="place">The address from which it is connected.</param>
     /// <param name="clusterId">Its cluster.</param>
     /// <param name="self">This node.</param>
-    public static string InvitedByOther(string name, string place, UInt128 clusterId, string self) =>
+    public static string InvitedByOther(string name, string place, Id128 clusterId, string self) =>
         $"{name}, connected from {place}, invites {self} into cluster {Hex(clusterId)}, but the voters listed in "
         + $"Paxtor:Quorum belong to another cluster, so {self} does not join. If it is the right cluster, list its "
         + $"current voters in Paxtor:Quorum on {self}.";
@@ -140,5 +140,5 @@ internal static class VoterRefusals
         + $"Paxtor:Quorum lists {configured}. List the same voters on all nodes until the cluster is bootstrapped. "
         + "After that, change them with 'paxtor quorum set'.";
 
-    private static string Hex(UInt128 id) => id.ToString("x32", CultureInfo.InvariantCulture);
+    private static string Hex(Id128 id) => id.ToString("x32", CultureInfo.InvariantCulture);
 }

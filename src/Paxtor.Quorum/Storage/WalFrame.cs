@@ -67,10 +67,10 @@ internal static class WalFrame
     /// <summary>
     /// Returns the salt of a segment. So frames of other clusters, nodes and segments are not accepted.
     /// </summary>
-    public static uint Salt(UInt128 clusterId, ulong nodeId, ulong sequence)
+    public static uint Salt(Id128 clusterId, ulong nodeId, ulong sequence)
     {
         Span<byte> bytes = stackalloc byte[32];
-        BinaryPrimitives.WriteUInt128LittleEndian(bytes, clusterId);
+        clusterId.Write(bytes);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], nodeId);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[24..], sequence);
         return Crc32C.Of(bytes);

@@ -25,8 +25,8 @@ internal static class WalRecords
     {
         int mark = writer.BeginMessage(SegmentHeader);
         writer.UInt64(1, FormatVersion);
-        writer.Fixed64(2, (ulong)(header.ClusterId >> 64));
-        writer.Fixed64(3, (ulong)header.ClusterId);
+        writer.Fixed64(2, header.ClusterId.High);
+        writer.Fixed64(3, header.ClusterId.Low);
         writer.UInt64(4, header.NodeId);
         writer.UInt64(5, header.Sequence);
         writer.UInt64(6, (ulong)header.LengthBytes);
@@ -100,7 +100,7 @@ internal static class WalRecords
                 $"the log has format {version}, and this version reads format {FormatVersion}"
             );
         return new WalHeader(
-            new UInt128(high, low),
+            new Id128(high, low),
             node,
             sequence,
             (long)length,

@@ -7,7 +7,7 @@ internal sealed class WalRecovery
     private const int RewriteBytes = 1 << 20;
 
     private readonly IDisk disk;
-    private readonly UInt128 clusterId;
+    private readonly Id128 clusterId;
     private readonly ulong nodeId;
     private readonly List<(ulong Sequence, ulong MaxIndex)> older = [];
     private readonly WalSegmentReader last;
@@ -16,7 +16,7 @@ internal sealed class WalRecovery
 
     /// <summary>Reads the log of a directory.</summary>
     /// <exception cref="StorageDamagedException">Durable data is damaged or missing.</exception>
-    public WalRecovery(IDisk disk, UInt128 clusterId, ulong nodeId)
+    public WalRecovery(IDisk disk, Id128 clusterId, ulong nodeId)
     {
         this.disk = disk;
         this.clusterId = clusterId;

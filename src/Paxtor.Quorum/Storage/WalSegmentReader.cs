@@ -89,7 +89,7 @@ internal sealed class WalSegmentReader
     /// <param name="clusterId">The cluster to which it must belong.</param>
     /// <param name="nodeId">The node to which it must belong.</param>
     /// <param name="isLast">Whether it is the last segment. Only then its end may be torn.</param>
-    public static WalSegmentReader Read(IDisk disk, ulong sequence, UInt128 clusterId, ulong nodeId, bool isLast)
+    public static WalSegmentReader Read(IDisk disk, ulong sequence, Id128 clusterId, ulong nodeId, bool isLast)
     {
         string name = WalFileNames.Segment(sequence);
         byte[] content;
@@ -149,7 +149,7 @@ internal sealed class WalSegmentReader
             cause
         );
 
-    private void CheckFirst(UInt128 clusterId, ulong nodeId)
+    private void CheckFirst(Id128 clusterId, ulong nodeId)
     {
         if (!WalFrame.TryReadHeader(bytes, 0, out WalFrame.Header header))
             throw Damaged(0, "the segment does not start with a complete frame");
@@ -337,7 +337,7 @@ internal sealed class WalSegmentReader
 /// <param name="MarkTerm">The term of that snapshot.</param>
 /// <param name="LastIndex">The last entry before this segment.</param>
 internal readonly record struct WalHeader(
-    UInt128 ClusterId,
+    Id128 ClusterId,
     ulong NodeId,
     ulong Sequence,
     long LengthBytes,

@@ -33,7 +33,7 @@ internal sealed class WriteAheadLog : IDisposable
 
     private readonly IDisk disk;
     private readonly StorageOptions options;
-    private readonly UInt128 clusterId;
+    private readonly Id128 clusterId;
     private readonly ulong nodeId;
     private readonly SpareSegment spare;
     private readonly List<(ulong Sequence, ulong MaxIndex)> segments = [];
@@ -53,7 +53,7 @@ internal sealed class WriteAheadLog : IDisposable
     private RaftHardState hardState;
     private bool failed;
 
-    private WriteAheadLog(IDisk disk, StorageOptions options, UInt128 clusterId, ulong nodeId, long fileLength)
+    private WriteAheadLog(IDisk disk, StorageOptions options, Id128 clusterId, ulong nodeId, long fileLength)
     {
         this.disk = disk;
         this.options = options;
@@ -98,7 +98,7 @@ internal sealed class WriteAheadLog : IDisposable
     public bool NeedsSnapshot => segments.Count > 0 && segments[0].MaxIndex >= releaseBefore;
 
     /// <summary>Creates an empty log, durably.</summary>
-    public static WriteAheadLog Create(IDisk disk, StorageOptions options, UInt128 clusterId, ulong nodeId)
+    public static WriteAheadLog Create(IDisk disk, StorageOptions options, Id128 clusterId, ulong nodeId)
     {
         var log = new WriteAheadLog(disk, options, clusterId, nodeId, fileLength: 0);
         if (!log.spare.TryFinish())
@@ -111,7 +111,7 @@ internal sealed class WriteAheadLog : IDisposable
     public static WriteAheadLog Continue(
         IDisk disk,
         StorageOptions options,
-        UInt128 clusterId,
+        Id128 clusterId,
         ulong nodeId,
         WalReplay replay,
         WalSegmentReader last,

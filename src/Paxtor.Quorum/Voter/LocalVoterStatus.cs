@@ -9,7 +9,7 @@ internal sealed record LocalVoterStatus
     public VoterRole Role { get; init; }
 
     /// <summary>The id of the cluster; 0 until the cluster is formed.</summary>
-    public UInt128 ClusterId { get; init; }
+    public Id128 ClusterId { get; init; }
 
     /// <summary>The name of the leader; empty if it is not known.</summary>
     public string Leader { get; init; } = "";

@@ -32,7 +32,7 @@ internal sealed class VoterStatusBroadcaster
 
     public VoterStatusBroadcaster(
         QuorumVoterOptions options,
-        UInt128 clusterId,
+        Id128 clusterId,
         TimeProvider clock,
         PeerConnections connections,
         Outbox outbox,
@@ -84,7 +84,7 @@ internal sealed class VoterStatusBroadcaster
     /// <param name="problem">See <see cref="LocalVoterStatus.Problem"/>.</param>
     /// <param name="isLogNearlyFull">See <see cref="VoterStatusFrame.IsLogNearlyFull"/>.</param>
     /// <param name="store">Its store.</param>
-    public void Update(RaftNode? raft, UInt128 clusterId, string problem, bool isLogNearlyFull, StoreStateMachine store)
+    public void Update(RaftNode? raft, Id128 clusterId, string problem, bool isLogNearlyFull, StoreStateMachine store)
     {
         core = raft;
         (leases, storedBytes) = (store.Leases.Count, store.StoredBytes);
@@ -157,7 +157,7 @@ internal sealed class VoterStatusBroadcaster
             IsSplit = Status.IsSplit,
         };
 
-    private LocalVoterStatus Describe(RaftNode? raft, UInt128 clusterId, string problem) =>
+    private LocalVoterStatus Describe(RaftNode? raft, Id128 clusterId, string problem) =>
         raft is null
             ? new LocalVoterStatus { ClusterId = clusterId, Problem = problem }
             : new LocalVoterStatus

@@ -20,7 +20,7 @@ internal sealed record FormationFrame
     public string Name { get; init; } = "";
 
     /// <summary>The id of the sender's cluster; 0 if it has none.</summary>
-    public UInt128 ClusterId { get; init; }
+    public Id128 ClusterId { get; init; }
 
     /// <summary>The state of the sender.</summary>
     public FormationState State { get; init; }
@@ -76,8 +76,8 @@ internal sealed record FormationFrame
         writer.Raw([(byte)FrameKind.Formation]);
         writer.UInt64(1, Version);
         writer.String(2, Name);
-        writer.Fixed64(3, (ulong)(ClusterId >> 64));
-        writer.Fixed64(4, (ulong)ClusterId);
+        writer.Fixed64(3, ClusterId.High);
+        writer.Fixed64(4, ClusterId.Low);
         writer.UInt64(5, (ulong)State);
         foreach (FormationVoter voter in Voters)
         {
@@ -192,7 +192,7 @@ internal sealed record FormationFrame
             || key.Length > 1024
         )
             throw new WireFormatException("a formation frame is out of range");
-        UInt128 cluster = new(high, low);
+        Id128 cluster = new(high, low);
         if ((cluster == 0) != (stage == (int)FormationState.Empty))
             throw new WireFormatException(
                 string.Create(

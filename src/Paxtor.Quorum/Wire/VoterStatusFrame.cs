@@ -25,7 +25,7 @@ internal enum VoterRole
 internal readonly record struct VoterStatusFrame
 {
     /// <summary>The id of the cluster; 0 until the cluster is formed.</summary>
-    public UInt128 ClusterId { get; init; }
+    public Id128 ClusterId { get; init; }
 
     /// <summary>The role of the voter.</summary>
     public VoterRole Role { get; init; }
@@ -108,8 +108,8 @@ internal readonly record struct VoterStatusFrame
     /// <summary>Writes the frame without the byte of its kind, as the answer to a status request.</summary>
     public void WriteMessage(ProtoWriter writer)
     {
-        writer.Fixed64(1, (ulong)(ClusterId >> 64));
-        writer.Fixed64(2, (ulong)ClusterId);
+        writer.Fixed64(1, ClusterId.High);
+        writer.Fixed64(2, ClusterId.Low);
         writer.UInt64(3, (ulong)Role);
         writer.String(4, Leader ?? "");
         writer.UInt64(5, Term);
@@ -245,7 +245,7 @@ internal readonly record struct VoterStatusFrame
 
         return new VoterStatusFrame
         {
-            ClusterId = new UInt128(high, low),
+            ClusterId = new Id128(high, low),
             Role = (VoterRole)role,
             Leader = leader,
             Term = term,

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
+using Paxtor.Quorum;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;
@@ -153,7 +154,7 @@ public sealed class SimulatedCluster
     internal void Reseed(IReadOnlyList<ReadOnlyMemory<byte>> state)
     {
         Random random = Simulation.CreateRandom();
-        UInt128 clusterId = new((ulong)random.NextInt64(), (ulong)random.NextInt64(1, long.MaxValue));
+        Id128 clusterId = new((ulong)random.NextInt64(), (ulong)random.NextInt64(1, long.MaxValue));
         Fabric.Epoch++;
         foreach (SimulatedNode node in nodes)
         {
@@ -218,7 +219,7 @@ internal static class SeededDisk
     public static SimulatedDisk Make(
         string name,
         IReadOnlyList<VoterAddress> voters,
-        UInt128 clusterId,
+        Id128 clusterId,
         IReadOnlyList<ReadOnlyMemory<byte>> state,
         StorageOptions options,
         Random random

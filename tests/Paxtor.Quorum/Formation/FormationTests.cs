@@ -53,7 +53,7 @@ public sealed class FormationTests
             Assert.Equal(VoterRole.Forming, v.Voter!.Status.Role)
         );
         Assert.All(run.Voters.Where(static v => v.IsRunning), static v =>
-            Assert.Equal((UInt128)0, v.Voter!.Status.ClusterId)
+            Assert.Equal((Id128)0, v.Voter!.Status.ClusterId)
         );
     }
 
@@ -68,7 +68,7 @@ public sealed class FormationTests
             ClusterRun run = new(seed);
             Random chance = new(seed);
             run.Cluster.Start();
-            HashSet<UInt128> formed = [];
+            HashSet<Id128> formed = [];
             run.Simulation.AfterEachEvent = () =>
             {
                 foreach (SimulatedNode voter in run.Voters)
@@ -255,7 +255,7 @@ public sealed class FormationTests
         Kill(run.Voters);
         Start(Founders(run));
         run.For(TimeSpan.FromMinutes(1));
-        Assert.All(Founders(run), static f => Assert.Equal((UInt128)0, f.Voter!.Status.ClusterId));
+        Assert.All(Founders(run), static f => Assert.Equal((Id128)0, f.Voter!.Status.ClusterId));
         Start(present);
         run.WaitForLeader();
         Assert.Equal("v", run.Get(run.Client, "k"));

@@ -57,7 +57,7 @@ public sealed class StrangerTests
         Assert.All(Told(third, first), static f => Assert.Equal(FormationState.Empty, f.State));
         Say(FormationState.Empty, 0);
         run.Until(() => Told(third, first).Last().State == FormationState.Prepared, "the first to prepare");
-        UInt128 cluster = Told(third, first).Last().ClusterId;
+        Id128 cluster = Told(third, first).Last().ClusterId;
         run.For(TimeSpan.FromSeconds(5));
         Assert.Equal(FormationState.Prepared, Told(third, first).Last().State);
         Say(FormationState.Prepared, cluster);
@@ -71,7 +71,7 @@ public sealed class StrangerTests
         );
         run.WaitForLeader();
 
-        void Say(FormationState state, UInt128 id)
+        void Say(FormationState state, Id128 id)
         {
             foreach (SimulatedNode voter in run.Voters.Where(static v => v.IsRunning))
                 third.Send(
@@ -121,7 +121,7 @@ public sealed class StrangerTests
                     Name = "v3@sim",
                     Voters = Voters,
                     State = FormationState.Formed,
-                    ClusterId = first.Voter.Status.ClusterId + 1,
+                    ClusterId = first.Voter.Status.ClusterId with { High = 1 },
                 }
             ),
             CodecSamples.Of(coup)

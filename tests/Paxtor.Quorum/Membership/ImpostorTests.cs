@@ -204,7 +204,7 @@ public sealed class ImpostorTests
                 ReadmitAfter = TimeSpan.FromHours(1),
                 Signer = id,
             };
-            UInt128 cluster = run.Leader!.Storage!.Identity.ClusterId;
+            Id128 cluster = run.Leader!.Storage!.Identity.ClusterId;
             return command with { Signature = key.Sign(MemberProof.Of(cluster, command)) };
         }
 

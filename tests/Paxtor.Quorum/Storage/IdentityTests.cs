@@ -13,7 +13,7 @@ public sealed class IdentityTests
     {
         SimulatedDisk disk = NewDisk();
         using (VoterStorage storage = Open(disk, Configured))
-            Assert.Equal((FormationState.Empty, (UInt128)0), (storage.Identity.State, storage.Identity.ClusterId));
+            Assert.Equal((FormationState.Empty, (Id128)0), (storage.Identity.State, storage.Identity.ClusterId));
         disk.Crash();
         VoterStorage again = Open(disk, Configured);
         Assert.Equal(FormationState.Empty, again.Identity.State);

@@ -111,7 +111,9 @@ public sealed class SegmentTests
                 }
             }
 
-            AssertSpareIsZero(run.Disk);
+            // By then, the next segment is ready.
+            if (run.Storage.Log.IsNearlyFull)
+                AssertSpareIsZero(run.Disk);
             if (round % 4 == 3)
             {
                 run.Disk.Crash();

@@ -16,6 +16,14 @@ internal sealed class StorageRun : ILogWorkerEvents
         BackgroundStepBytes = 4 << 10,
     };
 
+    /// <summary>With segments that grow, and entries that do not fit the first.</summary>
+    public static readonly StorageOptions Growing = Options with
+    {
+        FirstSegmentBytes = 16 << 10,
+        SegmentBytes = 128 << 10,
+        EntryBytesMax = 20 << 10,
+    };
+
     public static readonly StoredIdentity Configured = new()
     {
         NodeName = "a",
@@ -23,8 +31,9 @@ internal sealed class StorageRun : ILogWorkerEvents
         Voters = [new("a", 1, "host1:1"), new("b", 2, "host2:1"), new("c", 3, "host3:1")],
     };
 
-    public static readonly UInt128 Cluster = new(0x1234, 0x5678);
+    public static readonly Id128 Cluster = new(0x1234, 0x5678);
 
+    private readonly StorageOptions options;
     private readonly Random random;
     private readonly StepTime time = new();
     private readonly StorageModel model = new();
@@ -37,8 +46,9 @@ internal sealed class StorageRun : ILogWorkerEvents
     private ulong snapshotIndex;
     private ulong installedIndex;
 
-    public StorageRun(int seed)
+    public StorageRun(int seed, StorageOptions? options = null)
     {
+        this.options = options ?? Options;
         Seed = seed;
         random = new Random(seed);
         Disk = new SimulatedDisk($"/data/{seed}", new Random(seed + 1));
@@ -72,7 +82,7 @@ internal sealed class StorageRun : ILogWorkerEvents
     /// <summary>Opens the storage and compares what it recovered.</summary>
     public void Open()
     {
-        storage = VoterStorage.Open(Disk, Options with { Time = time }, Configured);
+        storage = VoterStorage.Open(Disk, options with { Time = time }, Configured);
         steps = new LogWorkerSteps(storage, this);
         sequence = 0;
         written = 0;
@@ -236,7 +246,7 @@ internal sealed class StorageRun : ILogWorkerEvents
             ulong index = from + (ulong)i;
             int length = random.Next(30) switch
             {
-                0 => Options.EntryBytesMax,
+                0 => options.EntryBytesMax,
                 1 => 0,
                 < 6 => random.Next(3000),
                 _ => random.Next(200),

@@ -190,7 +190,7 @@ public sealed class GeneratedFramesTests
     {
         VoterStatusFrame status = new()
         {
-            ClusterId = new UInt128(1, 2),
+            ClusterId = new Id128(1, 2),
             Role = VoterRole.Candidate,
             Leader = "v1@sim",
             Term = 4,

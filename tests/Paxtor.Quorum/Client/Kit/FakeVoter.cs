@@ -23,7 +23,7 @@ internal sealed class FakeVoter(ClientKit kit, string name)
 
     public PeerId Peer { get; } = kit.Network.PeerOf(name);
 
-    public UInt128 ClusterId { get; set; } = 7;
+    public Id128 ClusterId { get; set; } = 7;
 
     /// <summary>Requests not yet taken by the test, oldest first.</summary>
     public List<GotRequest> Requests { get; } = [];

@@ -73,7 +73,7 @@ internal static class CodecSamples
         new()
         {
             Name = "v1@sim",
-            ClusterId = new UInt128(5, 6),
+            ClusterId = new Id128(5, 6),
             State = FormationState.Promised,
             Refusal = "no",
             Voters = [new("v1@sim", 1), new("v2@sim", 2)],
@@ -141,7 +141,7 @@ internal static class CodecSamples
             yield return Written(static w =>
                 new VoterStatusFrame
                 {
-                    ClusterId = new UInt128(1, 2),
+                    ClusterId = new Id128(1, 2),
                     Role = VoterRole.Leader,
                     Leader = "v1@sim",
                     Term = 4,
