@@ -1,12 +1,10 @@
-using System.Globalization;
-
 namespace Paxtor.Bench;
 
-/// <summary>The options of the benchmarks, read from the command line.</summary>
+/// <summary>The options of the benchmarks. <see cref="CommandLine"/> reads them.</summary>
 internal sealed record BenchOptions
 {
-    /// <summary>The suites to run.</summary>
-    public string[] Suites { get; init; } = [];
+    /// <summary>The options that the command line names, such as <c>--rounds</c>.</summary>
+    public IReadOnlyList<string> Given { get; init; } = [];
 
     /// <summary>How long each line of a table is measured.</summary>
     public TimeSpan Duration { get; init; } = TimeSpan.FromSeconds(4);
@@ -59,7 +57,7 @@ internal sealed record BenchOptions
     /// <summary>Whether to measure other systems too, if they are installed.</summary>
     public bool Peers { get; init; }
 
-    /// <summary>Rounds of the suites <c>etcd</c>, <c>state</c> and <c>soak</c>.</summary>
+    /// <summary>The number of rounds, in the suites that repeat their measurements.</summary>
     public int Rounds { get; init; } = 3;
 
     /// <summary>The client URLs of a running etcd, for the suite <c>etcd</c>. Null to start one.</summary>
@@ -89,6 +87,7 @@ internal sealed record BenchOptions
     /// <summary>
     /// The systems of the suite <c>distributed</c>: <c>paxtor</c>, <c>paxtor-postgres</c>, <c>redis</c> and
     /// <c>postgres</c>. The ratios are those of the first. Null for <c>paxtor</c>, or for all with <see cref="Peers"/>.
+    /// For the suite <c>headline</c>: its peers, or null for all.
     /// </summary>
     public string[]? Systems { get; init; }
 
@@ -104,134 +103,11 @@ internal sealed record BenchOptions
     /// <summary>How many locks it acquires and releases in a second meanwhile.</summary>
     public int Rate { get; init; } = 100;
 
-    /// <summary>The parts of a suite to run, by name or by the beginning of the name. Null for all.</summary>
+    /// <summary>
+    /// The parts of a suite to run. Null for all. On the command line, the beginning of their names suffices.
+    /// </summary>
     public string[]? Parts { get; init; }
 
-    public static BenchOptions Parse(string[] args)
-    {
-        BenchOptions options = new();
-        List<string> suites = [];
-        for (int i = 0; i < args.Length; i++)
-        {
-            switch (args[i])
-            {
-                case "--seconds":
-                    options = options with
-                    {
-                        Duration = TimeSpan.FromSeconds(double.Parse(args[++i], CultureInfo.InvariantCulture)),
-                    };
-                    break;
-                case "--warm":
-                    options = options with
-                    {
-                        Warm = TimeSpan.FromSeconds(double.Parse(args[++i], CultureInfo.InvariantCulture)),
-                    };
-                    break;
-                case "--callers":
-                    options = options with { Callers = Numbers(args[++i]) };
-                    break;
-                case "--processes":
-                    options = options with { Processes = Number(args[++i]) };
-                    break;
-                case "--nodes":
-                    options = options with { Nodes = Numbers(args[++i]) };
-                    break;
-                case "--kills":
-                    options = options with { Kills = Number(args[++i]) };
-                    break;
-                case "--pauses":
-                    options = options with { Pauses = Number(args[++i]) };
-                    break;
-                case "--owners":
-                    options = options with { Owners = Number(args[++i]) };
-                    break;
-                case "--sizes":
-                    options = options with { Sizes = Numbers(args[++i]) };
-                    break;
-                case "--held":
-                    options = options with { Held = Numbers(args[++i]) };
-                    break;
-                case "--heap":
-                    options = options with { Heap = Number(args[++i]) };
-                    break;
-                case "--names":
-                    options = options with { Names = Numbers(args[++i]) };
-                    break;
-                case "--keys":
-                    options = options with { Keys = Number(args[++i]) };
-                    break;
-                case "--permanent":
-                    options = options with { Permanent = Number(args[++i]) };
-                    break;
-                case "--reminders":
-                    options = options with { Reminders = Number(args[++i]) };
-                    break;
-                case "--orleans-sql":
-                    options = options with { OrleansSql = args[++i] };
-                    break;
-                case "--json":
-                    options = options with { JsonFile = args[++i] };
-                    break;
-                case "--rounds":
-                    options = options with { Rounds = Number(args[++i]) };
-                    break;
-                case "--endpoints":
-                    options = options with { Endpoints = args[++i].Split(',') };
-                    break;
-                case "--against":
-                    options = options with { Against = args[++i] };
-                    break;
-                case "--parts":
-                    options = options with { Parts = args[++i].Split(',') };
-                    break;
-                case "--systems":
-                    options = options with { Systems = args[++i].Split(',') };
-                    break;
-                case "--idle":
-                    options = options with { Idle = Number(args[++i]) };
-                    break;
-                case "--pairs":
-                    options = options with { Pairs = Number(args[++i]) };
-                    break;
-                case "--hold":
-                    options = options with { Hold = TimeSpan.FromSeconds(Number(args[++i])) };
-                    break;
-                case "--rate":
-                    options = options with { Rate = Number(args[++i]) };
-                    break;
-                case "--contended":
-                    options = options with { Contended = true };
-                    break;
-                case "--memory":
-                    options = options with { Memory = true };
-                    break;
-                case "--tls":
-                    options = options with { Secret = Transport.ClusterSecret.New().Reveal() };
-                    break;
-                case "--peers":
-                    options = options with { Peers = true };
-                    break;
-                case "--allocations":
-                    options = options with { Allocations = true };
-                    break;
-                case ['-', ..]:
-                    throw new ArgumentException($"Unknown option {args[i]}.");
-                default:
-                    suites.Add(args[i]);
-                    break;
-            }
-        }
-
-        return options with
-        {
-            Suites = suites.Count > 0 ? [.. suites] : ["locks"],
-        };
-    }
-
-    /// <summary>Returns whether to run a part of a suite.</summary>
-    public bool IsChosen(string part) => Parts?.Any(p => part.StartsWith(p, StringComparison.Ordinal)) ?? true;
-
-    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
-
-    private static int[] Numbers(string text) => [.. text.Split(',').Select(Number)];
+    /// <summary>Returns whether to run a part, which must be in its suite's <see cref="ISuite.Parts"/>.</summary>
+    public bool IsChosen(string part) => Parts?.Contains(part) ?? true;
 }

@@ -11,5 +11,15 @@ internal interface ISuite
     /// <summary>The word for it on the command line.</summary>
     string Name { get; }
 
+    /// <summary>What <c>--parts</c> can select.</summary>
+    IReadOnlyList<string> Parts => [];
+
+    /// <summary>What <c>--systems</c> can select.</summary>
+    IReadOnlyList<string> SystemNames => [];
+
+    /// <summary>Checks what only this suite requires of the options, before any suite starts.</summary>
+    /// <exception cref="UsageException">It cannot run with them.</exception>
+    void Check(BenchOptions options) { }
+
     Task RunAsync(BenchOptions options, Report report);
 }

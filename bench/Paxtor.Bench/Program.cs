@@ -5,6 +5,7 @@ using Paxtor.Bench.Dashboard;
 using Paxtor.Bench.Distributed;
 using Paxtor.Bench.Etcd;
 using Paxtor.Bench.Failover;
+using Paxtor.Bench.Headline;
 using Paxtor.Bench.Held;
 using Paxtor.Bench.Joins;
 using Paxtor.Bench.Keys;
@@ -24,7 +25,7 @@ using Paxtor.Bench.Voters;
 // Runs the suites that the command line names (without any: locks). Prints tables, and writes all results as JSON.
 // dotnet run -c Release --project bench/Paxtor.Bench -- [locks] [clients] [distributed] [joins] [failover] [held] [etcd] [processes]
 // [names] [state] [pool] [commands] [soak] [voters] [dashboard] [limits] [keys] [postgres]
-// [--peers] [--tls] [--json file] …
+// [headline] [--peers] [--tls] [--json file] …
 // BenchOptions has the options. docs/benchmarks.md describes the suites.
 switch (args)
 {
@@ -38,6 +39,8 @@ switch (args)
         return await OwnerProcess.RunAsync(args);
     case [HolderProcess.Verb, ..]:
         return await HolderProcess.RunAsync(args);
+    case [CallerProcess.Verb, ..]:
+        return await CallerProcess.RunAsync(args);
     case [CounterProcess.Verb, ..]:
         return await CounterProcess.RunAsync(args);
     case [NameProcess.Verb, ..]:
@@ -57,6 +60,7 @@ switch (args)
 ISuite[] suites =
 [
     new LocksSuite(),
+    new HeadlineSuite(),
     new ClientsSuite(),
     new DistributedSuite(),
     new JoinsSuite(),
@@ -75,12 +79,16 @@ ISuite[] suites =
     new VotersSuite(),
     new DashboardSuite(),
 ];
-BenchOptions options = BenchOptions.Parse(args);
-ISuite[] chosen = [.. suites.Where(s => options.Suites.Contains(s.Name))];
-if (chosen.Length != options.Suites.Distinct(StringComparer.Ordinal).Count())
+BenchOptions options;
+ISuite[] chosen;
+try
 {
-    Console.Error.WriteLine($"Suites are: {string.Join(", ", suites.Select(static s => s.Name))}.");
-    return 64;
+    (options, chosen) = CommandLine.Parse(args, suites);
+}
+catch (UsageException e)
+{
+    Console.Error.WriteLine(e.Message);
+    return UsageException.ExitCode;
 }
 
 Report report = new(options);
@@ -92,7 +100,13 @@ try
 catch (PeerMissingException e)
 {
     Console.Error.WriteLine(e.Message);
-    return 69;
+    return PeerMissingException.ExitCode;
+}
+
+if (report.IsEmpty)
+{
+    Console.Error.WriteLine("These options select no measurement. Check --parts, --callers and --peers.");
+    return UsageException.ExitCode;
 }
 
 await report.WriteJsonAsync();

@@ -25,12 +25,14 @@ internal static class ClientProcess
         {
             string[] words = line.Split(' ');
             TimeSpan time = TimeSpan.FromSeconds(double.Parse(words[1], CultureInfo.InvariantCulture));
+            long bytes = GC.GetTotalAllocatedBytes(precise: true);
             (Latencies times, double seconds) = await Measurement.RunAsync(
                 int.Parse(words[0], CultureInfo.InvariantCulture),
                 time,
                 client.PairsAsync
             );
-            Console.WriteLine(JsonSerializer.Serialize(new ClientAnswer(times.Count / seconds, times.Sparse())));
+            bytes = GC.GetTotalAllocatedBytes(precise: true) - bytes;
+            Console.WriteLine(JsonSerializer.Serialize(new ClientAnswer(times.Count / seconds, times.Sparse(), bytes)));
         }
 
         return 0;

@@ -31,7 +31,7 @@ internal sealed class CommandsSuite : ISuite
             if (!options.Peers)
                 continue;
             // It runs a shell for each command, and starts a program only if the shell has no such word built in.
-            if (PeerPrograms.Parallel is { } parallel)
+            if (PeerPrograms.OrSay(PeerPrograms.Parallel, PeerPrograms.NoParallel) is { } parallel)
                 programs.Add(("GNU parallel", command, [parallel, "--will-cite", "-k", "-j", jobs, command, "{}"]));
             programs.Add(("xargs", command, ["xargs", "-P", jobs, "-n", "1", command]));
         }

@@ -9,7 +9,7 @@ namespace Paxtor.Bench.Distributed;
 /// <param name="Processes">The number of client processes.</param>
 /// <param name="Callers">The number of callers in all of them.</param>
 /// <param name="PerSecond">How many locks they got in a second.</param>
-/// <param name="Ratio">The rate of the first system, as a multiple of this one.</param>
+/// <param name="Ratio">The rate of the first system, as a multiple of this one, in the rounds.</param>
 /// <param name="P50Microseconds">
 /// The median time to acquire and release a free lock. With one key for all: to acquire it.
 /// </param>
@@ -26,7 +26,7 @@ internal sealed record DistributedRow(
     int Processes,
     int Callers,
     double PerSecond,
-    double Ratio,
+    Ratios Ratio,
     double P50Microseconds,
     double P99Microseconds,
     double? ChangesPerSecond,
@@ -42,7 +42,8 @@ internal sealed record DistributedRow(
         new("processes", static r => Number(r.Processes)),
         new("callers", static r => Number(r.Callers)),
         new("a second", static r => Number(r.PerSecond)),
-        new("the first is", static r => r.Ratio.ToString("0.00x", CultureInfo.InvariantCulture)),
+        new("the first is", static r => $"{Ratios.Text(r.Ratio.Median)}x"),
+        new("range", static r => r.Ratio.RangeText()),
         new("p50 µs", static r => Number(r.P50Microseconds)),
         new("p99 µs", static r => Number(r.P99Microseconds)),
         new("to another", static r => r.ChangesPerSecond is { } changes ? Number(changes) : ""),

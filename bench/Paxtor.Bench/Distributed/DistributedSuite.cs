@@ -15,23 +15,25 @@ internal sealed class DistributedSuite : ISuite
     private const int BlockingCallers = 100;
 
     /// <summary>With DistributedLock.Postgres, each caller that waits needs a connection. 100 is the default.</summary>
-    private const int Connections = 300;
+    public const int Connections = 300;
 
     /// <summary>The number of client processes that share the callers of the part <c>processes</c>.</summary>
-    private const int ManyProcesses = 4;
+    public const int ManyProcesses = 4;
 
     private static readonly string[] Kinds = ["paxtor", "paxtor-postgres", "redis", "postgres"];
 
     public string Name => "distributed";
 
+    public IReadOnlyList<string> Parts => ["pairs", "one key", "processes", "readers", "semaphore", "blocking"];
+
+    public IReadOnlyList<string> SystemNames => Kinds;
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
         string[] kinds = options.Systems ?? (options.Peers ? Kinds : ["paxtor"]);
-        if (kinds.Except(Kinds, StringComparer.Ordinal).FirstOrDefault() is { } unknown)
-            throw new ArgumentException($"Unknown system '{unknown}'. Systems are: {string.Join(", ", Kinds)}.");
         await using NodeCluster? paxtor = kinds.Contains("paxtor") ? new NodeCluster(options) : null;
         await using RedisServer? redis = kinds.Contains("redis")
-            ? new RedisServer(PeerPrograms.Redis ?? throw Missing("Redis", "redis-server"))
+            ? new RedisServer(PeerPrograms.Redis ?? throw new PeerMissingException(PeerPrograms.NoRedis))
             : null;
         await using PostgresServer? postgres =
             kinds.Contains("paxtor-postgres") || kinds.Contains("postgres")
@@ -119,9 +121,8 @@ internal sealed class DistributedSuite : ISuite
         int callers
     )
     {
-        List<LoadAnswer[]>[] answers = [.. systems.Select(static _ => new List<LoadAnswer[]>())];
-        await InTurnAsync(options, systems, async i =>
-            answers[i].Add(await systems[i].RunAsync(use, callers, processes, options.Duration / options.Rounds))
+        LoadAnswer[][][] answers = await Rounds.InTurnAsync(options.Rounds, systems, system =>
+            system.RunAsync(use, callers, processes, options.Duration / options.Rounds)
         );
         double[][] rates =
         [
@@ -139,13 +140,13 @@ internal sealed class DistributedSuite : ISuite
                     use.ToString(),
                     processes,
                     callers,
-                    Median(rates[i]),
-                    Median(rates[0].Zip(rates[i], static (ours, other) => ours / other)),
+                    Statistics.Median(rates[i]),
+                    Statistics.Ratios(rates[0], rates[i]),
                     times.At(0.5),
                     times.At(0.99),
                     use == LockUse.Pairs || processes > 1
                         ? null
-                        : Median(answers[i].Select(static a => a[0].ChangesPerSecond)),
+                        : Statistics.Median(answers[i].Select(static a => a[0].ChangesPerSecond)),
                     answers[i].Max(static a => a.Max(static p => p.LongestMilliseconds)),
                     answers[i].Sum(static a => a.Min(static p => p.LeastServed)) / equal,
                     answers[i].Sum(static a => a.Sum(static p => p.Failures))
@@ -167,7 +168,7 @@ internal sealed class DistributedSuite : ISuite
                 new BlockingRow(
                     system.Name,
                     BlockingCallers,
-                    Median(answers.Select(static a => a.Milliseconds)),
+                    Statistics.Median(answers.Select(static a => a.Milliseconds)),
                     answers.Max(static a => a.Milliseconds),
                     answers.Sum(static a => a.Failures),
                     answers.Count(static a => a.IsOtherLockLost)
@@ -178,20 +179,4 @@ internal sealed class DistributedSuite : ISuite
 
         return rows;
     }
-
-    /// <summary>Measures all systems in each round, and begins each round with another one.</summary>
-    private static async Task InTurnAsync(BenchOptions options, List<LockClients> systems, Func<int, Task> measure)
-    {
-        for (int round = 0; round < options.Rounds; round++)
-        {
-            for (int i = 0; i < systems.Count; i++)
-                await measure((i + round) % systems.Count);
-        }
-    }
-
-    private static PeerMissingException Missing(string system, string package) =>
-        new($"{system} is not installed: apt-get install {package}");
-
-    private static double Median(IEnumerable<double> values) =>
-        values.Order().ToArray() is { Length: > 0 } all ? all[all.Length / 2] : double.NaN;
 }

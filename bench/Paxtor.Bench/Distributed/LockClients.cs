@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Paxtor.Bench.Locks;
 using Paxtor.Bench.Nodes;
 
 namespace Paxtor.Bench.Distributed;
@@ -27,10 +28,10 @@ internal sealed class LockClients(string name, string kind, string address, stri
         return await Task.WhenAll(
             processes
                 .Take(count)
-                .Select(p =>
+                .Select((p, i) =>
                     AskAsync<LoadAnswer>(
                         p,
-                        string.Create(CultureInfo.InvariantCulture, $"{use} {callers / count} {time.TotalSeconds}")
+                        string.Create(CultureInfo.InvariantCulture, $"{use} {Measurement.ShareOf(callers, i, count)} {time.TotalSeconds}")
                     )
                 )
         );

@@ -18,7 +18,7 @@ internal sealed class LockLoad(LockSystem system, LockUse use, int callers)
 
     private readonly string name = use.ToString();
     private readonly long[] counts = new long[callers];
-    private readonly Latencies[] times = [.. Enumerable.Range(0, callers).Select(static _ => new Latencies())];
+    private readonly Latencies times = new();
     private int held;
     private int last = -1;
     private long changes;
@@ -29,13 +29,10 @@ internal sealed class LockLoad(LockSystem system, LockUse use, int callers)
     {
         long end = Clock.GetTimestamp() + (long)(time.TotalSeconds * Clock.TimestampFrequency);
         await Task.WhenAll(Enumerable.Range(0, callers).Select(i => Task.Run(() => CallAsync(i, end))));
-        Latencies all = new();
-        foreach (Latencies one in times)
-            all.Add(one);
         return new LoadAnswer(
-            all.Count / time.TotalSeconds,
+            times.Count / time.TotalSeconds,
             changes / time.TotalSeconds,
-            all.Sparse(),
+            times.Sparse(),
             longest * 1e3 / Clock.TimestampFrequency,
             counts.Min(),
             failures
@@ -82,7 +79,7 @@ internal sealed class LockLoad(LockSystem system, LockUse use, int callers)
             InterlockedMax(done - asked);
             if (done > end)
                 break;
-            times[caller].Add(done - asked);
+            times.Add(done - asked);
             counts[caller]++;
             if (changed)
                 Interlocked.Increment(ref changes);

@@ -43,11 +43,7 @@ internal sealed record EtcdRow(
             Median(rounds, static r => r.ClientBytesEach)
         );
 
-    private static double Median(LockRow[] rounds, Func<LockRow, double> of)
-    {
-        double[] sorted = [.. rounds.Select(of).Order()];
-        return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
-    }
+    private static double Median(LockRow[] rounds, Func<LockRow, double> of) => Statistics.Median(rounds.Select(of));
 
     private static string Number(double value) =>
         double.IsNaN(value) ? "" : value.ToString("N0", CultureInfo.InvariantCulture);

@@ -41,8 +41,8 @@ internal sealed record FailoverRow(
             system,
             what,
             all.Length,
-            all[(all.Length - 1) / 2],
-            all[(int)Math.Ceiling(all.Length * 0.95) - 1],
+            Statistics.Median(all),
+            Statistics.Quantile(all, 0.95),
             all[^1],
             (double)all.Count(static t => t < 100) / all.Length,
             all

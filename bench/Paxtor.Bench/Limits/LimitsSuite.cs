@@ -24,6 +24,8 @@ internal sealed class LimitsSuite : ISuite
 
     public string Name => "limits";
 
+    public IReadOnlyList<string> Parts => ["waiters", "actors", "store"];
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
         if (options.IsChosen("waiters"))

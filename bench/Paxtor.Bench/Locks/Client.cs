@@ -10,14 +10,14 @@ namespace Paxtor.Bench.Locks;
 internal sealed class Client : IAsyncDisposable
 {
     private readonly PaxtorNode? node;
-    private readonly int redisPort;
+    private readonly RedisCaller? redis;
     private readonly string name;
 
-    private Client(string name, PaxtorNode? node, int redisPort)
+    private Client(string name, PaxtorNode? node, RedisCaller? redis)
     {
         this.name = name;
         this.node = node;
-        this.redisPort = redisPort;
+        this.redis = redis;
     }
 
     /// <summary>Its locks. Null for Redis.</summary>
@@ -25,17 +25,21 @@ internal sealed class Client : IAsyncDisposable
 
     public static async Task<Client> StartAsync(Target target, string name, string? secret) =>
         target.Kind == "redis"
-            ? new Client(name, null, int.Parse(target.Address, CultureInfo.InvariantCulture))
-            : new Client(name, await target.StartNodeAsync(name, secret), 0);
+            ? new Client(name, null, new RedisCaller(int.Parse(target.Address, CultureInfo.InvariantCulture)))
+            : new Client(name, await target.StartNodeAsync(name, secret), null);
 
     /// <summary>Runs a caller with a key of its own.</summary>
     public Task PairsAsync(int caller, long end, Latencies times)
     {
         string key = $"{name}/{caller.ToString(CultureInfo.InvariantCulture)}";
         return node is null
-            ? RedisCaller.PairsAsync(redisPort, key, end, times)
+            ? redis!.PairsAsync(key, end, times)
             : LockCallers.PairsAsync(node.Locks, key, end, times);
     }
 
-    public ValueTask DisposeAsync() => node?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        redis?.Dispose();
+        return node?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
 }

@@ -10,12 +10,15 @@ namespace Paxtor.Bench.Locks;
 internal sealed class LocksSuite : ISuite
 {
     /// <summary>The number of callers while new nodes compile their code.</summary>
-    private const int FirstCallers = 16;
+    public const int FirstCallers = 16;
 
     private const int WarmCallers = 64;
 
     /// <summary>New nodes have a line of their own. The other lines are of nodes that have run for a while.</summary>
-    private static readonly TimeSpan FirstSeconds = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan FirstSeconds = TimeSpan.FromSeconds(2);
+
+    /// <summary>One caller runs for so long before that. Its first pair waits for the cluster to form.</summary>
+    public static readonly TimeSpan Forming = TimeSpan.FromMilliseconds(200);
 
     public string Name => "locks";
 
@@ -27,8 +30,7 @@ internal sealed class LocksSuite : ISuite
         {
             using AllocationListener? allocations = options.Allocations ? new AllocationListener() : null;
             await using Client client = await Client.StartAsync(target, "bench", options.Secret);
-            // The first pair waits for the cluster to form.
-            await Measurement.RunAsync(1, TimeSpan.FromMilliseconds(200), client.PairsAsync);
+            await Measurement.RunAsync(1, Forming, client.PairsAsync);
             rows.Add(
                 await Measurement.RowAsync(target.System, "first 2 s", FirstCallers, FirstSeconds, client.PairsAsync)
             );

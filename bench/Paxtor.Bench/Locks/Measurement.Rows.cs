@@ -13,10 +13,10 @@ internal static partial class Measurement
         Func<int, long, Latencies, Task> caller
     )
     {
-        long bytes = GC.GetTotalAllocatedBytes();
         TimeSpan processor = ProcessorTime.Total();
+        long bytes = GC.GetTotalAllocatedBytes(precise: true);
         (Latencies times, double seconds) = await RunAsync(callers, time, caller);
-        bytes = GC.GetTotalAllocatedBytes() - bytes;
+        bytes = GC.GetTotalAllocatedBytes(precise: true) - bytes;
         processor = ProcessorTime.Total() - processor;
         return new LockRow(
             system,

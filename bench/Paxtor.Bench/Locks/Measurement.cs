@@ -11,7 +11,7 @@ internal static partial class Measurement
     /// <param name="callers">The number of callers.</param>
     /// <param name="time">The duration.</param>
     /// <param name="caller">
-    /// Runs one caller. Gets its number, the timestamp at which it must end, and the object for its times.
+    /// Runs one caller. Gets its number, the timestamp at which it must end, and the object for all times.
     /// </param>
     /// <returns>The times, and the real duration.</returns>
     public static async Task<(Latencies Times, double Seconds)> RunAsync(
@@ -20,14 +20,15 @@ internal static partial class Measurement
         Func<int, long, Latencies, Task> caller
     )
     {
+        // One for all: 256 of them would be 4 MB that the collector copies during the measurement.
+        Latencies times = new();
         long begun = Clock.GetTimestamp();
         long end = begun + (long)(time.TotalSeconds * Clock.TimestampFrequency);
-        Latencies[] each = [.. Enumerable.Range(0, callers).Select(static _ => new Latencies())];
-        await Task.WhenAll(each.Select((times, i) => Task.Run(() => caller(i, end, times))));
-        double seconds = Clock.GetElapsedTime(begun).TotalSeconds;
-        Latencies all = new();
-        foreach (Latencies one in each)
-            all.Add(one);
-        return (all, seconds);
+        await Task.WhenAll(Enumerable.Range(0, callers).Select(i => Task.Run(() => caller(i, end, times))));
+        return (times, Clock.GetElapsedTime(begun).TotalSeconds);
     }
+
+    /// <summary>Returns how many of the callers one of several processes runs.</summary>
+    public static int ShareOf(int callers, int process, int processes) =>
+        (callers / processes) + (process < callers % processes ? 1 : 0);
 }

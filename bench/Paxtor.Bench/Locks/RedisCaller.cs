@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -7,18 +8,22 @@ namespace Paxtor.Bench.Locks;
 
 /// <summary>
 /// The usual lock on one Redis: SET NX PX, and a script that deletes the key if the caller still owns it. There is no
-/// consensus, so this is an upper bound. Each caller has its own connection.
+/// consensus, so this is an upper bound. Each caller has its own connection. It stays open between measurements, so
+/// that connecting does not count against Redis.
 /// </summary>
-internal static class RedisCaller
+internal sealed class RedisCaller(int port) : IDisposable
 {
     private const string Release =
         "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
 
+    private readonly ConcurrentDictionary<string, TcpClient> connections = new(StringComparer.Ordinal);
+
     /// <summary>Repeatedly acquires and releases a key of its own.</summary>
-    public static async Task PairsAsync(int port, string key, long end, Latencies times)
+    public async Task PairsAsync(string key, long end, Latencies times)
     {
-        using TcpClient client = await ConnectAsync(port);
-        await using NetworkStream stream = client.GetStream();
+        if (!connections.TryGetValue(key, out TcpClient? client))
+            connections[key] = client = await ConnectAsync(port);
+        NetworkStream stream = client.GetStream();
         byte[] acquire = Command("SET", key, "me", "NX", "PX", "10000");
         byte[] release = Command("EVAL", Release, "1", key, "me");
         byte[] answer = new byte[256];
@@ -28,6 +33,12 @@ internal static class RedisCaller
             await AskAsync(stream, release, answer, ":1");
             times.Add(TimeProvider.System.GetTimestamp() - begun);
         }
+    }
+
+    public void Dispose()
+    {
+        foreach (TcpClient client in connections.Values)
+            client.Dispose();
     }
 
     private static async Task<TcpClient> ConnectAsync(int port)

@@ -14,6 +14,8 @@ internal sealed class NamesSuite : ISuite
 
     public string Name => "names";
 
+    public IReadOnlyList<string> Parts => ["starts", "calls", "many", "memory", "take-over", "restarts-follower", "restarts-leader", "erlang"];
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
         Environment.SetEnvironmentVariable(Target.SecretVariable, options.Secret);
@@ -49,7 +51,7 @@ internal sealed class NamesSuite : ISuite
         if (
             options.Peers
             && IsChosen("erlang")
-            && PeerPrograms.Erlang is { } erl
+            && PeerPrograms.OrSay(PeerPrograms.Erlang, PeerPrograms.NoErlang) is { } erl
             && PeerPrograms.ErlangCompiler is { } compiler
         )
         {

@@ -3,6 +3,11 @@ namespace Paxtor.Bench.Peers;
 /// <summary>Finds servers of other systems on this machine.</summary>
 internal static class PeerPrograms
 {
+    public const string NoRedis = "Redis is not installed: apt-get install redis-server";
+    public const string NoPostgres = "PostgreSQL is not installed: apt-get install postgresql";
+    public const string NoErlang = "Erlang is not installed: apt-get install erlang-base";
+    public const string NoEtcd = "etcd is not installed: apt-get install etcd-server";
+    public const string NoParallel = "GNU parallel is not installed: apt-get install parallel";
     private const string DebianPostgres = "/usr/lib/postgresql";
 
     public static string? Etcd => Find("etcd");
@@ -26,6 +31,14 @@ internal static class PeerPrograms
                 .Where(static f => File.Exists(Path.Combine(f, "initdb")))
                 .Max(StringComparer.Ordinal)
             : Path.GetDirectoryName(Find("initdb"));
+
+    /// <summary>Returns a program. If it is missing, says so, since its rows would just be absent.</summary>
+    public static string? OrSay(string? program, string lack)
+    {
+        if (program is null)
+            Console.Error.WriteLine($"Not measured: {lack}");
+        return program;
+    }
 
     private static string? Find(string name) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")

@@ -37,7 +37,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     public static Task<PostgresServer> StartInstalledAsync() =>
         StartAsync(
             PeerPrograms.PostgresFolder
-                ?? throw new PeerMissingException("PostgreSQL is not installed: apt-get install postgresql")
+                ?? throw new PeerMissingException(PeerPrograms.NoPostgres)
         );
 
     /// <summary>Starts a server, and waits until it accepts connections.</summary>

@@ -13,7 +13,7 @@ internal static class Systems
     {
         await using (NodeCluster ours = new(options))
             await measure(ours);
-        if (options.Peers && PeerPrograms.Etcd is { } etcd)
+        if (options.Peers && PeerPrograms.OrSay(PeerPrograms.Etcd, PeerPrograms.NoEtcd) is { } etcd)
         {
             await using EtcdCluster peer = new(etcd);
             await measure(peer);
@@ -24,7 +24,7 @@ internal static class Systems
     public static async Task ForEachAsync(BenchOptions options, Func<Target, Task> measure)
     {
         await ForEachClusterAsync(options, c => measure(c.Target));
-        if (options.Peers && PeerPrograms.Redis is { } redis)
+        if (options.Peers && PeerPrograms.OrSay(PeerPrograms.Redis, PeerPrograms.NoRedis) is { } redis)
         {
             await using RedisServer server = new(redis);
             await measure(server.Target);

@@ -9,11 +9,10 @@ namespace Paxtor.Bench.Postgres;
 internal static class IdleNodes
 {
     /// <summary>The most that the server has connections for, at three each.</summary>
-    private const int MaxNodes = (PostgresServer.Connections - 30) / 3;
+    public const int MaxNodes = (PostgresServer.Connections - 30) / 3;
 
     public static async IAsyncEnumerable<IdleRow> MeasureAsync(Database database, BenchOptions options)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Idle, MaxNodes, "--idle");
         List<PaxtorNode> nodes = [];
         try
         {

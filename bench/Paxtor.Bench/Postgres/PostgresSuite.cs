@@ -11,6 +11,14 @@ internal sealed class PostgresSuite : ISuite
 {
     public string Name => "postgres";
 
+    public IReadOnlyList<string> Parts => ["idle", "growth", "fresh", "transaction"];
+
+    public void Check(BenchOptions options)
+    {
+        if (options.Idle > IdleNodes.MaxNodes)
+            throw new UsageException($"--idle takes at most {IdleNodes.MaxNodes}: the server has no more connections.");
+    }
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
         await AddAsync("idle", "Idle nodes on PostgreSQL", IdleRow.Columns, d => IdleNodes.MeasureAsync(d, options));

@@ -14,6 +14,14 @@ internal sealed class ProcessesSuite : ISuite
 
     public string Name => "processes";
 
+    public IReadOnlyList<string> Parts => ["calls-1", "calls-16", "calls-64", "calls-each", "tasks", "sends", "streams", "spawns", "idle", "remote-calls", "remote-records", "remote-sends", "remote-streams", "erlang"];
+
+    public void Check(BenchOptions options)
+    {
+        if (options.Callers?.Except(NodeMeasures.CallerCounts).Any() == true)
+            throw new UsageException($"--callers of {Name} takes only: {string.Join(", ", NodeMeasures.CallerCounts)}.");
+    }
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
         Environment.SetEnvironmentVariable(Target.SecretVariable, options.Secret);
@@ -31,7 +39,7 @@ internal sealed class ProcessesSuite : ISuite
         if (
             options.Peers
             && IsChosen("erlang")
-            && PeerPrograms.Erlang is { } erl
+            && PeerPrograms.OrSay(PeerPrograms.Erlang, PeerPrograms.NoErlang) is { } erl
             && PeerPrograms.ErlangCompiler is { } compiler
         )
             await AddAsync(ErlangMeasures.RunAsync(erl, compiler, options.Duration));

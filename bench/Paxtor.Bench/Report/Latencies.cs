@@ -2,7 +2,7 @@ namespace Paxtor.Bench.Reporting;
 
 /// <summary>
 /// Counts times in classes, each 1/32 as wide as its times. So the counts of many processes can be sent and added. A
-/// quantile is exact to 3 %.
+/// quantile is exact to 3 %. Concurrent callers may add single times, which allocates nothing.
 /// </summary>
 internal sealed class Latencies
 {
@@ -13,15 +13,11 @@ internal sealed class Latencies
 
     private readonly long[] counts = new long[64 * Steps];
 
-    public long Count { get; private set; }
+    public long Count => counts.Sum();
 
     /// <summary>Adds a time.</summary>
     /// <param name="ticks">The time, in ticks of <see cref="TimeProvider.System"/>'s timestamps.</param>
-    public void Add(long ticks)
-    {
-        counts[ClassOf(Math.Max(1, ticks))]++;
-        Count++;
-    }
+    public void Add(long ticks) => Interlocked.Increment(ref counts[ClassOf(Math.Max(1, ticks))]);
 
     public void Add(Latencies other) => Add(other.Sparse());
 
@@ -29,10 +25,7 @@ internal sealed class Latencies
     public void Add(long[] sparse)
     {
         for (int i = 0; i < sparse.Length; i += 2)
-        {
             counts[sparse[i]] += sparse[i + 1];
-            Count += sparse[i + 1];
-        }
     }
 
     /// <summary>Returns the classes that are not empty: class, count, class, count …</summary>
@@ -44,7 +37,7 @@ internal sealed class Latencies
     {
         if (Count == 0)
             return double.NaN;
-        long rank = (long)(share * (Count - 1));
+        long rank = IndexOf(share, Count);
         int at = 0;
         for (long seen = counts[0]; seen <= rank; seen += counts[at])
             at++;
@@ -52,6 +45,9 @@ internal sealed class Latencies
         double ticks = Math.ScaleB(1 + ((at % Steps + 0.5) / Steps), power);
         return ticks * 1e6 / TimeProvider.System.TimestampFrequency;
     }
+
+    /// <summary>Returns the index of a quantile in sorted values, by the nearest-rank method.</summary>
+    public static long IndexOf(double share, long count) => Math.Max(0, (long)Math.Ceiling((decimal)share * count) - 1);
 
     private static int ClassOf(long ticks)
     {

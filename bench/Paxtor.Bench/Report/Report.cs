@@ -14,14 +14,16 @@ internal sealed class Report(BenchOptions options)
     };
     private readonly Dictionary<string, object> suites = new(StringComparer.Ordinal);
 
-    public void Add<T>(string name, string title, IReadOnlyList<T> rows, params Column<T>[] columns)
+    public bool IsEmpty => suites.Count == 0;
+
+    public void Add<T>(string name, string title, IReadOnlyList<T> rows, params Column<T>[] columns) =>
+        Print(name, $"{title} ({Transport}; {Disk})", rows, columns);
+
+    /// <summary>Adds rows that the suite has formatted itself.</summary>
+    public void AddText<T>(string name, string title, IReadOnlyList<T> rows, string text)
     {
-        Print(
-            name,
-            $"{title} ({Transport}; {(options.Memory ? "voters in memory" : "every write on disk")})",
-            rows,
-            columns
-        );
+        suites[name] = rows;
+        Console.WriteLine($"{title} ({Transport}; {Disk})\n{text}\n");
     }
 
     /// <summary>Adds a table of a measurement that does not use the disk.</summary>
@@ -56,6 +58,8 @@ internal sealed class Report(BenchOptions options)
 
     private void Print<T>(string name, string title, IReadOnlyList<T> rows, Column<T>[] columns)
     {
+        if (rows.Count == 0)
+            return;
         suites[name] = rows;
         Console.WriteLine(title);
         string[][] cells =
@@ -70,6 +74,8 @@ internal sealed class Report(BenchOptions options)
             );
         Console.WriteLine();
     }
+
+    private string Disk => options.Memory ? "voters in memory" : "every write on disk";
 
     private string Transport => options.Secret is null ? "plain loopback, no TLS" : "our connections TLS 1.3";
 }

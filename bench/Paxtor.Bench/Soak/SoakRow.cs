@@ -79,7 +79,7 @@ internal sealed record SoakTrend(string What, double Begin, double End)
     }
 
     private static double Usual(SoakRow[] rows, string what) =>
-        rows.Select(r => r.Values.GetValueOrDefault(what))
-            .Order()
-            .ElementAt(what.EndsWith(" MiB", StringComparison.Ordinal) ? 0 : rows.Length / 2);
+        what.EndsWith(" MiB", StringComparison.Ordinal)
+            ? rows.Min(r => r.Values.GetValueOrDefault(what))
+            : Statistics.Median(rows.Select(r => r.Values.GetValueOrDefault(what)));
 }

@@ -17,6 +17,8 @@ internal sealed class SoakSuite : ISuite
 
     public string Name => "soak";
 
+    public IReadOnlyList<string> Parts => ["clients", "names", "locks", "pools"];
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
         string folder = Directory.CreateTempSubdirectory("paxtor-soak-").FullName;

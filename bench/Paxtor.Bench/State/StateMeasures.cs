@@ -72,7 +72,7 @@ internal sealed class StateMeasures(BenchOptions options, StateSystem paxtor, St
                 others.Add(await orleans.TakeOverAsync(TakeOverNames));
         }
 
-        yield return Row("median state of a killed host saves again", static t => t[t.Length / 2]);
+        yield return Row("median state of a killed host saves again", static t => Statistics.Median(t));
         yield return Row("last state of a killed host saves again", static t => t[^1]);
 
         StateRow Row(string what, Func<double[], double> of) =>
@@ -149,9 +149,9 @@ internal sealed class StateMeasures(BenchOptions options, StateSystem paxtor, St
     }
 
     private static StateRow Row(string what, int callers, string unit, double[] ours, double[] others) =>
-        new(what, callers, unit, Median(ours))
+        new(what, callers, unit, Statistics.Median(ours))
         {
-            Orleans = others.Length == 0 ? null : Median(others),
+            Orleans = others.Length == 0 ? null : Statistics.Median(others),
             Ratio = Ratio(ours, others),
         };
 
@@ -167,7 +167,5 @@ internal sealed class StateMeasures(BenchOptions options, StateSystem paxtor, St
 
     /// <summary>Returns the median of the rounds' ratios, or null.</summary>
     private static double? Ratio(double[] ours, double[] others) =>
-        others.Length == 0 ? null : Median([.. ours.Zip(others, static (a, b) => a / b)]);
-
-    private static double Median(double[] values) => values.Order().ElementAt(values.Length / 2);
+        others.Length == 0 ? null : Statistics.Ratios(ours, others).Median;
 }

@@ -13,6 +13,8 @@ internal sealed class StateSuite : ISuite
 
     public string Name => "state";
 
+    public IReadOnlyList<string> Parts => ["saves", "take-over", "starts", "reminders", "permanent", "memory"];
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
         Environment.SetEnvironmentVariable(Target.SecretVariable, options.Secret);

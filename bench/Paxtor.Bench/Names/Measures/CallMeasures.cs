@@ -1,4 +1,5 @@
 using Paxtor.Bench.Processes;
+using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Names;
 
@@ -56,14 +57,14 @@ internal static class CallMeasures
 
                 operations = await cluster.OperationsAsync() - operations;
                 double calls = names.Sum() * Slice.TotalSeconds;
-                yield return Row($"{where} calls by pid", Median(pids));
-                yield return Row($"{where} calls by name", Median(names)) with
+                yield return Row($"{where} calls by pid", Statistics.Median(pids));
+                yield return Row($"{where} calls by name", Statistics.Median(names)) with
                 {
                     OperationsEach = operations / calls,
                 };
                 yield return Row(
                     $"{where} calls by name, of those by pid",
-                    100 * Median([.. names.Zip(pids, static (a, b) => a / b)])
+                    100 * Statistics.Ratios(names, pids).Median
                 ) with
                 {
                     Unit = "%",
@@ -71,7 +72,7 @@ internal static class CallMeasures
                 };
                 yield return Row(
                     $"{where} calls by name, of those by pid to a process without one",
-                    100 * Median([.. names.Zip(others, static (a, b) => a / b)])
+                    100 * Statistics.Ratios(names, others).Median
                 ) with
                 {
                     Unit = "%",
@@ -84,6 +85,4 @@ internal static class CallMeasures
 
     private static IEnumerable<T> Turned<T>(int by, params T[] all) =>
         Enumerable.Range(0, all.Length).Select(i => all[(i + by) % all.Length]);
-
-    private static double Median(List<double> values) => values.Order().ElementAt(values.Count / 2);
 }

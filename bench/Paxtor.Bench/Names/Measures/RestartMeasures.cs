@@ -1,5 +1,6 @@
 using System.Globalization;
 using Paxtor.Bench.Nodes;
+using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Names;
 
@@ -90,7 +91,7 @@ internal static class RestartMeasures
         )
         {
             if (times.Length > 0)
-                yield return new NameRow("Paxtor", $"{what}, {text}", times[(int)(part * (times.Length - 1))], "ms")
+                yield return new NameRow("Paxtor", $"{what}, {text}", Statistics.Quantile(times, part), "ms")
                 {
                     Target = part == 1 ? target.TotalMilliseconds : null,
                 };

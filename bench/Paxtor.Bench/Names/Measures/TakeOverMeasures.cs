@@ -1,5 +1,6 @@
 using System.Globalization;
 using Paxtor.Bench.Processes;
+using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Names;
 
@@ -45,7 +46,7 @@ internal static class TakeOverMeasures
         (long At, int Interrupted, int Failed)[] ends = await Task.WhenAll(callers);
         double[] times = [.. ends.Select(e => Clock.GetElapsedTime(killed, e.At).TotalMilliseconds).Order()];
         const string what = "temporary names of a killed node:";
-        yield return new NameRow("Paxtor", $"{what} the next process answers, median", times[Names / 2], "ms");
+        yield return new NameRow("Paxtor", $"{what} the next process answers, median", Statistics.Median(times), "ms");
         yield return new NameRow("Paxtor", $"{what} the next process answers, last", times[^1], "ms");
         yield return new NameRow(
             "Paxtor",

@@ -11,10 +11,26 @@ internal static class ErlangMeasures
 {
     private const string Module = "paxtor_peer";
 
+    public static Task<ErlangHost> StartAsync(string erl, string compiler) => ErlangHost.StartAsync(erl, compiler, Module);
+
+    /// <summary>Returns the calls in a second from a new node to one process, on the far node if there is one.</summary>
+    public static async Task<double> CallsAsync(ErlangHost host, string? far, int callers, TimeSpan time)
+    {
+        string[] arguments =
+        [
+            ((int)Math.Ceiling(time.TotalMilliseconds)).ToString(CultureInfo.InvariantCulture),
+            callers.ToString(CultureInfo.InvariantCulture),
+        ];
+        IAsyncEnumerable<string> lines = far is null
+            ? host.RunAloneAsync("one", [], arguments)
+            : host.RunAsync("one", [.. arguments, far]);
+        return (await lines.Select(Row).OfType<ProcessRow>().SingleAsync()).Value;
+    }
+
     public static async IAsyncEnumerable<ProcessRow> RunAsync(string erl, string compiler, TimeSpan time)
     {
         string milliseconds = ((int)time.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
-        await using ErlangHost host = await ErlangHost.StartAsync(erl, compiler, Module);
+        await using ErlangHost host = await StartAsync(erl, compiler);
         await foreach (string line in host.RunAloneAsync("local", [], milliseconds))
         {
             if (Row(line) is { } row)
@@ -42,7 +58,7 @@ internal static class ErlangMeasures
     public static async IAsyncEnumerable<ProcessRow> NamesAsync(string erl, string compiler, TimeSpan time)
     {
         string milliseconds = ((int)time.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
-        await using ErlangHost host = await ErlangHost.StartAsync(erl, compiler, Module);
+        await using ErlangHost host = await StartAsync(erl, compiler);
         await foreach (
             string line in host.RunAsync("names", milliseconds, host.StartNode("far1"), host.StartNode("far2"))
         )

@@ -2,7 +2,7 @@
 %% value, p50 and p99 in microseconds, and the slowest caller's share of the mean. "-" stands for none.
 -module(paxtor_peer).
 -behaviour(gen_server).
--export([local/1, nodes/1, idle/1, names/1]).
+-export([local/1, nodes/1, idle/1, names/1, one/1]).
 -export([init/1, handle_call/3, handle_cast/2]).
 
 -define(STRIDE, 16).
@@ -34,6 +34,14 @@ nodes([Time, Far]) ->
         [calls("calls between nodes, int", N, Ms, fun(_) -> add(One) end) || N <- [1, 16, 64, 256]],
         [calls("calls between nodes, record", N, Ms, fun(_) -> gen_server:call(One, {confirm, Order}) end) || N <- [1, 16, 64, 256]],
         [casts("sends between nodes", N, Ms, One) || N <- [1, 16]]
+    end).
+
+%% One figure: calls to one process, on this node or on the given one.
+one([Time, Callers | Far]) ->
+    measure(fun() ->
+        Node = case Far of [] -> node(); [Name] -> true = connect(list_to_atom(Name), 200), list_to_atom(Name) end,
+        One = start(Node),
+        calls("calls", list_to_integer(Callers), list_to_integer(Time), fun(_) -> add(One) end)
     end).
 
 names([Time | Far]) ->

@@ -17,6 +17,8 @@ internal static class NodeMeasures
         (256, 1_000_000, 250_000),
     ];
 
+    public static IEnumerable<int> CallerCounts => Targets.Select(static t => t.Callers);
+
     public static async IAsyncEnumerable<ProcessRow> RunAsync(
         Load load,
         string? secret,

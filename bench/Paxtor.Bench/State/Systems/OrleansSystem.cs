@@ -35,7 +35,7 @@ internal sealed class OrleansSystem : StateSystem
         string[] scripts = [.. Scripts.Select(s => FindScript(options.OrleansSql, $"PostgreSQL-{s}.sql"))];
         PostgresServer database = await PostgresServer.StartAsync(
             PeerPrograms.PostgresFolder
-                ?? throw new PeerMissingException("PostgreSQL is not installed: apt-get install postgresql")
+                ?? throw new PeerMissingException(PeerPrograms.NoPostgres)
         );
         OrleansSystem system = new(program, database);
         try
