@@ -146,7 +146,9 @@ internal static class CommandLine
 
         /// <summary>The file is written after all measurements, which a wrong path would lose.</summary>
         public string NewFile() =>
-            Text.Length > 0 && !Directory.Exists(Text) && Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(Text)))
+            Text.Length > 0
+            && !Directory.Exists(Text)
+            && Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(Text)))
                 ? Text
                 : throw Wrong("a file in a folder that exists");
 

@@ -19,9 +19,14 @@ internal sealed class ClientsSuite : ISuite
         List<LockRow> rows = [];
         await Systems.ForEachAsync(options, async target =>
         {
-            await using ClientGroup clients = await ClientGroup.StartAsync(target, "client", options.Processes, options.Secret);
+            await using ClientGroup clients = await ClientGroup.StartAsync(
+                target,
+                "client",
+                options.Processes,
+                options.Secret
+            );
             // Until then, the measurement would show how many processes compile their code on few cores.
-            await clients.RunAsync(WarmCallers, options.Warm);
+            await WarmUp.RunAsync(options.Warm, time => clients.RunAsync(WarmCallers, time));
             foreach (int callers in options.Callers ?? [64, 256])
                 rows.Add(await clients.RunAsync(callers, options.Duration));
         });

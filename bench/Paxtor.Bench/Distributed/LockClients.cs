@@ -28,11 +28,15 @@ internal sealed class LockClients(string name, string kind, string address, stri
         return await Task.WhenAll(
             processes
                 .Take(count)
-                .Select((p, i) =>
-                    AskAsync<LoadAnswer>(
-                        p,
-                        string.Create(CultureInfo.InvariantCulture, $"{use} {Measurement.ShareOf(callers, i, count)} {time.TotalSeconds}")
-                    )
+                .Select(
+                    (p, i) =>
+                        AskAsync<LoadAnswer>(
+                            p,
+                            string.Create(
+                                CultureInfo.InvariantCulture,
+                                $"{use} {Measurement.ShareOf(callers, i, count)} {time.TotalSeconds}"
+                            )
+                        )
                 )
         );
     }

@@ -11,7 +11,8 @@ internal sealed class FailoverSuite : ISuite
 {
     public string Name => "failover";
 
-    public IReadOnlyList<string> Parts => ["leader", OwnerEnd.Terminated.Part, .. OwnerEnd.Crashes.Select(static e => e.Part)];
+    public IReadOnlyList<string> Parts =>
+        ["leader", OwnerEnd.Terminated.Part, .. OwnerEnd.Crashes.Select(static e => e.Part)];
 
     public async Task RunAsync(BenchOptions options, Report report)
     {

@@ -26,7 +26,7 @@ internal static class FirstCallRows
             ? [OursAsync]
             : [OursAsync, time => orleans.RunAsync(Callers, time)];
         foreach (Func<TimeSpan, Task<double>> side in sides)
-            await side(run.Options.Warm);
+            await WarmUp.RunAsync(run.Options.Warm / 2, side);
         run.Add(
             $"first calls to new actors, {Callers} callers, ops/s",
             "Orleans, in memory",

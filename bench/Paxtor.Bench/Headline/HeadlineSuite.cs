@@ -29,8 +29,7 @@ internal sealed class HeadlineSuite : ISuite
 
     public string Name => "headline";
 
-    public IReadOnlyList<string> Parts =>
-        [.. LockRows.Parts, MakespanRows.Part, .. CallRows.Parts, FirstCallRows.Part];
+    public IReadOnlyList<string> Parts => [.. LockRows.Parts, MakespanRows.Part, .. CallRows.Parts, FirstCallRows.Part];
 
     public IReadOnlyList<string> SystemNames => ["paxtor", .. Peer.All.Select(static p => p.Word)];
 

@@ -35,7 +35,7 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
         await using ClientGroup client = await ClientGroup.StartAsync(cluster.Target, "bench", 1, options.Secret);
         // That part has other clients, which warm the voters.
         if (Parts.Any(p => p != OneKey && options.IsChosen(p)))
-            await client.RunAsync(WarmCallers, options.Warm);
+            await WarmUp.RunAsync(options.Warm, time => client.RunAsync(WarmCallers, time));
         LockRows rows = new(run, cluster.Target, client);
         if (PairsParts.Any(options.IsChosen))
             await rows.PairsAsync();
@@ -64,7 +64,7 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
             : await ClientGroup.StartAsync(server.Target, "bench", 1, null);
         // Only its client has code to compile, and little.
         if (redis is not null)
-            await redis.RunAsync(WarmCallers, Options.Warm / 4);
+            await WarmUp.RunAsync(Options.Warm / 4, time => redis.RunAsync(WarmCallers, time));
         ClientGroup[] sides = redis is null ? [client] : [client, redis];
         foreach (int callers in CallerCounts.Where(n => Options.IsChosen(PairsPart(n))))
         {
@@ -87,12 +87,15 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
     {
         const int callers = 64;
         await using ClientGroup many = await ClientGroup.StartAsync(
-            cluster,
+            cluster with
+            {
+                System = "many clients",
+            },
             "client",
             Options.Processes,
             Options.Secret
         );
-        await many.RunAsync(ClientsSuite.WarmCallers, Options.Warm);
+        await WarmUp.RunAsync(Options.Warm, time => many.RunAsync(ClientsSuite.WarmCallers, time));
         run.Add(
             $"{callers} callers in {Options.Processes} client processes, ops/s",
             "one client process",
@@ -112,7 +115,7 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
             : new(Peer.Postgres.Name, "postgres", server.ConnectionString(DistributedSuite.Connections), null);
         LockClients[] sides = postgres is null ? [ours] : [ours, postgres];
         foreach (LockClients side in sides)
-            await side.RunAsync(LockUse.OneKey, callers, processes, Options.Warm);
+            await WarmUp.RunAsync(Options.Warm / 2, time => side.RunAsync(LockUse.OneKey, callers, processes, time));
         run.Add(
             $"one key, {callers} callers in {processes} processes, ops/s",
             Peer.Postgres.Name,
@@ -138,7 +141,15 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
         async Task<LockRow> ColdAsync()
         {
             await using NodeCluster voters = new(Options);
-            await using ClientGroup cold = await ClientGroup.StartAsync(voters.Target, "bench", 1, Options.Secret);
+            await using ClientGroup cold = await ClientGroup.StartAsync(
+                voters.Target with
+                {
+                    System = "new cluster",
+                },
+                "bench",
+                1,
+                Options.Secret
+            );
             await cold.RunAsync(1, LocksSuite.Forming);
             return await cold.RunAsync(callers, time);
         }

@@ -32,9 +32,7 @@ internal sealed class Client : IAsyncDisposable
     public Task PairsAsync(int caller, long end, Latencies times)
     {
         string key = $"{name}/{caller.ToString(CultureInfo.InvariantCulture)}";
-        return node is null
-            ? redis!.PairsAsync(key, end, times)
-            : LockCallers.PairsAsync(node.Locks, key, end, times);
+        return node is null ? redis!.PairsAsync(key, end, times) : LockCallers.PairsAsync(node.Locks, key, end, times);
     }
 
     public ValueTask DisposeAsync()

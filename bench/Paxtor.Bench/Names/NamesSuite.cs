@@ -14,7 +14,8 @@ internal sealed class NamesSuite : ISuite
 
     public string Name => "names";
 
-    public IReadOnlyList<string> Parts => ["starts", "calls", "many", "memory", "take-over", "restarts-follower", "restarts-leader", "erlang"];
+    public IReadOnlyList<string> Parts =>
+        ["starts", "calls", "many", "memory", "take-over", "restarts-follower", "restarts-leader", "erlang"];
 
     public async Task RunAsync(BenchOptions options, Report report)
     {

@@ -14,15 +14,14 @@ internal sealed class ActorPeers(string program)
     /// <exception cref="PeerMissingException">It cannot be built.</exception>
     public static async Task<ActorPeers> BuildAsync()
     {
-        string root =
-            CheckoutOf(AppContext.BaseDirectory)
+        string root = CheckoutOf(AppContext.BaseDirectory)
             ?? CheckoutOf(Environment.CurrentDirectory)
             ?? throw new PeerMissingException($"{Lack} {Project} was not found. Run this in a checkout of Paxtor.");
         Console.Error.WriteLine($"Building {Project}.");
         // A compiler that stayed behind would take memory and processor time from the measurements.
         ProcessStartInfo start = new(
             "dotnet",
-            $"build {Project} -c Release -v q -nologo -clp:NoSummary --disable-build-servers -p:RestoreLockedMode=true -p:RunAnalyzers=false"
+            $"build {Project} -c Release -v q -nologo --disable-build-servers -p:RestoreLockedMode=true -p:RunAnalyzers=false"
         )
         {
             WorkingDirectory = root,
@@ -31,10 +30,13 @@ internal sealed class ActorPeers(string program)
         try
         {
             using Process build = Process.Start(start)!;
-            await Console.Error.WriteAsync(await build.StandardOutput.ReadToEndAsync());
+            string output = await build.StandardOutput.ReadToEndAsync();
             await build.WaitForExitAsync();
             if (build.ExitCode != 0)
+            {
+                await Console.Error.WriteAsync(output);
                 throw new PeerMissingException($"{Lack} fix the errors of: dotnet build -c Release {Project}");
+            }
         }
         catch (Win32Exception e)
         {

@@ -35,10 +35,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     /// <summary>Starts the installed server, and waits until it accepts connections.</summary>
     /// <exception cref="PeerMissingException">None is installed.</exception>
     public static Task<PostgresServer> StartInstalledAsync() =>
-        StartAsync(
-            PeerPrograms.PostgresFolder
-                ?? throw new PeerMissingException(PeerPrograms.NoPostgres)
-        );
+        StartAsync(PeerPrograms.PostgresFolder ?? throw new PeerMissingException(PeerPrograms.NoPostgres));
 
     /// <summary>Starts a server, and waits until it accepts connections.</summary>
     /// <param name="programs">The folder of its programs.</param>

@@ -20,14 +20,38 @@ internal sealed class PoolSuite : ISuite
 
     public string Name => "pool";
 
-    public IReadOnlyList<string> Parts => ["start", "master", "member", "makespan", "erlang", "simulation", "data-none", "data-short", "data-bytes", "data-table", "data-readonly", "data-results", "data-large", "data-reader", "crash-here", "crash-there", "crash-failover", "crash-awaited", "crash-master", "crash-end"];
+    public IReadOnlyList<string> Parts =>
+        [
+            "start",
+            "master",
+            "member",
+            "makespan",
+            "erlang",
+            "simulation",
+            "data-none",
+            "data-short",
+            "data-bytes",
+            "data-table",
+            "data-readonly",
+            "data-results",
+            "data-large",
+            "data-reader",
+            "crash-here",
+            "crash-there",
+            "crash-failover",
+            "crash-awaited",
+            "crash-master",
+            "crash-end",
+        ];
 
     public async Task RunAsync(BenchOptions options, Report report)
     {
         bool IsChosen(string part) => options.IsChosen(part);
         TimeSpan warm = options.Warm < LongestWarm ? options.Warm : LongestWarm;
         (string, string)? erlang =
-            options.Peers && PeerPrograms.OrSay(PeerPrograms.Erlang, PeerPrograms.NoErlang) is { } erl && PeerPrograms.ErlangCompiler is { } compiler
+            options.Peers
+            && PeerPrograms.OrSay(PeerPrograms.Erlang, PeerPrograms.NoErlang) is { } erl
+            && PeerPrograms.ErlangCompiler is { } compiler
                 ? (erl, compiler)
                 : null;
 

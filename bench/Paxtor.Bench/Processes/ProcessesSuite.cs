@@ -14,12 +14,30 @@ internal sealed class ProcessesSuite : ISuite
 
     public string Name => "processes";
 
-    public IReadOnlyList<string> Parts => ["calls-1", "calls-16", "calls-64", "calls-each", "tasks", "sends", "streams", "spawns", "idle", "remote-calls", "remote-records", "remote-sends", "remote-streams", "erlang"];
+    public IReadOnlyList<string> Parts =>
+        [
+            "calls-1",
+            "calls-16",
+            "calls-64",
+            "calls-each",
+            "tasks",
+            "sends",
+            "streams",
+            "spawns",
+            "idle",
+            "remote-calls",
+            "remote-records",
+            "remote-sends",
+            "remote-streams",
+            "erlang",
+        ];
 
     public void Check(BenchOptions options)
     {
         if (options.Callers?.Except(NodeMeasures.CallerCounts).Any() == true)
-            throw new UsageException($"--callers of {Name} takes only: {string.Join(", ", NodeMeasures.CallerCounts)}.");
+            throw new UsageException(
+                $"--callers of {Name} takes only: {string.Join(", ", NodeMeasures.CallerCounts)}."
+            );
     }
 
     public async Task RunAsync(BenchOptions options, Report report)

@@ -53,6 +53,9 @@ internal static class CallRows
         Peer[] shown = peers.Any(run.IsSelected) ? [.. peers.Where(run.IsSelected)] : peers[..1];
         foreach (int callers in counts)
         {
+            // Another number of callers takes other paths, which the JIT has yet to optimize.
+            foreach (Side side in sides)
+                await side(callers, run.Slice / 4);
             double[][] rounds = await Rounds.InTurnAsync(run.Options.Rounds, sides, s => s(callers, run.Slice / 2));
             foreach (Peer peer in shown)
                 run.Add(
@@ -66,7 +69,7 @@ internal static class CallRows
         async Task<Side> WarmAsync(CallSystem system)
         {
             started.Add(system);
-            await system.RunAsync(WarmCallers, run.Options.Warm / 2);
+            await WarmUp.RunAsync(run.Options.Warm / 3, time => system.RunAsync(WarmCallers, time));
             return system.RunAsync;
         }
 

@@ -11,7 +11,8 @@ internal static class ErlangMeasures
 {
     private const string Module = "paxtor_peer";
 
-    public static Task<ErlangHost> StartAsync(string erl, string compiler) => ErlangHost.StartAsync(erl, compiler, Module);
+    public static Task<ErlangHost> StartAsync(string erl, string compiler) =>
+        ErlangHost.StartAsync(erl, compiler, Module);
 
     /// <summary>Returns the calls in a second from a new node to one process, on the far node if there is one.</summary>
     public static async Task<double> CallsAsync(ErlangHost host, string? far, int callers, TimeSpan time)

@@ -34,8 +34,7 @@ internal sealed class OrleansSystem : StateSystem
             throw new PeerMissingException($"{program} is missing. Build it: dotnet build -c Release bench/Orleans");
         string[] scripts = [.. Scripts.Select(s => FindScript(options.OrleansSql, $"PostgreSQL-{s}.sql"))];
         PostgresServer database = await PostgresServer.StartAsync(
-            PeerPrograms.PostgresFolder
-                ?? throw new PeerMissingException(PeerPrograms.NoPostgres)
+            PeerPrograms.PostgresFolder ?? throw new PeerMissingException(PeerPrograms.NoPostgres)
         );
         OrleansSystem system = new(program, database);
         try
