@@ -11,7 +11,7 @@ namespace Paxtor.Bench.Headline;
 internal sealed class HeadlineSuite : ISuite
 {
     private const int UsualRounds = 5;
-    private static readonly TimeSpan UsualDuration = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan UsualDuration = TimeSpan.FromSeconds(6);
 
     private static readonly string[] Options =
     [
