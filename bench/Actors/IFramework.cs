@@ -14,7 +14,7 @@ internal interface IFramework
     /// <summary>Returns a caller of the host's actor.</summary>
     Task<Func<Lap, Task>> RemoteAsync();
 
-    /// <summary>Returns a caller that repeats a call until its lap is over. It times as many as Paxtor's does.</summary>
+    /// <summary>Returns a caller that repeats a call until its lap is over, like Paxtor's callers.</summary>
     static Func<Lap, Task> Repeat<T>(Func<ValueTask<T>> call) =>
         async lap =>
         {

@@ -33,7 +33,8 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
             return;
         await using NodeCluster cluster = new(options);
         await using ClientGroup client = await ClientGroup.StartAsync(cluster.Target, "bench", 1, options.Secret);
-        // That part has other clients, which warm the voters.
+        await client.RunAsync(1, LocksSuite.Forming);
+        // The part with one key has other clients, which warm the voters.
         if (Parts.Any(p => p != OneKey && options.IsChosen(p)))
             await WarmUp.RunAsync(options.Warm, time => client.RunAsync(WarmCallers, time));
         LockRows rows = new(run, cluster.Target, client);

@@ -3,7 +3,7 @@ using Paxtor.Bench.Reporting;
 
 namespace Repository;
 
-/// <summary>A wrong command line of the benchmarks is refused, instead of measuring something else or nothing.</summary>
+/// <summary>A wrong command line of the benchmarks is refused, instead of measuring something else.</summary>
 public sealed class BenchCommandLineTests
 {
     private static readonly ISuite[] Suites =

@@ -14,7 +14,7 @@ internal static class ErlangMeasures
     public static Task<ErlangHost> StartAsync(string erl, string compiler) =>
         ErlangHost.StartAsync(erl, compiler, Module);
 
-    /// <summary>Returns the calls in a second from a new node to one process, on the far node if there is one.</summary>
+    /// <summary>Returns the calls in a second from a new node to one process, on the far node if any.</summary>
     public static async Task<double> CallsAsync(ErlangHost host, string? far, int callers, TimeSpan time)
     {
         string[] arguments =
