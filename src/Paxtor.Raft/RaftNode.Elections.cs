@@ -213,6 +213,15 @@ public sealed partial class RaftNode
         if (!free || !log.IsUpToDate(message.LogIndex, message.LogTerm) || (pre && FavoursAnother(message)))
         {
             Send(Answer(message, type) with { Reject = true });
+            // A spare follower often misses the leader first, but lacks its last entries. This node can win instead.
+            if (
+                pre
+                && Role == RaftRole.Follower
+                && Leader == 0
+                && now >= favouredUntil
+                && !log.IsUpToDate(message.LogIndex, message.LogTerm)
+            )
+                electionTimeout = Math.Min(electionTimeout, electionElapsed + 1);
             return;
         }
 
