@@ -216,9 +216,15 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             runtime.Broken(e);
         }
 
-        if (continuation is not null)
-            RunContinuation(continuation, isClean);
-        opened?.RunAndClose(ambient);
+        try
+        {
+            if (continuation is not null)
+                RunContinuation(continuation, isClean);
+        }
+        finally
+        {
+            opened?.RunAndClose(ambient);
+        }
     }
 
     private void QueueTurn() => runtime.Scheduler.Queue(this);
@@ -247,7 +253,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         if (!goesOn)
             return continuation;
         // Behind its replies, whose callers are likely to call again.
-        if (ThreadRunQueue.Current is { IsEmpty: false } queue)
+        if (runtime.RunsInline && ThreadRunQueue.Current is { IsEmpty: false } queue)
             queue.Add(this);
         else
             QueueTurn();

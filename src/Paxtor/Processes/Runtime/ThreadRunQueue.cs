@@ -33,7 +33,7 @@ internal sealed class ThreadRunQueue(ThreadRunQueue.IPool pool) : IThreadPoolWor
     /// <summary>The most steps after the guard's last look, in case its thread is preempted.</summary>
     internal const int StepsAfterLook = 512;
 
-    /// <summary>The time after which no more continuations begin while other work may wait for the thread.</summary>
+    /// <summary>The time after which no more items begin while other work may wait for the thread.</summary>
     internal static readonly TimeSpan RepliesInARow = TimeSpan.FromMicroseconds(50);
 
     [ThreadStatic]
@@ -68,6 +68,11 @@ internal sealed class ThreadRunQueue(ThreadRunQueue.IPool pool) : IThreadPoolWor
 
         /// <summary>Spins between two looks of the guard.</summary>
         void Pause();
+
+        /// <summary>Lets one guard of the OS process watch at a time, since it keeps a core busy.</summary>
+        bool TryBeginWatch() => true;
+
+        void EndWatch() { }
     }
 
     /// <summary>The queue of this thread while it is open, or else null.</summary>
@@ -116,6 +121,19 @@ internal sealed class ThreadRunQueue(ThreadRunQueue.IPool pool) : IThreadPoolWor
     /// <param name="ambient">What each item starts with.</param>
     public void RunAndClose(in AmbientState ambient)
     {
+        try
+        {
+            Run(ambient);
+        }
+        finally
+        {
+            TakesWakeUp = false;
+            isOpen = false;
+        }
+    }
+
+    private void Run(in AmbientState ambient)
+    {
         Budget budget = default;
         while (TryTake(out IThreadPoolWorkItem? item))
         {
@@ -135,16 +153,19 @@ internal sealed class ThreadRunQueue(ThreadRunQueue.IPool pool) : IThreadPoolWor
             TakesWakeUp = !isTurn;
             item.Execute();
         }
-
-        TakesWakeUp = false;
-        isOpen = false;
     }
 
     /// <summary>Runs the guard.</summary>
     public void Execute()
     {
-        bool isFast = Watch();
-        isWatched = false;
+        bool isFast = false;
+        if (isOpen && pool.TryBeginWatch())
+        {
+            isFast = Watch();
+            isWatched = false;
+            pool.EndWatch();
+        }
+
         if (isFast)
         {
             pool.Queue(this);
@@ -215,12 +236,12 @@ internal sealed class ThreadRunQueue(ThreadRunQueue.IPool pool) : IThreadPoolWor
 
         public bool TrySpend(bool isTurn, IPool pool)
         {
-            if (isTurn)
-                return !isLate && turns++ < TurnsInARow;
-            if (replies == 0)
+            if (turns + replies == 0)
                 begun = pool.Time.GetTimestamp();
-            else if (replies % RepliesPerReading == 0)
+            else if (!isLate && (isTurn || replies % RepliesPerReading == 0))
                 isLate = pool.Time.GetElapsedTime(begun) > RepliesInARow;
+            if (isTurn)
+                return ++turns <= TurnsInARow && !isLate;
             replies++;
             return !isLate;
         }
@@ -233,6 +254,8 @@ internal sealed class ThreadRunQueue(ThreadRunQueue.IPool pool) : IThreadPoolWor
         /// <summary>About 4 µs: .NET scales an iteration to about 37 ns on every processor.</summary>
         private const int SpinIterations = 108;
 
+        private int watchers;
+
         public TimeProvider Time => TimeProvider.System;
 
         public bool HasWork => ThreadPool.PendingWorkItemCount > 0;
@@ -240,5 +263,9 @@ internal sealed class ThreadRunQueue(ThreadRunQueue.IPool pool) : IThreadPoolWor
         public void Queue(IThreadPoolWorkItem item) => ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
 
         public void Pause() => Thread.SpinWait(SpinIterations);
+
+        public bool TryBeginWatch() => Volatile.Read(ref watchers) == 0 && Interlocked.Exchange(ref watchers, 1) == 0;
+
+        public void EndWatch() => Volatile.Write(ref watchers, 0);
     }
 }
