@@ -32,9 +32,10 @@ internal static class PoolGuard
             if (!runs)
                 new Thread(Run) { IsBackground = true, Name = "Paxtor pool guard" }.UnsafeStart();
             runs = true;
+            // Otherwise the next check comes soon, and each further one would look at all nodes of the process.
+            if (watched.Length == 1)
+                Wake();
         }
-
-        Wake();
     }
 
     /// <summary>Removes work from the checks. Then only the pool runs it. Thread-safe.</summary>

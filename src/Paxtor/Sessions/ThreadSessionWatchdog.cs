@@ -53,7 +53,9 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
     {
         lock (gate)
             watched.Add(session);
-        DeadlineThread.Wake();
+        // The next look finds a later deadline in time, and each further one would look at all nodes of the process.
+        if (loop.Time.Until(session.Deadline) < ShortestPause)
+            DeadlineThread.Wake();
     }
 
     public void Lose(Session session, SessionLoss loss)
@@ -201,9 +203,9 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
                 if (!runs)
                     StartThread("Paxtor session deadlines", Run);
                 runs = true;
+                if (all.Length == 1)
+                    Wake();
             }
-
-            Wake();
         }
 
         public static void Remove(ThreadSessionWatchdog watchdog)

@@ -62,13 +62,14 @@ internal static class ProcessGauges
             "{process}",
             "Actors on this node that have exited, by kind of exit reason."
         );
+        CounterBaselines.Register(AddZeros);
     }
 
     /// <summary>Adds a node to the metrics.</summary>
     public static void Add(ProcessRuntime node, string cluster)
     {
         Nodes[node] = [new("paxtor.node.name", node.Node), new("paxtor.cluster.name", cluster)];
-        CounterBaselines.Register(AddZeros);
+        Lost(node, 0);
     }
 
     /// <summary>Removes a node that has stopped.</summary>
