@@ -13,6 +13,7 @@ namespace Paxtor.Bench.Joins;
 /// <param name="Callers">The number of concurrent callers. Each uses all nodes in turn.</param>
 /// <param name="PairsPerSecond">The number of locks that they acquired and released in a second.</param>
 /// <param name="PairMicroseconds">Processor time that voters and clients together spent on each pair.</param>
+/// <param name="NetPairMicroseconds">The same without the time that they also spend while all nodes are idle.</param>
 internal sealed record JoinRow(
     int Nodes,
     double JoinSeconds,
@@ -22,7 +23,8 @@ internal sealed record JoinRow(
     double IdleClientPercent,
     int Callers,
     double PairsPerSecond,
-    double PairMicroseconds
+    double PairMicroseconds,
+    double NetPairMicroseconds
 )
 {
     public static Column<JoinRow>[] Columns { get; } =
@@ -36,6 +38,7 @@ internal sealed record JoinRow(
         new("callers", static r => Number(r.Callers, 0)),
         new("pairs a second", static r => Number(r.PairsPerSecond, 0)),
         new("cpu µs each", static r => Number(r.PairMicroseconds, 0)),
+        new("above idle", static r => Number(r.NetPairMicroseconds, 0)),
     ];
 
     private static string Number(double value, int decimals) =>

@@ -48,10 +48,14 @@ internal sealed class JoinsSuite : ISuite
                     )
                 )
         );
-        double joined = await JoinedAsync(nodes, begun);
+        double joined = await WaitForAllAsync(nodes, static n => n.Status.SessionValid, "session", begun);
         (double clientJoin, double[] voterJoin) = Since(clients, voters);
 
         int callers = options.Callers?[0] ?? 64;
+        // A node starts its witness with its first lock. That is no part of a pair, and takes seconds for all nodes.
+        await Task.WhenAll(nodes.Select(static async n => await (await n.Locks.AcquireAsync(n.Name)).DisposeAsync()));
+        if (OperatingSystem.IsLinux())
+            await WaitForAllAsync(nodes, static n => n.IsWitnessed, "witness", Stopwatch.GetTimestamp());
         await Measurement.RunAsync(callers, options.Warm, PairsAsync);
         (clients, voters) = (Environment.CpuUsage.TotalTime, cluster.ProcessorTimes());
         (Latencies times, double seconds) = await Measurement.RunAsync(callers, options.Duration, PairsAsync);
@@ -64,6 +68,7 @@ internal sealed class JoinsSuite : ISuite
         (double clientIdle, double[] voterIdle) = Since(clients, voters);
         double idle = Stopwatch.GetElapsedTime(begun).TotalMilliseconds;
         await Task.WhenAll(nodes.Select(static n => n.DisposeAsync().AsTask()));
+        double pairs = clientPairs + voterPairs.Sum();
         return new JoinRow(
             count,
             joined,
@@ -73,7 +78,8 @@ internal sealed class JoinsSuite : ISuite
             clientIdle * 100 / idle,
             callers,
             times.Count / seconds,
-            (clientPairs + voterPairs.Sum()) * 1000 / Math.Max(1, times.Count)
+            pairs * 1000 / Math.Max(1, times.Count),
+            (pairs - ((clientIdle + voterIdle.Sum()) * seconds * 1000 / idle)) * 1000 / Math.Max(1, times.Count)
         );
 
         async Task PairsAsync(int caller, long end, Latencies latencies)
@@ -94,18 +100,26 @@ internal sealed class JoinsSuite : ISuite
             );
     }
 
-    /// <summary>Waits until all nodes have sessions, and returns the seconds since a timestamp.</summary>
-    private static async Task<double> JoinedAsync(PaxtorNode[] nodes, long begun)
+    /// <summary>Waits until all nodes have something, and returns the seconds since a timestamp.</summary>
+    private static async Task<double> WaitForAllAsync(
+        PaxtorNode[] nodes,
+        Func<PaxtorNode, bool> has,
+        string what,
+        long begun
+    )
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
+        Queue<PaxtorNode> awaited = new(nodes);
         while (true)
         {
-            int missing = nodes.Count(static n => !n.Status.SessionValid);
+            // Asking all nodes each time would add a cost that grows with their number.
+            while (awaited.TryPeek(out PaxtorNode? next) && has(next))
+                awaited.Dequeue();
             TimeSpan elapsed = Stopwatch.GetElapsedTime(begun);
-            if (missing == 0)
+            if (awaited.Count == 0)
                 return elapsed.TotalSeconds;
             if (elapsed > JoinTimeout)
-                throw new TimeoutException($"{missing} of {nodes.Length} nodes have no session after {elapsed}.");
+                throw new TimeoutException($"{awaited.Peek().Name} has no {what} after {elapsed}.");
             await timer.WaitForNextTickAsync();
         }
     }
