@@ -84,6 +84,12 @@ public sealed class SimulatedCluster
 
     internal QuorumStoreOptions StoreOptions { get; init; } = new();
 
+    /// <summary>
+    /// See <see cref="Processes.MemberList.SuspendsAbove"/>; for clients. Default null, because code in the simulator
+    /// cannot block in its first read of the list.
+    /// </summary>
+    internal int? SuspendsMembersAbove { get; init; }
+
     /// <summary>Gets what the locks, names and processes of all nodes log. For checks.</summary>
     internal ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 

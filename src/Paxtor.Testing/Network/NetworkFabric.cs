@@ -68,6 +68,9 @@ internal sealed class NetworkFabric
     /// <summary>Called for each of these frames with the names of sender and receiver.</summary>
     public Action<string, string>? OnSnapshotPart { get; set; }
 
+    /// <summary>Called with each frame that arrives.</summary>
+    public Action<byte[]>? OnDelivered { get; set; }
+
     /// <summary>The number of connections that broke.</summary>
     public long Breaks { get; set; }
 

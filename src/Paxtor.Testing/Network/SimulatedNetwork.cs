@@ -14,6 +14,9 @@ internal sealed class SimulatedNetwork : INetwork
     private readonly NetworkFabric fabric;
     private readonly List<PeerState> peers = [];
     private readonly Dictionary<int, int> peerOfHost = [];
+
+    /// <summary>The peers with frames since the last flush. A voter may have thousands of others.</summary>
+    private readonly List<int> unflushed = [];
     private INetworkHandler? handler;
 
     public SimulatedNetwork(NetworkFabric fabric, SimulatedHost host, SimulatedLoop loop)
@@ -106,6 +109,7 @@ internal sealed class SimulatedNetwork : INetwork
         Loop.AssertCurrent();
         if (peers[peer.Index].End is not { } end || IsClosed || !end.HasRoomFor(framed.Length))
             return false;
+        unflushed.Add(peer.Index);
         for (int i = 0; i < count; i++)
         {
             int length = BinaryPrimitives.ReadInt32LittleEndian(framed);
@@ -136,14 +140,17 @@ internal sealed class SimulatedNetwork : INetwork
         byte[] frame = new byte[head.Length + body.Length];
         head.CopyTo(frame);
         body.CopyTo(frame.AsSpan(head.Length));
+        unflushed.Add(peer.Index);
         return end.TryQueue(frame);
     }
 
     public void Flush()
     {
         Loop.AssertCurrent();
-        foreach (PeerState peer in peers)
-            peer.End?.Flush();
+        unflushed.Sort();
+        foreach (int peer in unflushed)
+            peers[peer].End?.Flush();
+        unflushed.Clear();
     }
 
     /// <summary>Closes all connections in order. Frames that were flushed before still arrive.</summary>
@@ -212,6 +219,7 @@ internal sealed class SimulatedNetwork : INetwork
     private void Deliver(PeerId from, byte[] frame, TraceKind kind)
     {
         Trace(kind, from, frame);
+        fabric.OnDelivered?.Invoke(frame);
         if (FrameFaultPolicy.IsSnapshotPart(frame))
         {
             fabric.SnapshotParts++;

@@ -150,7 +150,7 @@ internal sealed class ClusterVersions
     {
         if (!own.ContainsKey(className))
             return null;
-        IReadOnlyCollection<Member> members = service.Members.All;
+        IReadOnlyCollection<Member> members = service.Members.Hosts;
         if (!ReferenceEquals(seen, members))
             starters.Clear();
         seen = members;

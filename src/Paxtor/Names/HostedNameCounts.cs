@@ -71,7 +71,7 @@ internal sealed class HostedNameCounts(NameService service)
     {
         List<NameCandidate> open = [];
         List<NameCandidate> all = [];
-        foreach (Member member in service.Members.All)
+        foreach (Member member in service.Members.Hosts)
         {
             if (!member.Declares(className) || without.Contains(member.Name) || !isCapable(member))
                 continue;

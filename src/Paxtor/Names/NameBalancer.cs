@@ -91,7 +91,7 @@ internal sealed class NameBalancer
     private void OnMembersChanged()
     {
         // Commands and other nodes that host no names come and go at any time.
-        Member[] now = [.. service.Members.All.Where(static m => m.Classes.Count > 0)];
+        Member[] now = [.. service.Members.Hosts];
         if (now.AsSpan().SequenceEqual(hosts))
             return;
         hosts = now;

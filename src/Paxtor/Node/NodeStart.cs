@@ -11,6 +11,9 @@ namespace Paxtor.Node;
 /// <summary>Starts a real node.</summary>
 internal static partial class NodeStart
 {
+    /// <summary>Every node connects to every voter, so this limits the size of a cluster.</summary>
+    public const int MaxPeersOfVoter = 8_192;
+
     /// <summary>Makes a node and starts it.</summary>
     /// <exception cref="PaxtorConfigurationException">The directory or the port cannot be used.</exception>
     public static async Task<NodeRuntime> RunAsync(
@@ -181,6 +184,8 @@ internal static partial class NodeStart
             Tls = settings.LacksTls13 ? TlsPolicy.Platform.WithoutTls13 : TlsPolicy.Platform,
             OperatorNames = settings.Voters.Select(static v => v.Name).ToHashSet(StringComparer.Ordinal),
         };
+        if (settings.IsVoter)
+            options = options with { MaxPeers = MaxPeersOfVoter };
         return settings.Pauses.AwaitsOthers
             ? options with
             {

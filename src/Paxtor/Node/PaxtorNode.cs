@@ -29,6 +29,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     private readonly NodeNames deferredNames;
     private NodeRuntime? runtime;
     private Task? starting;
+    private bool followsMembers;
     private bool disposed;
 
     /// <summary>Makes a node that has not started. It disposes what <paramref name="settings"/> opened.</summary>
@@ -301,6 +302,16 @@ public sealed class PaxtorNode : IAsyncDisposable
         }
     }
 
+    /// <summary>Keeps <see cref="Members"/> up to date before its first use, which may come without a quorum.</summary>
+    internal void FollowMembers()
+    {
+        lock (gate)
+        {
+            followsMembers = true;
+            Runtime?.Names.Members.Follow();
+        }
+    }
+
     private async Task RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -308,7 +319,13 @@ public sealed class PaxtorNode : IAsyncDisposable
             NodeRuntime started = await NodeStart
                 .RunAsync(settings, loggers, services, cancellationToken)
                 .ConfigureAwait(false);
-            Volatile.Write(ref runtime, started);
+            lock (gate)
+            {
+                Volatile.Write(ref runtime, started);
+                if (followsMembers)
+                    started.Names.Members.Follow();
+            }
+
             deferredLocks.Begin(started.Locks);
             deferredProcesses.Begin(started.Processes);
             deferredNames.Begin(started.Names);

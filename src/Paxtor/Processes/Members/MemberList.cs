@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
@@ -8,21 +9,28 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// The list of the nodes that have sessions, kept up to date by a <see cref="StoreMirror"/>. On the loop, except for
-/// <see cref="Now"/> and <see cref="OwnerOf"/>.
+/// members that say otherwise.
 /// </summary>
 /// <remarks>
-/// It may be out of date, and without a quorum it does not change. Code that must be certain asks the store, or the
-/// node itself.
+/// <para>It may be out of date, and without a quorum it does not change. Code that must be certain asks the store, or
+/// the node itself.</para>
+/// <para>If every node followed every join, a join would cost as much as the cluster is large. So a list that nothing
+/// has read is suspended above <see cref="SuspendsAbove"/> sessions. It is then empty and not loaded, as at the node's
+/// start, until its first read.</para>
 /// </remarks>
-internal sealed class MemberList
+internal sealed partial class MemberList
 {
+    /// <summary>The value of <see cref="SuspendsAbove"/> on a node that may never read the list.</summary>
+    public const int SmallCluster = 64;
+
     private readonly ICoordinationStore store;
+    private readonly ILogger log;
     private readonly ForeignRecordLog foreign;
-    private readonly StoreMirror mirror;
+    private readonly MemberDemand demand;
     private readonly Dictionary<StoreKey, (long Revision, Member? Member)> sessions = [];
 
-    /// <summary>The members. Other threads read them under its lock, and only the loop changes them.</summary>
-    private readonly Dictionary<string, Member> byName = new(StringComparer.Ordinal);
+    /// <summary>The members. Only the loop changes them, under this dictionary's lock, for the snapshots.</summary>
+    private readonly ConcurrentDictionary<string, Member> byName = new(concurrencyLevel: 1, 7, StringComparer.Ordinal);
     private readonly List<Action> observers = [];
 
     /// <summary>The members whose sessions have ended, until they are told.</summary>
@@ -35,25 +43,43 @@ internal sealed class MemberList
     private Member[]? sorted;
     private ClusterMember[]? now;
 
+    /// <summary>Null after a change of a member with classes, until they are read.</summary>
+    private Member[]? hosts;
+    private StoreMirror? mirror;
+    private bool isLoaded;
+    private bool closed;
+
     public MemberList(ICoordinationStore store, ILogger log)
     {
         this.store = store;
+        this.log = log;
         foreign = new ForeignRecordLog(store.Loop, log);
-        mirror = new StoreMirror(store, SessionRecord.Prefix, foreign, Replace, OnEvents);
+        demand = new MemberDemand(store.Loop, Start);
     }
 
-    /// <summary>The members, by name. Any thread.</summary>
+    /// <summary>The number of sessions above which the list is suspended unless it was read. Null for never.</summary>
+    public int? SuspendsAbove { get; init; }
+
+    /// <summary>The members, by name. Any thread; see <see cref="MemberDemand.NeedNow"/>.</summary>
     public IReadOnlyList<ClusterMember> Now
     {
         get
         {
+            demand.NeedNow();
             lock (byName)
                 return now ??= Array.ConvertAll(Sorted(), static m => m.Public);
         }
     }
 
     /// <summary>Whether the list was read: before, an unknown node may well be a member.</summary>
-    public bool IsLoaded { get; private set; }
+    public bool IsLoaded
+    {
+        get
+        {
+            demand.Need();
+            return isLoaded;
+        }
+    }
 
     /// <summary>Called on the loop with each member that has joined since the list was read.</summary>
     public Action<Member>? OnJoined { get; set; }
@@ -61,21 +87,43 @@ internal sealed class MemberList
     /// <summary>Called on the loop with each member whose session has ended.</summary>
     public Action<Member>? OnLeft { get; set; }
 
-    /// <summary>All members with all that is known of them, by name.</summary>
+    /// <summary>All members with all that is known of them, by name. Any thread, like <see cref="Now"/>.</summary>
     public IReadOnlyCollection<Member> All
     {
         get
         {
+            demand.NeedNow();
             lock (byName)
                 return Sorted();
         }
     }
 
+    /// <summary>The members that take names, by name. The instance stays while only other nodes come and go.</summary>
+    public IReadOnlyCollection<Member> Hosts
+    {
+        get
+        {
+            demand.Need();
+            return hosts ??= ByName(byName.Values.Where(static m => m.Classes.Count > 0));
+        }
+    }
+
     /// <summary>The members, and earlier incarnations of them whose sessions have not ended.</summary>
-    public IEnumerable<Member> AllSessions => sessions.Values.Select(static s => s.Member).OfType<Member>();
+    public IEnumerable<Member> AllSessions
+    {
+        get
+        {
+            demand.Need();
+            return sessions.Values.Select(static s => s.Member).OfType<Member>();
+        }
+    }
 
     /// <summary>Finds a member by its name. Of two incarnations of a node, it returns the later one.</summary>
-    public Member? Find(string name) => byName.GetValueOrDefault(name);
+    public Member? Find(string name)
+    {
+        demand.Need();
+        return Known(name);
+    }
 
     /// <summary>Whether a member takes only names that no other node takes, for its maintenance.</summary>
     public bool KeepsOutNames(string name) => Find(name) is { KeepsOutNames: true };
@@ -84,30 +132,11 @@ internal sealed class MemberList
     /// Finds the member that runs a process. Null when its session has ended, or is so new that it is not known yet.
     /// Thread-safe.
     /// </summary>
-    public Member? OwnerOf(Pid pid)
-    {
-        Member[]? members = Volatile.Read(ref sorted);
-        if (members is null)
-        {
-            lock (byName)
-                members = Sorted();
-        }
+    public Member? OwnerOf(Pid pid) =>
+        Find(pid.Node) is { } member && member.Incarnation == pid.Incarnation ? member : null;
 
-        int low = 0;
-        for (int high = members.Length - 1; low <= high; )
-        {
-            int middle = (low + high) / 2;
-            int order = string.CompareOrdinal(members[middle].Name, pid.Node);
-            if (order == 0)
-                return members[middle].Incarnation == pid.Incarnation ? members[middle] : null;
-            if (order < 0)
-                low = middle + 1;
-            else
-                high = middle - 1;
-        }
-
-        return null;
-    }
+    /// <summary>Keeps the list up to date from now on, as a read would. Thread-safe.</summary>
+    public void Follow() => demand.Need();
 
     /// <summary>Registers an observer that is called, on the loop, whenever the list has changed.</summary>
     /// <returns>Dispose it, on the loop, to end the registration.</returns>
@@ -119,9 +148,54 @@ internal sealed class MemberList
     }
 
     /// <summary>Begins to read and to watch. Needs no quorum.</summary>
-    public void Start() => mirror.Start();
+    public void Start()
+    {
+        if (closed)
+            return;
+        mirror?.Dispose();
+        int? limit = demand.IsNeeded ? null : SuspendsAbove;
+        mirror = new StoreMirror(store, SessionRecord.Prefix, foreign, Replace, OnEvents)
+        {
+            PageKeys = limit + 1 ?? StoreMirror.DefaultPageKeys,
+            OnFullPage = limit is null ? null : OnLargeCluster,
+        };
+        mirror.Start();
+    }
 
-    public void Close() => mirror.Dispose();
+    public void Close()
+    {
+        closed = true;
+        mirror?.Dispose();
+        demand.EndWaits();
+    }
+
+    private Member? Known(string name) => byName.TryGetValue(name, out Member? member) ? member : null;
+
+    private void OnLargeCluster()
+    {
+        // It has been read since its start, and needs full pages.
+        if (!TrySuspend())
+            Start();
+    }
+
+    private bool TrySuspend()
+    {
+        if (demand.IsNeeded || !demand.TrySuspend())
+            return false;
+        mirror!.Dispose();
+        isLoaded = false;
+        sessions.Clear();
+        joined.Clear();
+        left.Clear();
+        lock (byName)
+        {
+            byName.Clear();
+            Changed(isOfHost: true);
+        }
+
+        LogSuspended(log, SuspendsAbove!.Value);
+        return true;
+    }
 
     private void OnEvents(IReadOnlyList<WatchEvent> events)
     {
@@ -139,6 +213,8 @@ internal sealed class MemberList
             Member? member = isDeleted ? null : Read(item);
             lock (byName)
                 changed |= isDeleted ? Remove(item.Key) : Put(item, member);
+            if (sessions.Count > SuspendsAbove && TrySuspend())
+                return;
         }
 
         Notify(changed);
@@ -146,9 +222,9 @@ internal sealed class MemberList
 
     private void Replace(IReadOnlyDictionary<StoreKey, KeyValue> read, long revision)
     {
-        bool isFirst = !IsLoaded;
+        bool isFirst = !isLoaded;
         bool changed = isFirst;
-        IsLoaded = true;
+        isLoaded = true;
         (KeyValue Item, Member? Member)[] items = [.. read.Values.Select(i => (i, Read(i)))];
         lock (byName)
         {
@@ -160,6 +236,7 @@ internal sealed class MemberList
 
         if (isFirst)
             joined.Clear();
+        demand.EndWaits();
         Notify(changed);
     }
 
@@ -205,10 +282,9 @@ internal sealed class MemberList
         sessions[item.Key] = (item.ModRevision, member);
         if (member is not null)
             joined.Add(member);
-        if (member is null || Find(member.Name) is { } other && other.Revision > member.Revision)
+        if (member is null || Known(member.Name) is { } other && other.Revision > member.Revision)
             return changed;
-        byName[member.Name] = member;
-        Changed();
+        Set(member);
         return true;
     }
 
@@ -233,10 +309,9 @@ internal sealed class MemberList
             }
             : known;
         sessions[item.Key] = (item.ModRevision, updated);
-        if (!isChanged || !ReferenceEquals(Find(known.Name), known))
+        if (!isChanged || !ReferenceEquals(Known(known.Name), known))
             return false;
-        byName[known.Name] = updated;
-        Changed();
+        Set(updated);
         return true;
     }
 
@@ -247,10 +322,10 @@ internal sealed class MemberList
         if (!sessions.Remove(key, out (long, Member? Member) known) || known.Member is not { } gone)
             return false;
         left.Add(gone);
-        if (!ReferenceEquals(Find(gone.Name), gone))
+        if (!ReferenceEquals(Known(gone.Name), gone))
             return false;
-        byName.Remove(gone.Name);
-        Changed();
+        byName.TryRemove(gone.Name, out _);
+        Changed(isOfHost: gone.Classes.Count > 0);
         // A node that has restarted can have two sessions for a while. Otherwise there is nothing to search for.
         if (
             sessions.Count > byName.Count
@@ -260,28 +335,35 @@ internal sealed class MemberList
                 .MaxBy(static m => m!.Revision)
                 is { } other
         )
-            byName[gone.Name] = other;
+            Set(other);
         return true;
     }
 
-    private void Changed()
+    private void Set(Member member)
+    {
+        Changed(isOfHost: member.Classes.Count > 0 || Known(member.Name) is { Classes.Count: > 0 });
+        byName[member.Name] = member;
+    }
+
+    private void Changed(bool isOfHost)
     {
         sorted = null;
         now = null;
+        if (isOfHost)
+            hosts = null;
     }
 
     /// <summary>
     /// Sorts the members when they are read, not at each change. Under the lock. In a cluster of a thousand nodes each
     /// join changes a thousand lists.
     /// </summary>
-    private Member[] Sorted()
+    private Member[] Sorted() => sorted ??= ByName(byName.Values);
+
+    private static Member[] ByName(IEnumerable<Member> members)
     {
-        if (sorted is not null)
-            return sorted;
-        Member[] members = [.. byName.Values];
-        Array.Sort(members, static (a, b) => string.CompareOrdinal(a.Name, b.Name));
-        Volatile.Write(ref sorted, members);
-        return members;
+        Member[] ordered = [.. members];
+        Array.Sort(ordered, static (a, b) => string.CompareOrdinal(a.Name, b.Name));
+        return ordered;
     }
 
     private void Notify(bool changed)
@@ -301,6 +383,14 @@ internal sealed class MemberList
         foreach (Action observer in observers.ToArray())
             observer();
     }
+
+    [LoggerMessage(
+        EventId = 337,
+        Level = LogLevel.Debug,
+        Message = "The cluster has more than {Sessions} sessions, and this node has not used the list of members. It "
+            + "stops watching the list, and loads it on first use."
+    )]
+    private static partial void LogSuspended(ILogger log, int sessions);
 
     private sealed class Registration(MemberList list, Action observer) : IDisposable
     {

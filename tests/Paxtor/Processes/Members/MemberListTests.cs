@@ -130,6 +130,31 @@ public sealed class MemberListTests
     }
 
     [Fact]
+    public void Hosts_OtherNodesComeAndGo_StayTheSameInstance()
+    {
+        FakeWorld world = new(nodes: 1);
+        (MemberList list, _) = Begin(world, world.A);
+        Put(world, 901, new SessionRecord("h2@test", 1) { Classes = [1] });
+        Put(world, 902, new SessionRecord("h1@test", 1) { Classes = [2] });
+        world.Until(() => list.Hosts.Count == 2);
+        IReadOnlyCollection<Member> hosts = list.Hosts;
+        Assert.Equal(["h1@test", "h2@test"], hosts.Select(static m => m.Name));
+        Put(world, 903, new SessionRecord("c@test", 1));
+        world.Until(() => list.Find("c@test") is not null);
+        world.Data.Revoke(new LeaseId(903));
+        world.Until(() => list.Find("c@test") is null);
+        Assert.Same(hosts, list.Hosts);
+
+        // A later incarnation without classes hides the host until its session ends.
+        Put(world, 904, new SessionRecord("h1@test", 2));
+        world.Until(() => list.Hosts.Count == 1);
+        world.Data.Revoke(new LeaseId(904));
+        world.Until(() => list.Hosts.Count == 2);
+        world.Data.Revoke(new LeaseId(901));
+        world.Until(() => list.Hosts.Select(static m => m.Name).SequenceEqual(["h1@test"]));
+    }
+
+    [Fact]
     public void Members_GarbageUnderASessionKey_HarmsNobody()
     {
         FakeWorld world = new(nodes: 1);
