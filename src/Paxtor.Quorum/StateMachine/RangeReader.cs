@@ -8,8 +8,9 @@ internal sealed class RangeReader
 {
     /// <summary>
     /// A get by create revision with a limit up to this searches for the first keys. Otherwise it sorts all keys.
+    /// Each request that times out in the queue of a semaphore reads up to 100.
     /// </summary>
-    private const int SearchLimit = 16;
+    private const int SearchLimit = 100;
 
     private readonly List<StoreRecord> found = [];
     private readonly StoreRecord[] best = new StoreRecord[SearchLimit];

@@ -40,9 +40,6 @@ internal sealed partial class LockSetAcquisition
     /// </summary>
     private long unsettledAt;
 
-    /// <summary>Whether it holds the lock, and waits for shared owners to make it exclusive.</summary>
-    public bool Upgrades => IsHeld && upgrade == UpgradeStage.Waiting;
-
     private bool IsOwner => IsHeld && !IsLost && !IsRevoked;
 
     /// <inheritdoc/>

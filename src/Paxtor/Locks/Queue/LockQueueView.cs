@@ -19,14 +19,20 @@ namespace Paxtor.Locks;
 /// </remarks>
 internal sealed class LockQueueView : IDisposable
 {
-    /// <summary>
-    /// The entries by create revision. Each request has one entry in a queue, so revisions are unique.
-    /// </summary>
-    private readonly SortedList<long, Entry> entries = [];
     private readonly Dictionary<StoreKey, long> created = [];
     private readonly Dictionary<long, LockSetAcquisition> waiters = [];
+
+    /// <summary>
+    /// The create revisions of the known entries whose waiters are not called yet. Among those of one mode, no turn
+    /// comes before that of the first. So a change needs one decision for each mode, and one for each turn.
+    /// </summary>
+    private readonly Dictionary<LockMode, SortedSet<long>> uncalled = [];
+
+    /// <summary>The owners that wait to upgrade.</summary>
+    private readonly Dictionary<long, LockSetAcquisition> upgrading = [];
     private readonly ForeignRecordLog foreign;
     private readonly StoreMirror mirror;
+    private LockQueueIndex entries = new();
 
     public LockQueueView(ICoordinationStore store, LockKey key, ForeignRecordLog foreign, int pageKeys)
     {
@@ -55,19 +61,25 @@ internal sealed class LockQueueView : IDisposable
     /// <param name="acquisition">Its acquisition.</param>
     public void Add(long createRevision, LockSetAcquisition acquisition)
     {
-        waiters.Add(createRevision, acquisition);
-        if (entries.TryGetValue(createRevision, out Entry? entry))
+        if (!acquisition.IsPending)
         {
-            entry.Waiter = acquisition;
+            upgrading.Add(createRevision, acquisition);
+            return;
+        }
+
+        waiters.Add(createRevision, acquisition);
+        if (entries.Find(createRevision) is { } entry)
+        {
+            AddUncalled(entry.Mode, createRevision);
             CallTurns();
         }
     }
 
     public void Remove(long createRevision)
     {
-        waiters.Remove(createRevision);
-        if (entries.TryGetValue(createRevision, out Entry? entry))
-            entry.Waiter = null;
+        upgrading.Remove(createRevision);
+        if (waiters.Remove(createRevision) && entries.Find(createRevision) is { } entry)
+            uncalled.GetValueOrDefault(entry.Mode)?.Remove(createRevision);
     }
 
     /// <summary>Finds out whether an upgradeable entry may become exclusive.</summary>
@@ -83,40 +95,24 @@ internal sealed class LockQueueView : IDisposable
         if (Revision < since)
             return false;
         long end = since;
-        foreach ((long other, Entry entry) in entries)
+        if (entries.ExclusiveAfter(createRevision) is { } writer && writer.CreateRevision < since)
         {
-            if (other > createRevision && other < since && entry.Mode.Kind == LockKind.Exclusive)
-            {
-                guard = Compare.CreateIs(entry.Key, other);
-                end = other;
-                break;
-            }
+            guard = Compare.CreateIs(writer.Key, writer.CreateRevision);
+            end = writer.CreateRevision;
         }
 
-        foreach ((long other, Entry entry) in entries)
-        {
-            if (other >= end)
-                break;
-            if (entry.Mode.IsShared)
-                return false;
-        }
-
-        return true;
+        return !entries.HasSharedBefore(end);
     }
 
     /// <summary>Returns the shared entries that hold the lock while an upgrade waits.</summary>
     /// <param name="since">The revision since which the upgrade keeps out new shared entries.</param>
     public KeyValue[] ReadersBefore(long since) =>
-        [
-            .. entries
-                .TakeWhile(e => e.Key < since && e.Value.Mode.Kind != LockKind.Exclusive)
-                .Where(static e => e.Value.Mode.IsShared)
-                .Select(static e => e.Value.Item),
-        ];
+        entries.SharedBefore(Math.Min(since, entries.ExclusiveAfter(0)?.CreateRevision ?? since));
 
     private void Read(IReadOnlyDictionary<StoreKey, KeyValue> items, long readAt)
     {
-        entries.Clear();
+        entries = new LockQueueIndex();
+        uncalled.Clear();
         created.Clear();
         foreach (KeyValue item in items.Values)
             Put(item);
@@ -143,24 +139,32 @@ internal sealed class LockQueueView : IDisposable
         if (created.TryGetValue(item.Key, out long before))
         {
             // A page of the first read can be newer than the first events.
-            if (entries[before].ModRevision >= item.ModRevision)
+            if (entries.Find(before)?.Item.ModRevision >= item.ModRevision)
                 return;
-            if (before != item.CreateRevision)
-                Delete(item.Key, before);
+            Delete(item.Key, before);
         }
 
+        // Only another program can have created two entries at one revision. The last one stands for both.
+        Delete(item.Key, item.CreateRevision);
         LockQueueRecord record = LockQueueRecord.Read(item, foreign);
         created[item.Key] = item.CreateRevision;
-        entries[item.CreateRevision] = new Entry(item, record.Mode, record.Upgrade)
-        {
-            Waiter = waiters.GetValueOrDefault(item.CreateRevision),
-        };
+        entries.Add(new LockQueueIndex.Entry(item, record.Mode, record.Upgrade));
+        if (waiters.ContainsKey(item.CreateRevision))
+            AddUncalled(record.Mode, item.CreateRevision);
     }
 
     private void Delete(StoreKey key, long createRevision)
     {
         created.Remove(key);
-        entries.Remove(createRevision);
+        if (entries.Remove(createRevision) is { } entry)
+            uncalled.GetValueOrDefault(entry.Mode)?.Remove(createRevision);
+    }
+
+    private void AddUncalled(LockMode mode, long createRevision)
+    {
+        if (!uncalled.TryGetValue(mode, out SortedSet<long>? line))
+            uncalled.Add(mode, line = []);
+        line.Add(createRevision);
     }
 
     /// <summary>
@@ -169,36 +173,20 @@ internal sealed class LockQueueView : IDisposable
     /// </summary>
     private void CallTurns()
     {
-        LockQueueScan scan = new();
-        List<LockSetAcquisition>? called = null;
-        foreach ((long createRevision, Entry entry) in entries)
+        List<LockSetAcquisition>? called = upgrading.Count > 0 ? [.. upgrading.Values] : null;
+        foreach ((LockMode mode, SortedSet<long> line) in uncalled)
         {
-            if (createRevision > Revision)
-                break;
-            if (entry.Waiter is { } waiter && (waiter.Upgrades || scan.Admits(entry.Mode, createRevision)))
-                (called ??= []).Add(waiter);
-            scan.Pass(entry.Mode, entry.Upgrade, entry.ModRevision);
-            if (scan.IsClosed)
-                break;
+            while (line.Count > 0 && line.Min is var first && first <= Revision && entries.Admits(first))
+            {
+                line.Remove(first);
+                (called ??= []).Add(waiters[first]);
+            }
+
+            if (line.Count == 0)
+                uncalled.Remove(mode);
         }
 
         foreach (LockSetAcquisition acquisition in called ?? [])
             acquisition.TurnHasCome(this);
-    }
-
-    private sealed class Entry(KeyValue item, LockMode mode, UpgradeStage upgrade)
-    {
-        public KeyValue Item => item;
-
-        public StoreKey Key => item.Key;
-
-        public long ModRevision => item.ModRevision;
-
-        public LockMode Mode => mode;
-
-        public UpgradeStage Upgrade => upgrade;
-
-        /// <summary>The acquisition of this node that waits with this entry, or null.</summary>
-        public LockSetAcquisition? Waiter { get; set; }
     }
 }
