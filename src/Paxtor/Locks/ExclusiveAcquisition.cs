@@ -98,12 +98,16 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         while (IsWanted && !session.IsLost)
         {
             bool waits = AnyoneWaits;
+            bool follows = !waits && Ticket?.State == TryState.InBatch;
             long used = session.Fence.Value;
             long askedAt = Loop.Time.GetTimestamp();
             FencedResult commit;
             try
             {
-                Transaction transaction = waits ? EnterLast(session) : EnterIfEmpty(session);
+                Transaction transaction =
+                    waits ? EnterLast(session)
+                    : follows ? EnterBehindTries(session)
+                    : EnterIfEmpty(session);
                 commit = session.Fence.Judge(await Service.Store.CommitAsync(transaction).ConfigureAwait(false), used);
                 if (waits)
                     Service.Transactions.Return(transaction);
@@ -122,7 +126,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
             {
                 case FencedOutcome.Committed:
                     createRevision = commit.Result!.Revision;
-                    return Found(waits ? commit.Result.Results[0].First : null, createRevision);
+                    return Found(waits || follows ? commit.Result.Results[0].First : null, createRevision);
 
                 case FencedOutcome.Refused when waits:
                     throw new InvalidOperationException(
@@ -135,7 +139,9 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
                         ?? throw new InvalidOperationException(
                             $"The queue of {Key} is neither empty nor has an entry."
                         );
-                    AnswerBusy(new LockRivals(holder, [head]), askedAt);
+                    LockRivals rivals = new(holder, [head]);
+                    AnswerBusy(rivals, askedAt);
+                    Ticket?.Found(free: 0, rivals, askedAt);
                     break;
 
                 case FencedOutcome.NoQuorum:
@@ -289,6 +295,25 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         };
 
     /// <summary>
+    /// Only tries stand before the entry, so whoever it keeps out is kept out by an exclusive owner. Counter-example
+    /// without the condition: the try waits behind a reader and gives up, but has made the try of another reader fail.
+    /// </summary>
+    private Transaction EnterBehindTries(Session session)
+    {
+        Transaction alone = EnterIfEmpty(session);
+        return alone with
+        {
+            Compares =
+            [
+                session.Fence.Compare,
+                Compare.CreateIs(entryKey, 0),
+                .. LockQueueKeys.HasOnlyTries(queue, session.Lease),
+            ],
+            Then = [QueueTransactions.ReadEnd(queue, last: true), .. alone.Then],
+        };
+    }
+
+    /// <summary>
     /// The result of <see cref="ReadAsync"/>: the entry, the last entry up to the create revision, and the revision of
     /// the store.
     /// </summary>
@@ -300,7 +325,8 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     private void TakeSlot(Session session)
     {
         slot = Service.Slots.Take(Key, this);
-        entryKey = Service.QueueKeys.EntryIn(Key, queue, session.Lease, slot);
+        long flag = Ticket is null ? 0 : LockQueueKeys.TryFlag;
+        entryKey = Service.QueueKeys.EntryIn(Key, queue, session.Lease, slot | flag);
         createRevision = 0;
         isPassedOn = false;
         SlotTaken();

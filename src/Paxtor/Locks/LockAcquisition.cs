@@ -286,7 +286,7 @@ internal abstract class LockAcquisition : SessionResource
         foreach (LockRequest request in requests.ToArray())
         {
             if (!request.Blocks && request.AskedAt <= askedAt)
-                AnswerBusy(request, rivals);
+                rivals.Refuse(request);
         }
     }
 
@@ -485,6 +485,9 @@ internal abstract class LockAcquisition : SessionResource
 
     protected bool IsWanted => phase != Phase.Ending;
 
+    /// <summary>Its place among the other tries of this node. Null as long as a request waits.</summary>
+    protected TryTicket? Ticket { get; private set; }
+
     /// <summary>Whether <see cref="AnswerTriesAsync"/> is due.</summary>
     protected bool MustAnswerTries { get; private set; }
 
@@ -526,6 +529,7 @@ internal abstract class LockAcquisition : SessionResource
             await service.Leftovers.WaitAsync(this, WakeUp).ConfigureAwait(false);
         while (IsWanted)
         {
+            Ticket?.End();
             if (service.Sessions.Valid is not { } session)
             {
                 if (service.Sessions.Denial is { } denial)
@@ -535,13 +539,18 @@ internal abstract class LockAcquisition : SessionResource
                 continue;
             }
 
-            if (!service.Admission.TryEnter() && !await WaitForAdmissionAsync(session).ConfigureAwait(false))
-                continue;
             Session = session;
+            Ticket = AnyoneWaits ? null : TryTicket.Take(this);
+            if (Ticket is { HasTurn: false } && !await Ticket.WaitAsync(WakeUp).ConfigureAwait(false))
+                continue;
+            if (!service.Admission.TryEnter() && !await WaitForAdmissionAsync().ConfigureAwait(false))
+                continue;
             Withdrawal = Withdrawal.None;
             enteredAt = Loop.Time.GetTimestamp();
             Entered? found = await EnterAsync(session).ConfigureAwait(false);
             service.Admission.Leave();
+            if (found == Entered.AsWaiter)
+                Ticket?.Queued();
             if (found is { } entered)
             {
                 bool isTurn =
@@ -567,6 +576,7 @@ internal abstract class LockAcquisition : SessionResource
                 BackToContacting();
         }
 
+        Ticket?.End();
         service.Remove(this);
     }
 
@@ -610,10 +620,23 @@ internal abstract class LockAcquisition : SessionResource
     /// <param name="results">The results of <see cref="ReadBlockers"/>.</param>
     public abstract KeyValue[]? FindBlockers(OperationResult[] results);
 
+    /// <summary>Finds out how long its tries may still get the lock before they are withdrawn.</summary>
+    protected TimeSpan FindTimeLeft() =>
+        AnyoneWaits ? TimeSpan.Zero : (Ticket ??= TryTicket.TakeOverdue(this, enteredAt)).TimeLeft;
+
+    /// <summary>Answers the tries, or pauses if they have time left. The turn can come meanwhile.</summary>
     protected async ValueTask AnswerTriesAsync()
     {
+        if (FindTimeLeft() is { Ticks: > 0 } left)
+        {
+            await WakeUp.WaitAsync(left).ConfigureAwait(false);
+            return;
+        }
+
         MustAnswerTries = false;
         Withdrawal = await LockWithdrawal.RunAsync(this, service.Store, WakeUp).ConfigureAwait(false);
+        if (AnyoneWaits)
+            Ticket?.End();
     }
 
     /// <summary>Makes later tries of this node wait until the entries are removed, if it has any.</summary>
@@ -664,18 +687,6 @@ internal abstract class LockAcquisition : SessionResource
             request.ExpectQuorum();
     }
 
-    private static void AnswerBusy(LockRequest request, LockRivals rivals)
-    {
-        try
-        {
-            request.Busy(LockQueueRecord.Decode(rivals.Blocker).Pid, rivals);
-        }
-        catch (ForeignValueException e)
-        {
-            request.Fail(e);
-        }
-    }
-
     /// <summary>The value of the entries while it waits.</summary>
     public LockQueueRecord NewRecord() =>
         new(Pid, (Loop.Time.GetUtcNow() - Loop.Time.GetElapsedTime(enteredAt)).ToUnixTimeMilliseconds())
@@ -709,9 +720,8 @@ internal abstract class LockAcquisition : SessionResource
     public abstract long CreateRevision { get; }
 
     /// <returns>False when no request waits any more, or the session is lost.</returns>
-    private async ValueTask<bool> WaitForAdmissionAsync(Session session)
+    private async ValueTask<bool> WaitForAdmissionAsync()
     {
-        Session = session;
         bool isAdmitted = await service
             .Admission.WaitAsync(WakeUp, this, static a => a.IsWanted && !a.IsLost)
             .ConfigureAwait(false);
@@ -732,6 +742,8 @@ internal abstract class LockAcquisition : SessionResource
             Give(request);
         calls?.Dispose();
         requests = service.RequestLists.Return(requests);
+        if (Ticket?.Granted() == false)
+            Ticket = null;
         if (Loop.Time.GetElapsedTime(enteredAt) >= RecordedWait)
             RecordOwnership(NewRecord() with { AcquiredAtMs = Loop.Time.GetUtcNow().ToUnixTimeMilliseconds() });
     }
@@ -772,6 +784,7 @@ internal abstract class LockAcquisition : SessionResource
     private void RecordHeld()
     {
         HoldEnded();
+        Ticket?.Released(Loop.Time.GetElapsedTime(heldSince));
         LockMetrics.HeldChanged(-1);
         LockMetrics.Held(Loop.Time.GetElapsedTime(heldSince).TotalSeconds);
     }

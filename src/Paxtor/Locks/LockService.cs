@@ -118,8 +118,8 @@ internal sealed class LockService
     /// <summary>The queues in which acquisitions of this node wait, other than exclusive ones.</summary>
     public LockQueueViews Views { get; }
 
-    /// <summary>The acquisitions of this node that want a place in a semaphore at once.</summary>
-    public Dictionary<(LockKey Key, LockMode Mode), SemaphoreTries> Tries { get; } = [];
+    /// <summary>The acquisitions of this node that want an answer at once.</summary>
+    public Dictionary<(LockKey Key, LockMode Mode), TryLine> Tries { get; } = [];
 
     /// <summary>
     /// Whether a lock is released when its handle is garbage-collected without being disposed. False in the simulator,

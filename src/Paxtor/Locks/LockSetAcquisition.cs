@@ -66,9 +66,6 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
 
     public override long CreateRevision => createRevision;
 
-    /// <summary>Whether <see cref="SemaphoreTries"/> has found a place for it.</summary>
-    public bool HasPlace { get; set; }
-
     /// <summary>
     /// Called when the turn of an entry has come. While an upgrade waits, called for each change of the queue, and
     /// perhaps once more after the lock was released or lost.
@@ -88,34 +85,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     }
 
     /// <inheritdoc/>
-    protected override ValueTask<Entered?> EnterAsync(Session session) =>
-        mode.Limit > 0 && keys.Length == 1 && !AnyoneWaits ? TryAsync(session) : EnterAsync(session, tries: null);
-
-    /// <summary>Enters a semaphore for requests that want an answer at once.</summary>
-    private async ValueTask<Entered?> TryAsync(Session session)
-    {
-        if (!Service.Tries.TryGetValue((Key, mode), out SemaphoreTries? tries))
-            Service.Tries.Add((Key, mode), tries = new SemaphoreTries(Service.Store));
-        LinkedListNode<LockSetAcquisition> added = tries.Add(this);
-        try
-        {
-            while (IsWanted && !session.IsLost && added.List is not null && !AnyoneWaits)
-                await WakeUp.WaitAsync().ConfigureAwait(false);
-            if (added.List is null)
-                return await EnterAsync(session, tries).ConfigureAwait(false);
-        }
-        finally
-        {
-            tries.Remove(added);
-            if (tries.IsEmpty)
-                Service.Tries.Remove((Key, mode));
-        }
-
-        // Either it is no longer wanted, or another request of the owner waits in the queue.
-        return await EnterAsync(session, tries: null).ConfigureAwait(false);
-    }
-
-    private async ValueTask<Entered?> EnterAsync(Session session, SemaphoreTries? tries)
+    protected override async ValueTask<Entered?> EnterAsync(Session session)
     {
         for (int i = 0; i < keys.Length; i++)
         {
@@ -127,7 +97,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
         record = NewRecord();
         byte[] value = Service.Encode(record);
         RetryBackoff backoff = new(Loop.Random);
-        bool mayBeFree = HasPlace;
+        bool mayBeFree = Ticket?.State == TryState.HasPlace;
         while (IsWanted && !session.IsLost)
         {
             bool waits = AnyoneWaits || mayBeFree;
@@ -152,10 +122,10 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
                     KeyValue? before = waits ? FindBlocking(commit.Result.Results, out isSure).FirstOrDefault() : null;
                     // If it is no longer wanted, it leaves its place to the next one.
                     bool isFull = IsWanted && isSure && mode.Limit - 1 == (waits ? commit.Result.Results[1].Count : 0);
-                    tries?.Found(
+                    Ticket?.Found(
                         waits ? 0 : mode.Limit - 1,
                         (before ?? (isFull ? EntryOf(session, value) : null)) is { } blocker
-                            ? new LockRivals(blocker, waits ? commit.Result.Results[..2] : [])
+                            ? new LockRivals(blocker, waits ? commit.Result.Results[..(2 * keys.Length)] : [])
                             : null,
                         askedAt
                     );
@@ -173,7 +143,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
                         AnswerBusy(rivals.Value, askedAt);
                     else
                         mayBeFree = true;
-                    tries?.Found(mode.Limit - 1 - seen[1].Count, rivals, askedAt);
+                    Ticket?.Found(mode.Limit - 1 - seen[1].Count, rivals, askedAt);
                     break;
 
                 case FencedOutcome.NoQuorum:
@@ -208,7 +178,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     {
         BeginToWait();
         // A try that has lost the race for a place needs no view.
-        if (MustAnswerTries)
+        if (MustAnswerTries && FindTimeLeft() <= TimeSpan.Zero)
             await AnswerTriesAsync().ConfigureAwait(false);
         if (!IsInLine)
             return false;

@@ -32,8 +32,10 @@ internal static class LockWithdrawal
         LoopAutoResetEvent wake
     )
     {
-        while (true)
+        for (int attempt = 0; ; attempt++)
         {
+            Operation? nearest = attempt % 2 == 1 ? ReadNearest(acquisition) : null;
+            Transaction reads = acquisition.ReadBlockers();
             long askedAt = store.Loop.Time.GetTimestamp();
             TransactionResult? read;
             try
@@ -41,7 +43,7 @@ internal static class LockWithdrawal
                 read = await StoreRetry
                     .CommitAsync(
                         store,
-                        acquisition.ReadBlockers(),
+                        nearest is { } also ? Transaction.Of([.. reads.Then, also]) : reads,
                         acquisition,
                         static a => a.AnyoneTries && !a.IsLost,
                         wake,
@@ -57,21 +59,46 @@ internal static class LockWithdrawal
 
             if (read is null || !acquisition.AnyoneTries)
                 return Withdrawal.None;
-            if (acquisition.FindBlockers(read.Results) is not { } blockers)
+            OperationResult[] results = nearest is null ? read.Results : read.Results[..^1];
+            if (acquisition.FindBlockers(results) is not { } blockers)
                 continue;
             if (blockers.Length == 0)
                 return Withdrawal.None;
             Withdrawal outcome = Withdrawal.None;
             if (!acquisition.AnyoneWaits)
             {
-                outcome = await CommitAsync(store, acquisition, blockers).ConfigureAwait(false);
+                KeyValue[] guards = read.Results[^1].Items.Length == nearest?.Limit ? read.Results[^1].Items : blockers;
+                outcome = await CommitAsync(store, acquisition, guards).ConfigureAwait(false);
                 if (outcome == Withdrawal.None)
                     continue;
             }
 
-            acquisition.AnswerBusy(new LockRivals(blockers[0], read.Results), askedAt);
+            acquisition.AnswerBusy(new LockRivals(blockers[0], results), askedAt);
             return outcome;
         }
+    }
+
+    /// <summary>
+    /// Reads as many entries directly before an acquisition's as exclude it, or returns null if its mode has no such
+    /// number. In a queue that moves quickly, its first entries are gone before each withdrawal arrives, while these
+    /// stay longest. But they may be withdrawing themselves, so the attempts alternate.
+    /// </summary>
+    private static Operation? ReadNearest(LockAcquisition acquisition)
+    {
+        int count = acquisition.Mode.Kind == LockKind.Exclusive ? 1 : acquisition.Mode.Limit;
+        if (count is 0 or > MaxBlockers)
+            return null;
+        KeyRange queue = LockQueueKeys.QueueOf(acquisition.Keys[0]);
+        return Operation.Get(
+            acquisition.Mode.IsShared ? LockQueueKeys.PartOf(queue, shared: true) : queue,
+            SortTarget.CreateRevision,
+            descending: true,
+            limit: count,
+            maxCreateRevision: acquisition.CreateRevision - 1
+        ) with
+        {
+            IgnoresCount = true,
+        };
     }
 
     private static async ValueTask<Withdrawal> CommitAsync(

@@ -10,6 +10,7 @@ internal sealed class TryRun(int seed) : QueueRun(seed)
 
     /// <summary>Orders the starts and ends of calls, several of which can have the same virtual time.</summary>
     private long step;
+    private int round;
 
     protected override void Round(LockKey key)
     {
@@ -21,6 +22,9 @@ internal sealed class TryRun(int seed) : QueueRun(seed)
             _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Shared, LockMode.Upgradeable],
         };
         SimulatedNode[] nodes = [.. Enumerable.Range(0, Random.Next(2, 8)).Select(_ => AnyNode())];
+        // In the last rounds, one node has enough callers for their tries to enter the queue in batches.
+        if (++round > 17)
+            nodes = [.. nodes, .. Enumerable.Repeat(nodes[0], 10)];
         Finish([.. nodes.Select(n => n.Run(() => CallAsync(n, key, modes)))]);
         foreach (Call call in calls)
         {
