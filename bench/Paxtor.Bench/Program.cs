@@ -20,6 +20,7 @@ using Paxtor.Bench.Reporting;
 using Paxtor.Bench.Soak;
 using Paxtor.Bench.State;
 using Paxtor.Bench.Voters;
+using Paxtor.Bench.Waiters;
 
 // Runs the suites that the command line names (without any: locks). Prints tables, and writes all results as JSON.
 // dotnet run -c Release --project bench/Paxtor.Bench -- [locks] [clients] [distributed] [joins] [failover] [held] [etcd] [processes]
@@ -62,6 +63,7 @@ ISuite[] suites =
     new JoinsSuite(),
     new FailoverSuite(),
     new HeldSuite(),
+    new WaitersSuite(),
     new LimitsSuite(),
     new EtcdSuite(),
     new PostgresSuite(),

@@ -1,0 +1,23 @@
+using System.Globalization;
+using Paxtor.Bench.Reporting;
+
+namespace Paxtor.Bench.Waiters;
+
+/// <summary>The processor time of the nodes and the voters for one request, in a short and a long queue.</summary>
+/// <param name="Event">What happens to the request.</param>
+/// <param name="What">The kind of request.</param>
+/// <param name="ShortMicroseconds">The time in the short queue.</param>
+/// <param name="LongMicroseconds">The time in the long queue.</param>
+internal sealed record GrowthRow(string Event, string What, double ShortMicroseconds, double LongMicroseconds)
+{
+    public static Column<GrowthRow>[] Columns { get; } =
+    [
+        new("event", static r => r.Event),
+        new("request", static r => r.What),
+        new("short queue µs", static r => r.ShortMicroseconds.ToString("N0", CultureInfo.InvariantCulture)),
+        new("long queue µs", static r => r.LongMicroseconds.ToString("N0", CultureInfo.InvariantCulture)),
+        new("ratio", static r => r.Ratio.ToString("N2", CultureInfo.InvariantCulture)),
+    ];
+
+    public double Ratio => LongMicroseconds / ShortMicroseconds;
+}
