@@ -43,9 +43,6 @@ internal sealed class QuorumCallDispatcher
     /// <summary>The number of unanswered calls.</summary>
     public int Outstanding => deadlines.Count;
 
-    /// <summary>The timestamp at which the oldest call times out; the maximum value without calls.</summary>
-    public long NextDeadline => deadlines.Oldest?.Deadline ?? long.MaxValue;
-
     /// <summary>Whether calls wait to be sent.</summary>
     public bool HasQueued => queue.Count > 0;
 

@@ -34,9 +34,6 @@ internal sealed partial class QuorumStore : ICoordinationStore, IKeepsNoTransact
     /// <summary>The timestamp at which the sweep timer fires; the maximum value if it is not armed.</summary>
     private long sweepDue = long.MaxValue;
 
-    /// <summary><see cref="VoterSet.IsSteady"/>, as of the last <see cref="ScheduleSweep"/>.</summary>
-    private bool isSteady;
-
     private bool disposed;
 
     /// <summary>Makes the store and opens connections to the voters. On the loop.</summary>
@@ -360,7 +357,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, IKeepsNoTransact
         StoreCall call = calls.Submit(kind, transaction, lease, timeToLive, refusal, exchange);
         if (calls.HasQueued)
             SchedulePump(Loop.Time.GetTimestamp());
-        if (isSteady ? sweepDue > calls.NextDeadline : sweepDue - sweepTicks > Loop.Time.GetTimestamp())
+        if (sweepDue == long.MaxValue || sweepDue - sweepTicks > Loop.Time.GetTimestamp())
             ScheduleSweep(Loop.Time.GetTimestamp());
         return call;
     }
@@ -432,19 +429,14 @@ internal sealed partial class QuorumStore : ICoordinationStore, IKeepsNoTransact
     }
 
     /// <summary>
-    /// Arms the timer that checks all deadlines. It fires when a call is overdue, or a voter counts as silent unless it
-    /// reports before. With unanswered calls it fires at a fixed interval while the voters are not steady. If it always
-    /// did, a node with few requests would wake once more for each.
+    /// Arms the timer that checks all deadlines. While there are unanswered calls it fires at a fixed interval.
+    /// Otherwise it fires when the quorum counts as lost, unless a voter reports before.
     /// </summary>
     private void ScheduleSweep(long now)
     {
         if (disposed)
             return;
-        isSteady = voters.IsSteady(now);
-        long due =
-            calls.Outstanding == 0 ? long.MaxValue
-            : isSteady ? Math.Max(calls.NextDeadline, now + sweepTicks)
-            : now + sweepTicks;
+        long due = calls.Outstanding > 0 ? now + sweepTicks : long.MaxValue;
         if (voters.QuorumEnd(now) is { } end && end < due)
             due = end;
         if (due >= sweepDue)

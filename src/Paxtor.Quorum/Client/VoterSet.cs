@@ -258,21 +258,6 @@ internal sealed class VoterSet
         && voter.Status.Term < latestTerm
         && now - latestTermSince >= leftBehindTicks;
 
-    /// <summary>
-    /// Whether some voter has a quorum, and none that reports one is silent or in an earlier term. That changes only by
-    /// a frame, a lost connection, or at <see cref="QuorumEnd"/>.
-    /// </summary>
-    public bool IsSteady(long now)
-    {
-        foreach (VoterLink voter in voters)
-        {
-            if (voter.Status.HasQuorum && (!HasQuorum(voter, now) || voter.Status.Term < latestTerm))
-                return false;
-        }
-
-        return HasQuorum(now);
-    }
-
     /// <summary>Returns the voter to use now, or null.</summary>
     public VoterLink? Choose(long now)
     {

@@ -25,32 +25,6 @@ public sealed class CallTests
     }
 
     [Fact]
-    public void Commit_AnsweredBySteadyVoters_WakesTheNodeNoMore()
-    {
-        kit.Healthy();
-        kit.Put("a");
-        kit.Voters[0].Answer(Assert.Single(kit.Voters[0].Requests));
-        kit.Run(5);
-        long before = kit.Simulation.EventCount;
-        kit.Run(1_000);
-        Assert.Equal(before, kit.Simulation.EventCount);
-    }
-
-    [Fact]
-    public void Commit_UnansweredBySteadyVoters_TimesOutBeforeTheyCountAsSilent()
-    {
-        ClientKit hasty = new(options: new QuorumStoreOptions { RequestTimeout = TimeSpan.FromMilliseconds(300) });
-        hasty.Healthy();
-        Outcome<TransactionResult> first = hasty.Put("a");
-        hasty.Run(200);
-        Outcome<TransactionResult> second = hasty.Put("b");
-        hasty.Run(400);
-        Assert.All([first, second], static put => Assert.IsType<OutcomeUnknownException>(put.Error));
-        Assert.InRange(first.At.TotalMilliseconds, 299, 310);
-        Assert.InRange(second.At.TotalMilliseconds, 499, 510);
-    }
-
-    [Fact]
     public void Commit_LeaderOutOfReach_GoesToVoterWithQuorum()
     {
         kit.Voters[1].Connect();
