@@ -51,15 +51,21 @@ internal sealed class SpareSegment : IDisposable
     /// <summary>Whether the file is ready.</summary>
     public bool IsReady => file is not null && zeroed == lengthBytes;
 
+    /// <summary>Whether the file can become a segment on a full disk.</summary>
+    public bool HasItsBlocks => IsReady || SufficesAsItIs;
+
     /// <summary>The error of the last attempt to prepare the file; null if it succeeded.</summary>
     public Exception? Problem => pause.Problem ?? keptFree;
 
     /// <summary>Whether the file can be a segment without growing.</summary>
     private bool SufficesAsItIs => isReused && file!.Length >= leastBytes && file.Length % WalFrame.SectorBytes == 0;
 
-    /// <summary>Reuses the file of a released segment. There must be no other file.</summary>
+    /// <summary>Reuses the file of a released segment. It replaces a file that lacks blocks.</summary>
     public void Recycle(string segment)
     {
+        if (file is not null)
+            Discard();
+        zeroed = 0;
         disk.Rename(segment, WalFileNames.Spare);
         disk.SyncDirectory();
         Reuse();
@@ -199,6 +205,7 @@ internal sealed class SpareSegment : IDisposable
     {
         file!.Dispose();
         file = null;
+        isReused = false;
         disk.Delete(WalFileNames.Spare);
         disk.SyncDirectory();
     }

@@ -8,9 +8,9 @@ internal sealed record StorageOptions
 
     /// <summary>
     /// The size of the first segment, unless <see cref="SegmentBytes"/> is less: a multiple of 4 KiB, at least 16 KiB.
-    /// The next ones grow to the full size. Default 1 MiB.
+    /// The next ones grow to the full size. Default 2 MiB, which holds the largest request.
     /// </summary>
-    public int FirstSegmentBytes { get; init; } = 1 << 20;
+    public int FirstSegmentBytes { get; init; } = 2 << 20;
 
     /// <summary>The maximum data of an entry. It must fit a segment. Default 16 MiB.</summary>
     public int EntryBytesMax { get; init; } = 16 << 20;

@@ -91,8 +91,12 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>The length of the current segment, in bytes.</summary>
     public long SegmentBytes => fileLength;
 
-    /// <summary>Whether less than a quarter of the current segment is free.</summary>
-    public bool IsNearlyFull => Remaining < fileLength / 4;
+    /// <summary>
+    /// Whether less than a quarter of the current segment is free or, while segments are small, too little for the
+    /// largest request.
+    /// </summary>
+    public bool IsNearlyFull =>
+        Remaining < Math.Max(fileLength / 4, Math.Min(options.FirstSegmentBytes, options.SegmentBytes / 4));
 
     /// <summary>Whether only a newer snapshot would free a segment.</summary>
     public bool NeedsSnapshot => segments.Count > 0 && segments[0].MaxIndex >= releaseBefore;
@@ -404,7 +408,7 @@ internal sealed class WriteAheadLog : IDisposable
         string name = WalFileNames.Segment(segments[0].Sequence);
 
         // One at a time and in order, each durably. After a crash, no segment may be there without its successor.
-        if (spare.Exists)
+        if (spare.HasItsBlocks)
         {
             disk.Delete(name);
             disk.SyncDirectory();

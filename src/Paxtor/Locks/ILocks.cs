@@ -88,7 +88,7 @@ public interface ILocks
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     /// <remarks>
     /// <para>If several callers try a free lock at once, one of them gets it, however short their timeouts are.</para>
-    /// <para>If many callers of one node try the same lock in a loop, the node delays their refusals by up to 250 ms,
+    /// <para>If many callers of one node try the same lock in a loop, the node delays their refusals by up to 350 ms,
     /// and grants them the lock if their turn comes meanwhile.</para>
     /// <para>A waiting request keeps its place even if it later gives up. A waiting writer therefore makes later
     /// readers fail, and a waiting request for several locks does so for each of its keys, even one that has no

@@ -479,7 +479,7 @@ internal abstract class LockAcquisition : SessionResource
     public override string ToString() => $"The lock {Key} (token {Token}, owner {Pid})";
 
     /// <summary>Made at the first wait, which most never need. It is set then, for all changes before.</summary>
-    protected LoopAutoResetEvent WakeUp => wake ??= new LoopAutoResetEvent(Loop, isSet: true);
+    protected LoopAutoResetEvent WakeUp => wake ??= new LoopAutoResetEvent(Loop, startsSet: true);
 
     protected List<LockRequest> Requests => requests;
 
@@ -672,6 +672,8 @@ internal abstract class LockAcquisition : SessionResource
         {
             if (service.Store.HasQuorum)
                 request.QuorumAnswered();
+            if (!request.Blocks)
+                request.ExpectQuorum();
             MustAnswerTries |= !request.Blocks;
         }
 

@@ -315,7 +315,7 @@ internal abstract class LockRequest : LoopItem
         }
 
         expectsQuorum = false;
-        if (Acquisition is not { } acquisition || acquisition.IsWithoutQuorum)
+        if (Acquisition is not { } acquisition || acquisition.IsWithoutQuorum || !Blocks)
             NoQuorumNow();
     }
 

@@ -119,7 +119,7 @@ internal sealed class LockService
     public LockQueueViews Views { get; }
 
     /// <summary>The acquisitions of this node that want an answer at once.</summary>
-    public Dictionary<(LockKey Key, LockMode Mode), TryLine> Tries { get; } = [];
+    public Dictionary<(LockKey Key, int Keys, LockMode Mode), TryLine> Tries { get; } = [];
 
     /// <summary>
     /// Whether a lock is released when its handle is garbage-collected without being disposed. False in the simulator,

@@ -6,10 +6,11 @@ namespace Paxtor.Loop;
 /// The loop's counterpart of <c>AutoResetEvent</c>, with one waiter. Each change that may matter sets it. The waiter
 /// then checks the whole state again. If it is set several times before a wait, the wait ends once. On the loop.
 /// </summary>
-internal sealed class LoopAutoResetEvent(EventLoop loop, bool isSet = false)
+internal sealed class LoopAutoResetEvent(EventLoop loop, bool startsSet = false)
 {
     private LoopCompletion<bool>? waiter;
     private LoopTimer? timer;
+    private bool isSet = startsSet;
 
     public void Set()
     {

@@ -21,12 +21,12 @@ public sealed class SegmentGrowthTests
     private readonly SimulatedDisk disk = new("/data/growth", new Random(1));
 
     [Fact]
-    public void NewVoter_WritesTwoMebibytes()
+    public void NewVoter_WritesFourMebibytes()
     {
         VoterStorage storage = Form(new StorageOptions());
         Append(storage, 100);
         Assert.False(storage.Log.Background());
-        Assert.InRange(disk.List().Sum(disk.LengthOf), 2 << 20, (2 << 20) + 4096);
+        Assert.InRange(disk.List().Sum(disk.LengthOf), 4 << 20, (4 << 20) + 4096);
     }
 
     [Fact]
@@ -102,6 +102,22 @@ public sealed class SegmentGrowthTests
         }
 
         Assert.All(Segments(), static bytes => Assert.InRange(bytes, Small, 4 * Small));
+    }
+
+    [Fact]
+    public void ReleasedSegment_OnADiskThatFills_ReplacesAHalfMadeSpare()
+    {
+        VoterStorage storage = Form(Growing with { FirstSegmentBytes = Full });
+        while (Segments().Length < 2 || !disk.Exists(WalFileNames.Spare))
+        {
+            Append(storage, 3000);
+            Prepare(storage);
+        }
+
+        Assert.InRange(disk.LengthOf(WalFileNames.Spare), 1, Full / 2);
+        Release(storage);
+        Assert.True(storage.Log.Background(hasRoom: false));
+        Assert.Equal(Full, disk.LengthOf(WalFileNames.Spare));
     }
 
     /// <summary>Earlier releases make every segment in its full size, and read those of any size.</summary>

@@ -160,6 +160,30 @@ public class TryLoopTests
         Assert.IsType<QuorumUnavailableException>(tried.Error);
     }
 
+    [Fact]
+    public void A_try_of_several_keys_does_not_answer_for_the_key_that_is_their_list()
+    {
+        Hold(world.A);
+        LockKey[] keys = LockKeySet.Of(["k", "other"]);
+        Asked[] all = [world.A.AskAll(keys, Try), world.A.AskAll(keys, Try)];
+        Asked list = world.A.Ask(LockKeySet.NameOf(keys), Try);
+        world.Until(() => list.IsDone && all[1].IsDone);
+        Assert.True(list.Handle.IsHeld);
+    }
+
+    [Fact]
+    public void Tries_of_a_batch_end_in_time_when_the_store_stalls()
+    {
+        Start(world.A, 100, Try);
+        world.Until(() => grants > 200 && world.LockEntries.Length > 20, 5);
+        stopped = true;
+        holdTime = TimeSpan.FromSeconds(30);
+        world.Run(0.005);
+        world.A.Store.ServiceTime = TimeSpan.FromSeconds(30);
+        world.Until(() => running <= 1, 2.5);
+        Assert.Equal(0, world.A.Service.Waiting);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(3)]

@@ -17,7 +17,7 @@ namespace Paxtor.Locks;
 /// the queue. They pass it on without a round trip, as waiters do, or withdraw if an owner keeps it after all. Between
 /// two batches the queue is empty, so the tries of other nodes get the lock too.</para>
 /// </remarks>
-internal sealed class TryLine(LockService service, LockKey key, LockMode mode)
+internal sealed class TryLine(LockService service, LockKey key, int keys, LockMode mode)
 {
     /// <summary>The longest delay of a refusal. Far below <see cref="DelayedAnswer.Limit"/>.</summary>
     public static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(250);
@@ -75,9 +75,10 @@ internal sealed class TryLine(LockService service, LockKey key, LockMode mode)
     /// <summary>Finds the line of an acquisition, or starts it. Add a ticket to it at once.</summary>
     public static TryLine Of(LockAcquisition acquisition)
     {
-        (LockKey Key, LockMode Mode) id = (acquisition.Key, acquisition.Mode);
+        // The key that stands for several locks is also that of a single one.
+        (LockKey Key, int Keys, LockMode Mode) id = (acquisition.Key, acquisition.Keys.Length, acquisition.Mode);
         if (!acquisition.Service.Tries.TryGetValue(id, out TryLine? line))
-            acquisition.Service.Tries.Add(id, line = new TryLine(acquisition.Service, id.Key, id.Mode));
+            acquisition.Service.Tries.Add(id, line = new TryLine(acquisition.Service, id.Key, id.Keys, id.Mode));
         return line;
     }
 
@@ -113,7 +114,7 @@ internal sealed class TryLine(LockService service, LockKey key, LockMode mode)
             return;
         if (!IsContended)
         {
-            service.Tries.Remove((key, mode));
+            service.Tries.Remove((key, keys, mode));
             return;
         }
 
@@ -215,6 +216,6 @@ internal sealed class TryLine(LockService service, LockKey key, LockMode mode)
         if (!IsEmpty)
             return;
         idleTimer!.Dispose();
-        service.Tries.Remove((key, mode));
+        service.Tries.Remove((key, keys, mode));
     }
 }

@@ -83,9 +83,14 @@ internal sealed class TryTicket
     public void Queued()
     {
         if (State == TryState.InBatch && !Acquisition.AnyoneWaits)
+        {
             Since = Acquisition.Loop.Time.GetTimestamp();
+            Acquisition.Service.Store.QueueAdvanced();
+        }
         else
+        {
             End();
+        }
     }
 
     /// <summary>Reports that it holds the lock, and leaves the line.</summary>
