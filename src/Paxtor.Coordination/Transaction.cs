@@ -40,9 +40,9 @@ public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation
 
     /// <summary>
     /// The prefix of a queue that the transaction changes. The leader may delay it by about 1 ms, so that it shares a
-    /// write to the disks with the next one. With <see cref="Ordered"/>, it does so if at most one key begins with these
-    /// bytes, since no one waits for the change then. Without, it does so if several do and stay, since the caller has to
-    /// wait anyway. Empty, the default: no delay.
+    /// write to the disks with the next one. With <see cref="Ordered"/>, it does so if at most one key begins with
+    /// these bytes, since no one waits for the change then. Without, it does so if several do and stay, since the
+    /// caller has to wait anyway. Empty, the default: no delay.
     /// </summary>
     public StoreKey LazyUnderPrefix
     {

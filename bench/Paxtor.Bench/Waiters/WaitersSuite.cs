@@ -18,10 +18,15 @@ internal sealed class WaitersSuite : ISuite
 
     public IReadOnlyList<string> Parts => ["grants", "leaving", "tries"];
 
+    public void Check(BenchOptions options)
+    {
+        if (options.Callers is { Length: not 3 })
+            throw new UsageException("The suite waiters takes three numbers, as in --callers 500,8000,2000.");
+    }
+
     public async Task RunAsync(BenchOptions options, Report report)
     {
-        if ((options.Callers ?? [500, 8_000, 2_000]) is not [> 0 and int few, > 0 and int many, > 0 and int trying])
-            throw new ArgumentException("The suite waiters takes three numbers, as in --callers 500,8000,2000.");
+        (int few, int many, int trying) = options.Callers is [var x, var y, var z] ? (x, y, z) : (500, 8_000, 2_000);
         await using NodeCluster cluster = new(options);
         await using PaxtorNode a = await cluster.Target.StartNodeAsync("a", options.Secret);
         await using PaxtorNode b = await cluster.Target.StartNodeAsync("b", options.Secret);

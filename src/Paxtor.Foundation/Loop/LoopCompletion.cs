@@ -54,7 +54,9 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
         return true;
     }
 
-    /// <summary>Makes it as new, if its result was taken. The caller must know that no one else still uses it.</summary>
+    /// <summary>
+    /// Makes it as new, if its result was taken. The caller must know that no one else still uses it.
+    /// </summary>
     internal bool TryReset()
     {
         if (!isTaken)

@@ -24,7 +24,8 @@ internal sealed class TimerQueue : LoopItem, IDisposable
     private int posted;
 
     /// <summary>
-    /// The looks that <see cref="ShortTimers"/> still takes after the last short timer was armed; 0 if it does not watch.
+    /// The looks that <see cref="ShortTimers"/> still takes after the last short timer was armed; 0 if it does not
+    /// watch.
     /// </summary>
     private int looksLeft;
     private volatile bool isDisposed;

@@ -82,8 +82,8 @@ internal sealed class StoreStateMachine
     public int CountUnder(ReadOnlySpan<byte> prefix) => state.Keys.CountIn(Under(prefix, stackalloc byte[ShortKey]));
 
     /// <summary>
-    /// Returns the create revision of the first entry in the lock queue to which a key belongs; 0 if the queue is empty,
-    /// or the key is not that of an entry.
+    /// Returns the create revision of the first entry in the lock queue to which a key belongs; 0 if the queue is
+    /// empty, or the key is not that of an entry.
     /// </summary>
     public long FirstInQueueOf(ReadOnlySpan<byte> entry)
     {
@@ -99,7 +99,9 @@ internal sealed class StoreStateMachine
         return first?.CreateRevision ?? 0;
     }
 
-    /// <summary>Returns the keys that begin with some bytes. Its end is in the buffer, if that is large enough.</summary>
+    /// <summary>
+    /// Returns the keys that begin with some bytes. Its end is in the buffer, if that is large enough.
+    /// </summary>
     private static KeyInterval Under(ReadOnlySpan<byte> prefix, Span<byte> buffer)
     {
         if (prefix is [] or [.., 0xFF] || !prefix.TryCopyTo(buffer))

@@ -80,8 +80,8 @@ internal sealed class LeaderBatcher
     public bool TakesOnlyDeletes { get; set; }
 
     /// <summary>
-    /// The number of the batch that waits for the next request, to share its write to the disk; 0 if none does. No caller
-    /// waits for the commit of its requests. After about 1 ms call <see cref="StopWaiting"/>.
+    /// The number of the batch that waits for the next request, to share its write to the disk; 0 if none does. No
+    /// caller waits for the commit of its requests. After about 1 ms call <see cref="StopWaiting"/>.
     /// </summary>
     /// <remarks>
     /// A caller that releases one lock and then acquires another would otherwise wait for two writes. The second would

@@ -7,7 +7,8 @@ internal sealed class LeaderDelays(EventLoop loop)
 {
     /// <summary>
     /// A leader without new entries sends followers the commit index after this delay. Only the watches on a follower
-    /// wait for it. Under load the next append has the commit index, which saves a third of the messages between voters.
+    /// wait for it. Under load the next append has the commit index, which saves a third of the messages between
+    /// voters.
     /// </summary>
     private readonly Delay commitNotice = new(loop, milliseconds: 1, static driver => driver.Raft.NotifyCommit());
 

@@ -2,7 +2,9 @@ using Paxtor.Coordination;
 
 namespace Paxtor.Quorum.Wire;
 
-/// <summary>Shares the results that locks get all the time: a put into an empty queue, and the removal of a key.</summary>
+/// <summary>
+/// Shares the results that locks get all the time: a put into an empty queue, and the removal of a key.
+/// </summary>
 internal static class CommonResults
 {
     private static readonly OperationResult NotFound = new(OperationKind.Get, [], 0);

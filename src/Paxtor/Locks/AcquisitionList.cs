@@ -2,7 +2,9 @@ using System.Collections;
 
 namespace Paxtor.Locks;
 
-/// <summary>The acquisitions of a node, the oldest first. They are its links, so adding one allocates nothing.</summary>
+/// <summary>
+/// The acquisitions of a node, the oldest first. They are its links, so adding one allocates nothing.
+/// </summary>
 internal sealed class AcquisitionList : IReadOnlyCollection<LockAcquisition>
 {
     private LockAcquisition? first;

@@ -8,7 +8,8 @@ using Paxtor.Sessions;
 namespace Paxtor.Locks;
 
 /// <summary>
-/// Makes the two transactions that every exclusive lock needs. If the engine allows it, they are used again. On the loop.
+/// Makes the two transactions that every exclusive lock needs. If the engine allows it, they are used again. On the
+/// loop.
 /// </summary>
 internal sealed class QueueTransactions(ICoordinationStore engine)
 {
