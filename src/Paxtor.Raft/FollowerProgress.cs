@@ -47,7 +47,7 @@ internal sealed class FollowerProgress(ulong id, bool isLearner, ulong joinedAt,
     /// When it got to <see cref="Match"/>, in an order among the followers. Of two that are equally far, the earlier is
     /// the faster.
     /// </summary>
-    public long MatchOrder { get; set; }
+    public long MatchOrder { get; private set; }
 
     /// <summary>The latest read round that the follower confirmed.</summary>
     public ulong AckedRound { get; private set; }
@@ -123,12 +123,12 @@ internal sealed class FollowerProgress(ulong id, bool isLearner, ulong joinedAt,
     /// <summary>
     /// Records that the follower has all entries up to an index on disk. Returns whether this is new.
     /// </summary>
-    public bool Accepted(ulong index)
+    public bool Accepted(ulong index, long order)
     {
         var news = index > Match;
         if (news)
         {
-            Match = index;
+            (Match, MatchOrder) = (index, order);
             Next = Math.Max(Next, index + 1);
         }
 

@@ -11,7 +11,7 @@ public sealed partial class RaftNode
     private int transferElapsed;
     private bool heartbeatDue;
     private bool notifyCommit;
-    private long matches;
+    private long responses;
 
     /// <summary>Appends an entry to the leader's log.</summary>
     /// <param name="kind">
@@ -131,16 +131,7 @@ public sealed partial class RaftNode
     private FollowerProgress MakeFollower(ulong id, bool isLearner) =>
         new(id, isLearner, configurations.JoinedAt(id), options);
 
-    private FollowerProgress? FindFollower(ulong id)
-    {
-        foreach (var follower in followers)
-        {
-            if (follower.Id == id)
-                return follower;
-        }
-
-        return null;
-    }
+    private FollowerProgress? FindFollower(ulong id) => followers.Find(id);
 
     private bool IsActive(FollowerProgress follower) => now - follower.LastHeardTick < options.ElectionTicks;
 
@@ -185,7 +176,7 @@ public sealed partial class RaftNode
         }
 
         Require(message.LogIndex <= log.LastIndex, "A follower acknowledges only what its leader has sent.");
-        var news = follower.Accepted(message.LogIndex);
+        var news = follower.Accepted(message.LogIndex, ++responses);
         switch (follower.State)
         {
             case RaftPeerState.Probe when news || message.LogIndex == follower.Match:
@@ -197,11 +188,7 @@ public sealed partial class RaftNode
         }
 
         if (news)
-        {
-            follower.MatchOrder = ++matches;
             CommitByMajority();
-        }
-
         FinishTransferIfReady(follower);
     }
 
@@ -228,7 +215,7 @@ public sealed partial class RaftNode
         if (reads.Count == 0)
             return;
         Span<ulong> rounds = stackalloc ulong[Configuration.Voters.Length];
-        CollectFromVoters(rounds, reads.Round, static follower => follower.AckedRound);
+        followers.CollectFromVoters(rounds, reads.Round, static follower => follower.AckedRound);
         reads.Confirm(QuorumMath.ReachedByMajority(rounds), readStates);
     }
 
@@ -240,24 +227,11 @@ public sealed partial class RaftNode
     {
         Require(Role == RaftRole.Leader, "Only a leader counts.");
         Span<ulong> durable = stackalloc ulong[Configuration.Voters.Length];
-        CollectFromVoters(durable, persist.DurableIndex, static follower => follower.Match);
+        followers.CollectFromVoters(durable, persist.DurableIndex, static follower => follower.Match);
         var reached = QuorumMath.ReachedByMajority(durable);
         if (reached <= Commit || !log.Matches(reached, Term))
             return;
         AdvanceCommit(reached);
-    }
-
-    private void CollectFromVoters(Span<ulong> values, ulong own, Func<FollowerProgress, ulong> value)
-    {
-        var count = 0;
-        values[count++] = own;
-        foreach (var follower in followers)
-        {
-            if (!follower.IsLearner)
-                values[count++] = value(follower);
-        }
-
-        Require(count == values.Length, "Every voter is counted once.");
     }
 
     private void FinishTransferIfReady(FollowerProgress follower)
@@ -446,27 +420,6 @@ public sealed partial class RaftNode
     /// <summary>Adds the entries that spare followers lack to the next output.</summary>
     public void ResumeSpares() => SparesPause = false;
 
-    /// <summary>Whether this node and faster followers make a majority without a follower.</summary>
-    private bool IsSpare(FollowerProgress follower)
-    {
-        if (!options.PaceSpares || follower.State != RaftPeerState.Replicate || TransferTarget != 0)
-            return false;
-        var faster = 1;
-        foreach (var other in followers)
-        {
-            if (
-                other is { IsLearner: false, State: RaftPeerState.Replicate }
-                && (
-                    other.Match > follower.Match
-                    || (other.Match == follower.Match && other.MatchOrder < follower.MatchOrder)
-                )
-            )
-                faster++;
-        }
-
-        return !follower.IsLearner && faster >= Configuration.QuorumSize;
-    }
-
     private void SendAsLeader()
     {
         CommitNoticeDue = false;
@@ -477,12 +430,13 @@ public sealed partial class RaftNode
             ConfirmReads(); // a single voter is a majority
         }
 
-        var pauses = SparesPause;
+        var (paces, pauses) = (options.PaceSpares && TransferTarget == 0, SparesPause);
         foreach (var follower in followers)
         {
             if (heartbeatDue)
                 SendHeartbeat(follower);
-            var isSpare = follower.Next <= log.LastIndex && IsSpare(follower);
+            var isSpare =
+                paces && follower.Next <= log.LastIndex && followers.IsSpare(follower, Configuration.QuorumSize);
             if (isSpare && pauses)
                 continue;
             SparesPause |= isSpare;

@@ -34,7 +34,7 @@ public sealed class FailingDiskTests : IDisposable
         await FailsAsync("error=EIO:when=2", [], "backup", "backup", "--data", data["voter"]);
 
         // In the middle of the first voter's files, and when all voters have their names.
-        await FailsAsync("error=EIO:when=70+", [], "restore", data["backup"], "--quorum", Quorum, "--to", ".");
+        await FailsAsync("error=EIO:when=6+", [], "restore", data["backup"], "--quorum", Quorum, "--to", ".");
         await FailsAsync("error=EIO:when=2", [folder.Path], "restore", data["backup"], "--quorum", Quorum, "--to", ".");
     }
 

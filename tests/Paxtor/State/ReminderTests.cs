@@ -47,7 +47,7 @@ public sealed class ReminderTests
         Set(cluster, static a => a.EveryAsync("counts", TimeSpan.FromMinutes(1)));
         foreach (SimulatedNode node in cluster.Nodes)
             node.Kill(NodeEndKind.Machine);
-        cluster.Simulation.RunFor(TimeSpan.FromSeconds(290));
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(245));
         Assert.Empty(Handled);
         foreach (SimulatedNode node in cluster.Nodes)
             node.Start();

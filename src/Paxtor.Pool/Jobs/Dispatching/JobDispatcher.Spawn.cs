@@ -190,40 +190,10 @@ internal sealed partial class JobDispatcher
                     job.Method,
                     asked.Node,
                     onWorkers: false,
-                    placement => StartLinkedOnAsync(placement, starter, spec, job, cancellationToken),
+                    placement => placement.StartLinkedAsync(starter, spec, job, cancellationToken),
                     cancellationToken
                 );
             })
             .ConfigureAwait(false);
-    }
-
-    private static async ValueTask<Pid> StartLinkedOnAsync(
-        JobPlacement placement,
-        ProcessContext starter,
-        ProcessSpec spec,
-        CapturedJob job,
-        CancellationToken cancellationToken
-    )
-    {
-        StartOptions linked = new()
-        {
-            Node = placement.Node,
-            Link = true,
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
-        try
-        {
-            Pid started = await starter.Processes.StartAsync(spec, linked, cancellationToken).ConfigureAwait(false);
-            placement.Started(null);
-            return started;
-        }
-        catch (ProcessStartException e) when (e.Reason.Fault is { } fault && fault.Is<JobCodeException>())
-        {
-            throw new JobCodeException(fault.Message);
-        }
-        catch (CallInterruptedException e)
-        {
-            throw new JobLostException(placement.Node, null, job.Method.Name, e.Reason.ToString());
-        }
     }
 }

@@ -1,3 +1,4 @@
+using Paxtor.Pool.Code;
 using Paxtor.Pool.Load;
 
 namespace Paxtor.Pool.Jobs;
@@ -33,5 +34,35 @@ internal sealed class JobPlacement(string node, Placement? counted, LoadBalancer
     {
         if (counted is { } place && Interlocked.Exchange(ref notified, 1) == 0)
             balancer.Failed(place);
+    }
+
+    /// <summary>Starts the job there as a process that is linked to another.</summary>
+    public async ValueTask<Pid> StartLinkedAsync(
+        ProcessContext starter,
+        ProcessSpec spec,
+        CapturedJob job,
+        CancellationToken cancellationToken
+    )
+    {
+        StartOptions linked = new()
+        {
+            Node = Node,
+            Link = true,
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+        try
+        {
+            Pid started = await starter.Processes.StartAsync(spec, linked, cancellationToken).ConfigureAwait(false);
+            Started(null);
+            return started;
+        }
+        catch (ProcessStartException e) when (e.Reason.Fault is { } fault && fault.Is<JobCodeException>())
+        {
+            throw new JobCodeException(fault.Message);
+        }
+        catch (CallInterruptedException e)
+        {
+            throw new JobLostException(Node, null, job.Method.Name, e.Reason.ToString());
+        }
     }
 }

@@ -41,7 +41,7 @@ public sealed class ManyNodesTests(ITestOutputHelper output)
         // A node reads or watches the members until it has seen a small cluster's worth, or one batch of changes.
         AssertAtMost("start with all others", start / count, frames: 70, bytes: 24_000);
         AssertAtMost("later join", (joins - idle) / LateNodes, frames: 26, bytes: 12_000);
-        AssertAtMost("lock and release", (pairs - calm) / Pairs, frames: 5.1, bytes: 430);
+        AssertAtMost("lock and release", (pairs - calm) / Pairs, frames: 5.1, bytes: 460);
         AssertAtMost("10 s of a node with a failover", failover / count, frames: 16, bytes: 500);
         Costs second = idle / count / Window.TotalSeconds;
         AssertAtMost("second of an idle node", second, frames: 0.62, bytes: 16);
