@@ -210,17 +210,12 @@ public sealed partial class RaftNode
         var pre = message.Type == RaftMessageType.PreVote;
         var free = vote == message.From || (vote == 0 && Leader == 0) || (pre && message.Term > Term);
         var type = pre ? RaftMessageType.PreVoteResponse : RaftMessageType.VoteResponse;
-        if (!free || !log.IsUpToDate(message.LogIndex, message.LogTerm) || (pre && FavoursAnother(message)))
+        var isAhead = !log.IsUpToDate(message.LogIndex, message.LogTerm);
+        if (!free || isAhead || (pre && FavoursAnother(message)))
         {
             Send(Answer(message, type) with { Reject = true });
             // A spare follower often misses the leader first, but lacks its last entries. This node can win instead.
-            if (
-                pre
-                && Role == RaftRole.Follower
-                && Leader == 0
-                && now >= favouredUntil
-                && !log.IsUpToDate(message.LogIndex, message.LogTerm)
-            )
+            if (pre && isAhead && Role == RaftRole.Follower && Leader == 0 && now >= favouredUntil)
                 electionTimeout = Math.Min(electionTimeout, electionElapsed + 1);
             return;
         }
