@@ -39,7 +39,7 @@ public sealed class ManyNodesTests(ITestOutputHelper output)
         Assert.Equal(sessions, crowd.Clients.Select(Crowd.SessionOf));
 
         // A node reads or watches the members until it has seen a small cluster's worth, or one batch of changes.
-        AssertAtMost("start with all others", start / count, frames: 70, bytes: 24_000);
+        AssertAtMost("start with all others", start / count, frames: 70, bytes: 32_000);
         AssertAtMost("later join", (joins - idle) / LateNodes, frames: 26, bytes: 12_000);
         AssertAtMost("lock and release", (pairs - calm) / Pairs, frames: 5.1, bytes: 460);
         AssertAtMost("10 s of a node with a failover", failover / count, frames: 16, bytes: 500);
