@@ -21,7 +21,8 @@ internal sealed class ActorPeers(string program)
         // A compiler that stayed behind would take memory and processor time from the measurements.
         ProcessStartInfo start = new(
             "dotnet",
-            $"build {Project} -c Release -v q -nologo --disable-build-servers -p:RestoreLockedMode=true -p:RunAnalyzers=false"
+            $"build {Project} -c Release -v q -nologo --disable-build-servers "
+                + "-p:RestoreLockedMode=true -p:RunAnalyzers=false"
         )
         {
             WorkingDirectory = root,

@@ -26,9 +26,8 @@ internal static class WarmUp
                 isBusy = await IsBusyAsync();
         }
 
-        Console.Error.WriteLine(
-            $"  Warmed up for {Clock.GetElapsedTime(begun).TotalSeconds:0} s{(wasBusy ? ", but still busy: raise --warm" : "")}."
-        );
+        string advice = wasBusy ? ", but still busy: raise --warm" : "";
+        Console.Error.WriteLine($"  Warmed up for {Clock.GetElapsedTime(begun).TotalSeconds:0} s{advice}.");
 
         bool IsWithin(int times) => Clock.GetElapsedTime(begun) < time * times;
     }
