@@ -16,6 +16,15 @@ public static class Tree
 
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
 
+    /// <summary>The commits that are releases, oldest first.</summary>
+    public static string[] Releases() =>
+        [
+            .. Read("tests/releases.txt")
+                .Split('\n')
+                .Select(static line => line.Split('#')[0].Trim())
+                .Where(static line => line.Length > 0),
+        ];
+
     public static string Relative(string path) => Path.GetRelativePath(Root, path);
 
     private static string FindRoot()

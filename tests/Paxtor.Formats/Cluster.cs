@@ -1,3 +1,5 @@
+using Paxtor.PostgreSql;
+
 namespace Paxtor.Formats.Tests;
 
 /// <summary>Nodes of the present code in this process. The voters declare no classes, so they start no name.</summary>
@@ -6,14 +8,21 @@ internal sealed class Cluster : IAsyncDisposable
     private readonly List<PaxtorNode> nodes = [];
     private readonly string[] voters;
     private readonly string? secret;
+    private readonly string? database;
 
-    private Cluster(int count, string? secret)
+    private Cluster(int count, string? secret, string? database = null)
     {
         this.secret = secret;
+        this.database = database;
         voters = [.. OwnPorts.Take(count).Select(static (port, i) => $"n{i + 1}@127.0.0.1:{port}")];
     }
 
     public PaxtorNode Voter => nodes[0];
+
+    public string Quorum => string.Join(',', voters);
+
+    /// <summary>Returns a cluster on the PostgreSQL engine, without any node yet.</summary>
+    public static Cluster OnPostgreSql(string connectionString) => new(0, null, connectionString);
 
     /// <summary>Starts a voter on each directory. Null is a voter in memory.</summary>
     public static async Task<Cluster> StartAsync(IReadOnlyList<string?> directories, string? secret = null)
@@ -38,13 +47,13 @@ internal sealed class Cluster : IAsyncDisposable
 
     /// <summary>Runs <c>paxtor state</c> on this cluster.</summary>
     public Task<string> StateAsync(string verb, TempFolder home, string input = "") =>
-        RunAsync(["state", verb, "--quorum", string.Join(',', voters)], home, input);
+        RunAsync(["state", verb, "--quorum", Quorum], home, input);
 
-    public async Task<PaxtorNode> JoinAsync(string name, Action<PaxtorOptions> configure)
+    public async Task<PaxtorNode> JoinAsync(string name, Action<PaxtorOptions>? configure = null)
     {
         PaxtorOptions options = new();
         Configure(options, name);
-        configure(options);
+        configure?.Invoke(options);
         nodes.Add(await PaxtorNode.StartAsync(options).WaitAsync(Wait.Limit));
         return nodes[^1];
     }
@@ -53,11 +62,15 @@ internal sealed class Cluster : IAsyncDisposable
     {
         options.Name = $"{name}@127.0.0.1";
         options.Listen = "127.0.0.1:0";
-        options.Quorum.Add(string.Join(',', voters));
+        if (database is null)
+            options.Quorum.Add(Quorum);
+        else
+            options.UsePostgreSql(database);
         options.Secret = secret;
         options.RequestTimeout = TestOptions.RequestTimeout;
         options.SessionTimeToLive = TestOptions.SessionTimeToLive;
         options.SessionWitness = false;
+        options.Locks = new LockServiceOptions { MaxKeyBytes = 3072 };
     }
 
     public async ValueTask DisposeAsync()

@@ -17,12 +17,8 @@ public sealed class ClusterTests : IDisposable
             voters > 1 ? fixture.Secret : null
         );
 
-        Assert.Equal(File.ReadAllLines(fixture["listing.txt"]), await Application.ListAsync(cluster.Voter));
-        // The value of each key must still lead to the entry that the release has made for it.
-        foreach (LockKey key in fixture.Keys)
-            Assert.True(Assert.Single(await cluster.Voter.Locks.GetQueueAsync(key)).IsHolder);
-        Assert.Null(await cluster.Voter.Locks.TryAcquireAsync(fixture.Keys[0]));
-        await AssertContinuesAsync(cluster, fixture);
+        await ClusterAssert.HasLocksAsync(cluster.Voter, fixture);
+        await ClusterAssert.ContinuesAsync(cluster, cluster.Voter, fixture);
     }
 
     [Theory]
@@ -38,7 +34,21 @@ public sealed class ClusterTests : IDisposable
             Samples.NameKeys.Append("claimed").Select(static key => $"{key}").Order(),
             (await cluster.Voter.Names.ListAsync().ToListAsync()).Select(static name => $"{name.Key}").Order()
         );
-        await AssertContinuesAsync(cluster, fixture);
+        await ClusterAssert.ContinuesAsync(cluster, cluster.Voter, fixture);
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
+    public async Task MigrationFromPostgreSql_IsImportedWhole_AndTokensGrow(string release)
+    {
+        Fixture fixture = new(release, Voters: 0);
+        await using Cluster cluster = await Cluster.StartAsync([null]);
+
+        await Cluster.RunAsync(["migrate", "import", fixture["migration"], "--quorum", cluster.Quorum], folder);
+
+        PaxtorNode observer = await cluster.JoinAsync("observer");
+        await ClusterAssert.HasMigratedRecordsAsync(observer, fixture);
+        await ClusterAssert.ContinuesAsync(cluster, observer, fixture);
     }
 
     [Theory]
@@ -52,7 +62,10 @@ public sealed class ClusterTests : IDisposable
         await cluster.StateAsync("import", folder, export);
 
         Assert.Equal(export, await cluster.StateAsync("export", folder));
-        await AssertStatesAsync(await cluster.JoinAsync("reader", static o => o.Processes.Add<Cart>()), fixture);
+        await ClusterAssert.HasStatesAsync(
+            await cluster.JoinAsync("reader", static o => o.Processes.Add<Cart>()),
+            fixture
+        );
         Assert.Equal(Report.Saved, await Application.RunReportAsync(o => cluster.Configure(o, "next"), 1, Wait.Limit));
     }
 
@@ -72,33 +85,5 @@ public sealed class ClusterTests : IDisposable
 
         Task<PaxtorNode> JoinAsync(string role) =>
             cluster.JoinAsync(role, o => (o.Secret, o.Listen) = (File.ReadAllText(fixture.Common(role)), null));
-    }
-
-    private static async Task AssertContinuesAsync(Cluster cluster, Fixture fixture)
-    {
-        Assert.InRange(await Application.NextTokenAsync(cluster.Voter), fixture.LastToken + 1, long.MaxValue);
-
-        PaxtorNode reader = await cluster.JoinAsync("reader", static o => o.Processes.Add<Greeter>().Add<Cart>());
-        for (int i = 0; i < Samples.NameKeys.Count; i++)
-        {
-            // Nobody asks for them: they start from what is stored.
-            LockKey key = Samples.NameKeys[i];
-            await Wait.UntilAsync(() => reader.Names.IsAliveAsync(key));
-            IGreeter greeter = reader.Processes.Get<IGreeter>(reader.Names.Permanent.Via(key));
-            Assert.Equal($"hello {i}", await greeter.GreetAsync());
-        }
-
-        if (fixture.HasStates)
-            await AssertStatesAsync(reader, fixture);
-    }
-
-    private static async Task AssertStatesAsync(PaxtorNode reader, Fixture fixture)
-    {
-        for (int i = 0; i < fixture.Keys.Count; i++)
-            Assert.Equal(new Basket("apples", i), await reader.Names.Get<ICart>(fixture.Keys[i]).ReadAsync());
-        Assert.Null(await reader.Names.Get<ICart>("deleted").ReadAsync());
-        ICart changed = reader.Names.Get<ICart>("changed");
-        Assert.Equal(new Basket("plums", 1), await changed.ReadAsync());
-        await changed.SaveAsync(new Basket("plums", 2));
     }
 }

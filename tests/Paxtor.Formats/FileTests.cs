@@ -54,6 +54,19 @@ public sealed partial class FileTests : IDisposable
         Assert.Equal(WithoutHostAndTimes(old), WithoutHostAndTimes(folder["new"]));
     }
 
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
+    public async Task JobLog_WithQuotedInputs_IsResumed(string release)
+    {
+        File.Copy(new Fixture(release).Common("joblog-quoted"), folder["old"]);
+        string[] resume = ["pool", "map", "--joblog", "old", "--dry-run", "--resume"];
+
+        Assert.Equal(
+            "echo new \"new\"\n",
+            await Cluster.RunAsync([.. resume, .. Samples.QuotedCommands, "new"], folder)
+        );
+    }
+
     private static string WithoutHostAndTimes(string log) => HostAndTimes().Replace(File.ReadAllText(log), "\t");
 
     [GeneratedRegex(@"\t[^\t]+\t\d{10}\.\d{3}\t[ \d]{6}\.\d{3}\t")]

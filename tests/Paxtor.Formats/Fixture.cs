@@ -3,26 +3,28 @@ using System.Globalization;
 namespace Paxtor.Formats.Tests;
 
 /// <summary>What a release has left of a cluster. <c>write-fixtures.sh</c> writes it.</summary>
+/// <remarks>A cluster without voters is on the PostgreSQL engine.</remarks>
 public sealed record Fixture(string Release, int Voters = 1)
 {
     private static readonly string Tests = Path.Combine(Tree.Root, "tests");
 
-    private static readonly string[] All =
-    [
-        .. File.ReadLines(Path.Combine(Tests, "releases.txt"))
-            .Select(static line => line.Split('#')[0].Trim())
-            .Where(static line => line.Length > 0),
-    ];
+    private static readonly string[] All = Tree.Releases();
 
     public static TheoryData<string> Releases => [.. All];
 
     /// <summary>The releases for which <see cref="HasStates"/> holds.</summary>
     public static TheoryData<string> LaterReleases => [.. All.Skip(1)];
 
+    /// <summary>The releases for which <see cref="HasJobs"/> holds.</summary>
+    public static TheoryData<string> ReleasesWithJobs => [.. All.Skip(2)];
+
     public static MatrixTheoryData<string, int> Clusters => new(All, [1, 3]);
 
     /// <summary>The first release has no states, roles, fences, job logs or keys of members.</summary>
     public bool HasStates => Release != All[0];
+
+    /// <summary>The first two releases have no job records, key pages, PostgreSQL engine or migration.</summary>
+    public bool HasJobs => Array.IndexOf(All, Release) >= 2;
 
     public IReadOnlyList<LockKey> Keys => Samples.KeysOf(Voters);
 
@@ -32,7 +34,7 @@ public sealed record Fixture(string Release, int Voters = 1)
     public string Secret => File.ReadAllText(Common("secret"));
 
     /// <summary>The path of a file of this cluster.</summary>
-    public string this[string name] => Common($"voters-{Voters}/{name}");
+    public string this[string name] => Common($"{Samples.FolderOf(Voters)}/{name}");
 
     /// <summary>The path of a file that belongs to no cluster.</summary>
     public string Common(string name) => Path.Combine(Tests, "Paxtor.Formats", "Fixtures", Release, name);

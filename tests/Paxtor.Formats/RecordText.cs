@@ -29,6 +29,10 @@ internal static class RecordText
             return State($"state {name}", stored);
         if (StateKeys.ReadName(key, StateKeys.Singletons) is { } singleton)
             return State($"singleton {singleton}", stored);
+        if (StateKeys.ReadName(key, JobKeys.Records) is { } job)
+            return Job(job, JobRecordFormat.Decode(stored));
+        if (StateKeys.ReadName(key, JobKeys.Signals) is { } signalled)
+            return ($"signal {signalled}", []);
         if (StateKeys.ReadWake(key) is { } woken)
             return ($"wake {woken} at={StateKeys.TimeOfWake(key)} start={Start(value)}", value);
         return NameKeys.Read(key) switch
@@ -44,7 +48,12 @@ internal static class RecordText
         (
             $"session {r.Node}#{r.Incarnation} {r.Endpoint} classes={string.Join(',', r.Classes)}"
                 + $" accepted={string.Join(',', r.Accepted)} issuer={r.Issuer}"
-                + $" keepsOut={r.KeepsOutNames} leaves={r.IsLeaving}",
+                + $" keepsOut={r.KeepsOutNames} leaves={r.IsLeaving}"
+                + string.Concat(
+                    r.Versions.Select(static v =>
+                        $"\n  class {v.Id} v{v.StateVersion} methods={string.Join(',', v.Methods.ToArray())}"
+                    )
+                ),
             r.Encode()
         );
 
@@ -52,7 +61,8 @@ internal static class RecordText
         (
             $"lock {key} {r.Pid} {r.AskedAtMs}..{r.AcquiredAtMs}"
                 + (r.Mode == LockMode.Exclusive ? "" : $" {r.Mode} upgrade={(int)r.Upgrade}")
-                + (r.Call is null ? "" : $" callers={string.Join(',', r.CallerPids ?? [])} call={r.Call}"),
+                + (r.Call is null ? "" : $" callers={string.Join(',', r.CallerPids ?? [])} call={r.Call}")
+                + (r.IsStandby ? " singleton" : ""),
             r.Encode(new ProtoWriter(128))
         );
 
@@ -68,7 +78,12 @@ internal static class RecordText
         StringBuilder text = new($"{title} {r.Class} v{r.Version} token={r.Token} saves={r.Number} ");
         text.Append(r.Value is { } value ? Readable(value.Span) : "none");
         foreach (ReminderRecord reminder in r.Reminders)
+        {
             text.Append($"\n  reminder {reminder.Name} [{reminder.Schedule}] due={reminder.DueMs}");
+            if (reminder.Failures > 0)
+                text.Append($" failures={reminder.Failures} retry={reminder.RetryMs}");
+        }
+
         if (!r.Start.IsEmpty)
             text.Append($"\n  start={Start(r.Start.ToArray())}");
         if (r.ReadRun(stored.Key) is { } run)
@@ -80,6 +95,22 @@ internal static class RecordText
         return (text.ToString(), r.Encode());
     }
 
+    /// <summary>The fields of the history are in <c>jobs.txt</c>.</summary>
+    private static (string, byte[]) Job(LockKey key, JobRecord r) =>
+        (
+            $"job {key} stamp={r.Stamp} paused={r.PausedAt:O}..{r.ResumedAt:O} request={r.Request}/{r.RequestedAt:O}"
+                + $" starts={r.Starts} runs={r.Runs.Length}"
+                + Attempt("scheduled", r.Scheduled)
+                + Attempt("extra", r.Extra),
+            r.Encode()
+        );
+
+    private static string Attempt(string title, JobAttempt? a) =>
+        a is null
+            ? ""
+            : $"\n  {title} {a.Trigger} #{a.Number} counted={a.Counted} due={a.Due:O} retry={a.RetryAt:O}"
+                + $" threw={a.Threw}";
+
     private static string Readable(ReadOnlySpan<byte> value) =>
         Ascii.IsValid(value) ? Encoding.ASCII.GetString(value) : Convert.ToHexString(value);
 
@@ -88,6 +119,7 @@ internal static class RecordText
         NamedProcessSpec spec = NamedProcessSpecCodec.Read(bytes);
         // Arguments that were read are bytes already, and need no serializer.
         Assert.Equal(bytes, NamedProcessSpecCodec.Encode(spec, null!));
-        return $"{spec.Key} {spec.Class} restart={spec.Restart} {spec.Options.OnLost} {spec.Options.StartTimeout}";
+        return $"{spec.Key} {spec.Class} restart={spec.Restart} {spec.Options.OnLost} {spec.Options.StartTimeout}"
+            + (spec.IdleTimeout is { } idle ? $" idle={idle}" : "");
     }
 }

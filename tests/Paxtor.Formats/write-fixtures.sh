@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Writes the fixtures of a release, with the code of that release, into Fixtures/COMMIT. Needs Debian's PostgreSQL, and
-# the ports 34400 to 34420 of 127.0.0.1. PAXTOR_OLD_BUILD may name a folder like those of tests/build-release.sh.
+# the ports 34400 to 34430 of 127.0.0.1. PAXTOR_OLD_BUILD may name a folder like those of tests/build-release.sh.
 #
 #   tests/Paxtor.Formats/write-fixtures.sh COMMIT
 set -euo pipefail
@@ -18,15 +18,26 @@ trap 'rm -rf "$work"' EXIT
 mkdir "$work/fixtures"
 
 dotnet build ../Workers/FixtureWriter -c Release -v q -clp:NoSummary --artifacts-path "$work/build" -o "$work/writer" \
-    -p:ReleaseBuild="$built" -p:NuGetLockFilePath="$work/packages.lock.json" -p:RunAnalyzers=false -p:NuGetAudit=false
+    -p:ReleaseBuild="$built" -p:ReleaseCommit="$release" -p:NuGetLockFilePath="$work/packages.lock.json" \
+    -p:RunAnalyzers=false -p:NuGetAudit=false
 
 # shellcheck disable=SC2016 # The inner shell expands these.
 pg_virtualenv -t bash -ec '
     "$2/writer/FixtureWriter" "$1/Paxtor.Cli" "$2" "$2/fixtures"
-    pg_dump --column-inserts --no-owner --no-privileges >"$2/dump.sql"' - "$built" "$work"
+    pg_dump --column-inserts --no-owner --no-privileges --exclude-schema=paxtor >"$2/dump.sql"
+    if [ -d "$2/fixtures/postgresql" ]; then
+        pg_dump --rows-per-insert=1000 --no-owner --no-privileges --schema=paxtor >"$2/store.sql"
+    fi' - "$built" "$work"
 # Only tables and rows: the rest of a dump depends on the version of PostgreSQL.
 if grep -q '^CREATE TABLE' "$work/dump.sql"; then
     grep -vE '^(--|SET |SELECT |\\|$)' "$work/dump.sql" >"$work/fixtures/voters-1/postgresql.sql"
+fi
+# The routines stay byte for byte, since their lines are indented. They come before the tables that they use.
+if [ -f "$work/store.sql" ]; then
+    {
+        echo 'SET check_function_bodies = false;'
+        grep -vE '^(--|SET |SELECT |\\)' "$work/store.sql" | cat -s
+    } >"$work/fixtures/postgresql/store.sql"
 fi
 
 chmod -R a+r "$work/fixtures"

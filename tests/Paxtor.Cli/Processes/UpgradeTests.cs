@@ -1,29 +1,35 @@
 namespace Paxtor.Cli.Tests.Processes;
 
 /// <summary>
-/// A cluster of the last release is upgraded one node at a time, while clients of that release take locks. Old and new
+/// A cluster of a release is upgraded one node at a time, while clients of that release take locks. Old and new
 /// voters work side by side, and each voter can go back, also after the list of members has changed.
 /// </summary>
 [Trait("Run", "Long")]
-public sealed class UpgradeTests(UpgradeTests.LastRelease release) : IClassFixture<UpgradeTests.LastRelease>
+public sealed class UpgradeTests
 {
     /// <summary>The sessions of the workers, in seconds. They must outlast each election.</summary>
     private const double TimeToLive = 60;
     private const int SomeIncrements = 20;
 
+    /// <summary>The build takes a minute alone, and much longer beside the other tests.</summary>
+    private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
+
+    /// <summary>The first release has no member lists, so no voter can go back to it.</summary>
+    public static MatrixTheoryData<string, bool> Cases => new(Tree.Releases().Skip(1), [false, true]);
+
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task NodesAreReplacedOneByOne_AndBack_NoClientNotices(bool hasSecret)
+    [MemberData(nameof(Cases))]
+    public async Task NodesAreReplacedOneByOne_AndBack_NoClientNotices(string release, bool hasSecret)
     {
         using TempFolder folder = new();
-        string old = release["Paxtor.Cli"];
+        string built = await BuildAsync(release);
+        string old = Path.Combine(built, "Paxtor.Cli");
         string? secret = hasSecret ? folder["secret"] : null;
         if (secret is not null)
             Assert.Equal(0, (await ChildProcess.RunAsync(old, "secret", "new", secret)).Code);
         await using Cluster cluster = new(old, secret);
         await using Load load = new(cluster.Quorum, workers: 4, TimeToLive, arguments =>
-            ChildProcess.Start(release["LockWorker"], secret is null ? arguments : [.. arguments, secret])
+            ChildProcess.Start(Path.Combine(built, "LockWorker"), secret is null ? arguments : [.. arguments, secret])
         );
         await UpgradeAsync(cluster, load, old);
         foreach (string worker in load.Names)
@@ -102,28 +108,17 @@ public sealed class UpgradeTests(UpgradeTests.LastRelease release) : IClassFixtu
     }
 
     /// <summary>
-    /// The programs of the last release, which <c>tests/build-release.sh</c> builds from git. The variable
-    /// <c>PAXTOR_OLD_BUILD</c> may name another folder with <c>Paxtor.Cli</c> and <c>LockWorker</c>.
+    /// Returns the folder with <c>Paxtor.Cli</c> and <c>LockWorker</c> of a release, which is built from git once. For
+    /// the last release, the variable <c>PAXTOR_OLD_BUILD</c> may name another folder.
     /// </summary>
-    public sealed class LastRelease : IAsyncLifetime
+    private static async Task<string> BuildAsync(string release)
     {
-        /// <summary>The build takes a minute alone, and much longer beside the other tests.</summary>
-        private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
-
-        private string? folder = Environment.GetEnvironmentVariable("PAXTOR_OLD_BUILD");
-
-        public string this[string program] => Path.Combine(Path.GetFullPath(folder!), program);
-
-        public async ValueTask InitializeAsync()
-        {
-            if (!string.IsNullOrEmpty(folder))
-                return;
-            string script = Path.Combine(AppContext.BaseDirectory, "../../../../build-release.sh");
-            await using ChildProcess build = ChildProcess.Start(script);
-            folder = (await build.Output.ReadToEndAsync().WaitAsync(BuildLimit)).Trim();
-            Assert.True(await build.ExitAsync() == 0, $"The last release is not built: {await build.ErrorsAsync()}");
-        }
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+        string? given = Environment.GetEnvironmentVariable("PAXTOR_OLD_BUILD");
+        if (!string.IsNullOrEmpty(given) && release == Tree.Releases()[^1])
+            return Path.GetFullPath(given);
+        await using ChildProcess build = ChildProcess.Start(Path.Combine(Tree.Root, "tests/build-release.sh"), release);
+        string folder = (await build.Output.ReadToEndAsync().WaitAsync(BuildLimit)).Trim();
+        Assert.True(await build.ExitAsync() == 0, $"The release {release} is not built: {await build.ErrorsAsync()}");
+        return folder;
     }
 }

@@ -6,12 +6,22 @@ using Paxtor.PostgreSql;
 namespace Paxtor.Fixtures;
 
 /// <summary>Runs an application on a new cluster, and keeps all that it leaves behind.</summary>
-internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int voters, int firstPort, string? secret)
+/// <remarks>A cluster without voters is on the PostgreSQL engine.</remarks>
+internal sealed partial class ClusterWriter(
+    Cli cli,
+    string work,
+    string fixtures,
+    int voters,
+    int firstPort,
+    string? secret
+)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     private readonly string data = Path.Combine(work, $"voters-{voters}");
-    private readonly string target = Directory.CreateDirectory(Path.Combine(fixtures, $"voters-{voters}")).FullName;
+    private readonly string target = Directory
+        .CreateDirectory(Path.Combine(fixtures, Samples.FolderOf(voters)))
+        .FullName;
     private readonly string[] quorum = [.. Enumerable.Range(1, voters).Select(i => $"n{i}@127.0.0.1:{firstPort + i}")];
     private readonly IReadOnlyList<LockKey> keys = Samples.KeysOf(voters);
     private int clients;
@@ -50,6 +60,12 @@ internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int v
         else
             await WriteFencesAsync(host);
 #endif
+#if !BEFORE_THIRD_RELEASE
+        await WriteKeyPageAsync(host);
+        await FailReminderAsync(host);
+        await RunJobsAsync(host);
+        await ElectAsync(host);
+#endif
         await host.DisposeAsync();
 
         if (voters == 1)
@@ -63,11 +79,10 @@ internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int v
             await CommandAsync(["backup", Path.Combine(target, "backup")]);
         }
 
-        await File.WriteAllLinesAsync(Path.Combine(target, "listing.txt"), await Application.ListAsync(holder));
-        long token = await Application.NextTokenAsync(holder);
-        await File.WriteAllTextAsync(Path.Combine(target, "last-token"), $"{token}\n");
-        // The release of the last lock is ordered before this read.
-        await holder.Locks.GetQueueAsync("next token");
+#if !BEFORE_THIRD_RELEASE
+        await WriteJobsAsync(holder);
+#endif
+        await WriteListingAsync(holder);
         await UntilAsync(async () =>
         {
             IReadOnlyList<PaxtorVoterStatus> all = await holder.GetVotersAsync();
@@ -89,6 +104,9 @@ internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int v
         options.Processes.Add<Greeter>();
 #if !FIRST_RELEASE
         options.Processes.Add<Cart>().Add<Ledger>(static o => o.StateStore = new PostgreSqlStateStore(Database));
+#endif
+#if !BEFORE_THIRD_RELEASE
+        options.Processes.Add<Alarm>(static o => o.ReminderBackOff = TimeSpan.FromDays(1));
 #endif
     }
 
@@ -123,6 +141,15 @@ internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int v
         Held.Add((upgraded, upgrading, upgrading.UpgradeAsync()));
         await UntilAsync(async () => (await holder.Locks.GetQueueAsync("shared")).Any(static e => e.IsUpgrading));
 #endif
+    }
+
+    private async Task WriteListingAsync(PaxtorNode holder)
+    {
+        await File.WriteAllLinesAsync(Path.Combine(target, "listing.txt"), await Application.ListAsync(holder));
+        long token = await Application.NextTokenAsync(holder);
+        await File.WriteAllTextAsync(Path.Combine(target, "last-token"), $"{token}\n");
+        // The release of the last lock is ordered before this read.
+        await holder.Locks.GetQueueAsync("next token");
     }
 
     private async Task<PaxtorNode[]> StartVotersAsync()
@@ -165,7 +192,13 @@ internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int v
     {
         options.Name = $"{name}@127.0.0.1";
         options.Listen = $"127.0.0.1:{firstPort + (number ?? voters + ++clients)}";
-        options.Quorum.Add(string.Join(',', quorum));
+        if (voters > 0)
+            options.Quorum.Add(string.Join(',', quorum));
+#if !BEFORE_THIRD_RELEASE
+        else
+            options.UsePostgreSql(Database);
+        options.Locks = new LockServiceOptions { MaxKeyBytes = 3072 };
+#endif
         options.Secret = secret;
         // The longest. The sessions must outlast the test that opens them.
         options.SessionTimeToLive = TimeSpan.FromHours(1);
@@ -178,6 +211,10 @@ internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int v
     private async Task<string> CommandAsync(string[] words, string input = "")
     {
         string[] arguments = [.. words, "--quorum", string.Join(',', quorum)];
+#if !BEFORE_THIRD_RELEASE
+        if (voters == 0)
+            arguments = [.. words, "--engine", "postgres", "--connection-string", Database];
+#endif
         if (secret is null)
             return await cli.RunAsync(arguments, input);
         string file = Path.Combine(work, "cluster-secret");
@@ -188,11 +225,12 @@ internal sealed class ClusterWriter(Cli cli, string work, string fixtures, int v
     }
 
     /// <summary>Stores every second lock and permanent name. The states are saved in both halves.</summary>
-    private async Task StoreAsync(PaxtorNode holder, PaxtorNode host, int half)
+    private async Task StoreAsync(PaxtorNode? holder, PaxtorNode host, int half)
     {
         for (int i = half; i < keys.Count; i += 2)
         {
-            Held.Add(await holder.Locks.AcquireAsync(keys[i]));
+            if (holder is not null)
+                Held.Add(await holder.Locks.AcquireAsync(keys[i]));
             if (i < Samples.NameKeys.Count)
                 await host.Names.Permanent.EnsureStartedAsync(
                     keys[i],

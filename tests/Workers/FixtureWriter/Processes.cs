@@ -88,3 +88,20 @@ public sealed class Report(DurableState<Basket> state, Action<Basket?> found) : 
     }
 }
 #endif
+
+#if !BEFORE_THIRD_RELEASE
+[ProcessContract("alarm.v1")]
+public interface IAlarm
+{
+    ValueTask SetAsync();
+}
+
+/// <summary>Has a reminder that is due at once, and always fails.</summary>
+[Process("alarm.v1")]
+public sealed class Alarm(ProcessContext context) : IAlarm, IReminderHandler
+{
+    public async ValueTask SetAsync() => await context.RemindAsync("ring", Schedule.At(DateTimeOffset.UtcNow));
+
+    public ValueTask OnReminderAsync(Reminder reminder) => throw new InvalidOperationException("The bell is broken.");
+}
+#endif

@@ -28,5 +28,11 @@ await cli.RunAsync(
 );
 #endif
 
+#if !BEFORE_THIRD_RELEASE
+string quoted = Path.Combine(fixtures, "joblog-quoted");
+await cli.RunAsync(["pool", "map", "-j", "1", "--joblog", quoted, .. Samples.QuotedCommands]);
+await new ClusterWriter(cli, work, fixtures, voters: 0, firstPort: 34420, secret: null).WriteOnPostgreSqlAsync();
+#endif
+
 // The nodes still run, and hold their locks.
 Environment.Exit(0);

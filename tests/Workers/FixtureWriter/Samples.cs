@@ -36,6 +36,15 @@ public static class Samples
     /// <summary>The keys of permanent names. The start argument of each is its index.</summary>
     public static IReadOnlyList<LockKey> NameKeys { get; } = [.. Keys.Take(3)];
 
+    /// <summary>A template and inputs for <c>pool map</c>, whose job log has them with quotes.</summary>
+    public static IReadOnlyList<string> QuotedCommands { get; } = ["echo {} \"{}\"", ":::", "a:b", "it's", "two words"];
+
+    /// <summary>Too long for the index of the PostgreSQL engine, which then holds its start and a hash.</summary>
+    public static LockKey LongKey => new string('k', 2000);
+
+    /// <summary>The folder of a cluster's fixtures. A cluster without voters is on the PostgreSQL engine.</summary>
+    public static string FolderOf(int voters) => voters == 0 ? "postgresql" : $"voters-{voters}";
+
     /// <summary>The keys in a data directory. A single voter has all, and a cluster a few.</summary>
     public static IReadOnlyList<LockKey> KeysOf(int voters) => voters == 1 ? Keys : NameKeys;
 
