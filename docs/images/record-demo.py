@@ -4,7 +4,6 @@
     docs/images/record-demo.py                 builds and runs the demo
     docs/images/record-demo.py PROGRAM demo    runs a program that is already built
 
-The picture has the lines as they came, with two changes. Of many hand-overs in a row, it shows only the first two.
 Pauses of more than 1.2 s are cut to that length. The times that the demo prints stay.
 """
 import html
@@ -18,9 +17,9 @@ import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 DEMO = ["dotnet", "run", "--project", str(HERE.parent.parent / "src" / "Paxtor.Cli"), "-c", "Release", "--", "demo"]
-FIRST_LINE, HAND_OVER, HAND_OVERS_SHOWN = "Paxtor:", " owns the lock, token ", 2
+FIRST_LINE = "Paxtor:"
 LONGEST_PAUSE, SHORTEST_PAUSE = 1.2, 0.12
-COLUMNS, COLUMN, LINE, MARGIN = 104, 7.5, 19, 18
+COLUMNS, COLUMN, LINE, MARGIN = 100, 7.5, 19, 18
 
 # The colours of a terminal, as classes of the style below.
 CLASSES = {"1": "bold", "31;1": "red", "32": "green", "36": "blue", "90": "grey"}
@@ -65,28 +64,15 @@ def record(command):
     return lines
 
 
-def fold(lines):
-    """Replaces the hand-overs after the first two in a row by a line that counts them."""
-    for is_hand_over, group in itertools.groupby(lines, lambda line: HAND_OVER in line[1]):
-        group = list(group)
-        yield from group[:HAND_OVERS_SHOWN] if is_hand_over else group
-        if is_hand_over and len(group) > HAND_OVERS_SHOWN:
-            yield group[-1][0], f"\x1b[90m             … and {len(group) - HAND_OVERS_SHOWN} more hand-overs\x1b[0m"
-
-
-def rows(line):
-    """Splits a line into rows that fit, each a list of (character, class)."""
+def paint(line):
+    """Returns a line as a list of (character, class)."""
     painted, kind = [], ""
     for part in re.split(r"(\x1b\[[0-9;]*m)", line):
         if part.startswith("\x1b"):
             kind = CLASSES.get(part[2:-1], "")
         else:
             painted += [(character, kind) for character in part]
-    while len(painted) > COLUMNS:
-        cut = max(i for i in range(COLUMNS) if painted[i][0] == " ")
-        yield painted[:cut]
-        painted = [(" ", "")] * 14 + painted[cut + 1:]
-    yield painted
+    return painted
 
 
 def spans(row):
@@ -98,12 +84,12 @@ def spans(row):
 
 def draw(lines):
     """Returns the picture. Each row lights up at its time."""
-    shown = [(0, row) for row in rows("\x1b[1m$ paxtor demo")]
+    shown = [(0, paint("\x1b[1m$ paxtor demo"))]
     now, before = 0.6, lines[0][0]
     for at, line in lines:
         now += min(max(at - before, SHORTEST_PAUSE), LONGEST_PAUSE)
         before = at
-        shown += [(now, row) for row in rows(line)]
+        shown.append((now, paint(line)))
     width, height = round(COLUMNS * COLUMN + 2 * MARGIN), len(shown) * LINE + 2 * MARGIN
     return "\n".join([
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" role="img">',
@@ -118,4 +104,4 @@ def draw(lines):
 if __name__ == "__main__":
     printed = record(sys.argv[1:] or DEMO)
     first = next(i for i, (_, line) in enumerate(printed) if FIRST_LINE in line)  # The build may have printed before.
-    (HERE / "demo.svg").write_text(draw(list(fold(printed[first:]))), encoding="utf-8")
+    (HERE / "demo.svg").write_text(draw(printed[first:]), encoding="utf-8")

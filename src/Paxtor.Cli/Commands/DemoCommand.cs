@@ -8,7 +8,7 @@ namespace Paxtor.Cli.Commands;
 internal static class DemoCommand
 {
     private const string Description = """
-        Runs a local cluster, kills some of its processes, and verifies the result.
+        Runs a local cluster and a worker pool, kills some of their processes, and verifies the result.
 
         With --open, the dashboard shows the cluster in a browser while the demo runs. After the checks, the cluster
         keeps running for you to explore until you press Ctrl+C.
@@ -24,7 +24,8 @@ internal static class DemoCommand
         Option<string?> engine = EngineOptions.Engine();
         engine.Description = "'quorum' (the default): built-in Raft; 'etcd': an etcd cluster that the demo starts.";
         engine.HelpName = "quorum|etcd";
-        Command command = new("demo", Description) { open, engine };
+        Option<bool> verbose = new("--verbose") { Description = "Print every lock grant and every check." };
+        Command command = new("demo", Description) { open, engine, verbose };
         command.SetAction(
             (result, cancellationToken) =>
                 CommandErrors.RunAsync(() =>
@@ -42,9 +43,8 @@ internal static class DemoCommand
                         return Running.AspNetCore.RunAgainAsync();
                     bool color =
                         !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
-                    return new LockDemo(new Narrator(Console.Out, color), chosen, result.GetValue(open)).RunAsync(
-                        cancellationToken
-                    );
+                    Narrator narrator = new(Console.Out, color, result.GetValue(verbose));
+                    return new LockDemo(narrator, chosen, result.GetValue(open)).RunAsync(cancellationToken);
                 })
         );
         return command;

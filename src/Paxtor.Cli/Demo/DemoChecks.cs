@@ -5,11 +5,13 @@ namespace Paxtor.Cli.Demo;
 /// <summary>The claims of the demo, with the results of their checks.</summary>
 internal sealed class DemoChecks
 {
-    private readonly List<(bool Holds, string Claim)> claims = [];
+    private readonly List<(bool Holds, bool IsMain, string Line)> claims = [];
 
     public bool Holds => claims.TrueForAll(static c => c.Holds);
 
-    public IEnumerable<string> Lines => claims.Select(static c => $"  {(c.Holds ? "✓" : "✗ FAILED:")} {c.Claim}");
+    public IEnumerable<string> Lines => claims.Select(static c => c.Line);
+
+    public IEnumerable<string> MainLines => claims.Where(static c => c.IsMain).Select(static c => c.Line);
 
     /// <summary>Checks the claims about the lock against its history and the file.</summary>
     /// <param name="history">All tenures.</param>
@@ -22,7 +24,7 @@ internal sealed class DemoChecks
             countInFile == history.Written,
             $"the count in the file is exact: {countInFile}, and {history.Written} increments were written"
         );
-        checks.Claim(ReadWhatWasWritten(tenures), "every owner read what the previous owner had written");
+        checks.MinorClaim(ReadWhatWasWritten(tenures), "every owner read what the previous owner had written");
         checks.Claim(
             Grow(tenures),
             $"fencing tokens only increased: {tenures.Count} grants, from {tenures[0].Token} to {tenures[^1].Token}"
@@ -46,7 +48,13 @@ internal sealed class DemoChecks
         millis.ToString(millis < 10 ? "0.00" : "#,0", CultureInfo.InvariantCulture) + " ms";
 
     /// <summary>Adds a claim.</summary>
-    public void Claim(bool holds, string claim) => claims.Add((holds, claim));
+    public void Claim(bool holds, string claim) => Add(holds, isMain: true, claim);
+
+    /// <summary>Adds a claim that counts like any other, but is printed only on request or if a check fails.</summary>
+    public void MinorClaim(bool holds, string claim) => Add(holds, isMain: false, claim);
+
+    private void Add(bool holds, bool isMain, string claim) =>
+        claims.Add((holds, isMain, $"  {(holds ? "✓" : "✗ FAILED:")} {claim}"));
 
     private static bool ReadWhatWasWritten(IReadOnlyList<Tenure> tenures)
     {

@@ -37,6 +37,7 @@ internal sealed class DemoChild : IAsyncDisposable
     )
     {
         ProcessStartInfo info = Self.Start(arguments);
+        info.Environment[DemoSettings.DiagnosticsVariable] = "0";
         info.RedirectStandardInput = true;
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Cli.Commands;
 
 namespace Paxtor.Cli.Demo;
@@ -30,11 +31,13 @@ internal sealed class DemoCluster : IAsyncDisposable
 
     public IReadOnlyDictionary<string, DemoChild> Hosts => hosts;
 
-    public PaxtorOptions ClientOptions(string name)
+    /// <summary>Starts a node in this process, to observe a cluster that has already granted a lock.</summary>
+    public Task<PaxtorNode> StartClientAsync(string name, CancellationToken cancellationToken)
     {
         PaxtorOptions options = new() { Name = $"{name}@127.0.0.1", SurvivePauses = false };
         Engine.Configure(options);
-        return options;
+        // Without a logger, a node that is merely slow to connect would tell the user to start the running voters.
+        return PaxtorNode.StartAsync(options, NullLoggerFactory.Instance, cancellationToken);
     }
 
     /// <summary>Starts workers with new names, and returns the names.</summary>

@@ -9,16 +9,14 @@ namespace Paxtor.Cli.Demo;
 internal sealed class DemoDashboard(Narrator narrator, DemoCluster cluster, PaxtorNode node, LocalDashboard dashboard)
     : IAsyncDisposable
 {
-    /// <summary>Opens the browser. The cluster need not run yet.</summary>
+    /// <summary>Opens the browser.</summary>
     public static async Task<DemoDashboard> StartAsync(
         Narrator narrator,
         DemoCluster cluster,
         CancellationToken cancellationToken
     )
     {
-        PaxtorNode client = await PaxtorNode
-            .StartAsync(cluster.ClientOptions("dashboard"), null, cancellationToken)
-            .ConfigureAwait(false);
+        PaxtorNode client = await cluster.StartClientAsync("dashboard", cancellationToken).ConfigureAwait(false);
         LocalDashboard page = await LocalDashboard
             .StartAsync(client, null, NullLoggerFactory.Instance, cancellationToken)
             .ConfigureAwait(false);

@@ -78,6 +78,9 @@ internal enum DemoEventKind
 
     /// <summary>A host's call was interrupted. It is unknown whether it was handled.</summary>
     Unknown,
+
+    /// <summary>A worker of the pool is about to be killed.</summary>
+    Killed,
 }
 
 [JsonSourceGenerationOptions(UseStringEnumConverter = true)]

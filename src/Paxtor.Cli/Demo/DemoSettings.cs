@@ -6,6 +6,10 @@ internal static class DemoSettings
     public const int Voters = 3;
     public const int Workers = 5;
     public const int Hosts = 3;
+    public const int PoolWorkers = 3;
+
+    /// <summary>Unless it is 0, a killed process leaves the runtime's sockets in the temporary directory.</summary>
+    public const string DiagnosticsVariable = "DOTNET_EnableDiagnostics";
 
     /// <summary>The number of workers while the voters are replaced.</summary>
     public const int Movers = 3;

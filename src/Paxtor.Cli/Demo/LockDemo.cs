@@ -5,8 +5,8 @@ namespace Paxtor.Cli.Demo;
 /// <summary>
 /// Runs the demo: five workers increment a count in one file under one lock, which three durable voters keep. The demo
 /// kills the owner of the lock, then the leader, and checks its claims (<see cref="DemoChecks"/>). Then it runs the
-/// <see cref="NameDemo"/> and the <see cref="QuorumDemo"/>. On request, a browser shows all of it, and the cluster then
-/// stays (<see cref="DemoDashboard"/>).
+/// <see cref="NameDemo"/>, the <see cref="QuorumDemo"/> and the <see cref="PoolDemo"/>. On request, a browser shows the
+/// cluster, which then stays (<see cref="DemoDashboard"/>).
 /// </summary>
 internal sealed class LockDemo(Narrator narrator, string engine, bool open)
 {
@@ -31,11 +31,12 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         DemoCluster cluster = new(events, engine);
         await using (cluster.ConfigureAwait(false))
         {
-            DemoDashboard? dashboard = open
-                ? await DemoDashboard.StartAsync(narrator, cluster, cancellationToken).ConfigureAwait(false)
-                : null;
+            DemoDashboard? dashboard = null;
             try
             {
+                await StartAsync(cluster, either.Token).ConfigureAwait(false);
+                if (open)
+                    dashboard = await DemoDashboard.StartAsync(narrator, cluster, either.Token).ConfigureAwait(false);
                 await PlayAsync(cluster, either.Token).ConfigureAwait(false);
                 bool holds = Conclude(
                     long.Parse(
@@ -48,12 +49,16 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
                     holds &= await new QuorumDemo(narrator, cluster, events)
                         .RunAsync(either.Token)
                         .ConfigureAwait(false);
+                holds &= await new PoolDemo(narrator, cluster.Folder).RunAsync(either.Token).ConfigureAwait(false);
+                string passed = narrator.IsVerbose
+                    ? "All checks passed."
+                    : $"All checks passed; --verbose lists all {narrator.Checks}.";
                 if (!holds)
                     narrator.Bad("A check failed.");
                 else if (dashboard is null)
-                    narrator.Good("All checks passed. No processes or files are left behind.");
+                    narrator.Good($"{passed} No processes or files are left behind.");
                 else
-                    narrator.Good("All checks passed.");
+                    narrator.Good(passed);
                 if (dashboard is not null)
                     await dashboard.StayAsync(events, cancellationToken).ConfigureAwait(false);
                 return holds ? ExitCodes.Ok : ExitCodes.Failed;
@@ -71,31 +76,31 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         }
     }
 
-    private async Task PlayAsync(DemoCluster cluster, CancellationToken cancellationToken)
+    /// <summary>Returns once the lock works, so that no observer starts before there is a quorum.</summary>
+    private Task StartAsync(DemoCluster cluster, CancellationToken cancellationToken)
     {
         narrator.Headline(
             $"Paxtor: {cluster.Engine.Headline}, {DemoSettings.Workers} worker processes, one distributed lock, "
                 + "one shared file"
         );
         cluster.Engine.StartAll();
-        PaxtorNode observer = await PaxtorNode
-            .StartAsync(cluster.ClientOptions("demo"), null, cancellationToken)
-            .ConfigureAwait(false);
+        cluster.StartWorkers(DemoSettings.Workers);
+        narrator.ShowNextGrants(3);
+        return UntilWrittenAsync(1, cluster, cancellationToken);
+    }
+
+    private async Task PlayAsync(DemoCluster cluster, CancellationToken cancellationToken)
+    {
+        PaxtorNode observer = await cluster.StartClientAsync("demo", cancellationToken).ConfigureAwait(false);
         await using (observer.ConfigureAwait(false))
         {
-            string leader = await LeaderAsync(cluster.Engine, observer, null, cancellationToken).ConfigureAwait(false);
-            narrator.Say(
-                MachineClock.Micros,
-                $"{string.Join(", ", cluster.Engine.Names)} formed a cluster; {leader} is the leader"
-            );
-            cluster.StartWorkers(DemoSettings.Workers);
-            await UntilWrittenAsync(DemoSettings.IncrementsEachAct, cluster, cancellationToken).ConfigureAwait(false);
+            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
 
             await KillOwnerAsync(cluster, cancellationToken).ConfigureAwait(false);
-            await UntilWrittenAsync(2 * DemoSettings.IncrementsEachAct, cluster, cancellationToken)
-                .ConfigureAwait(false);
+            narrator.ShowNextGrants(1);
+            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
 
-            leader = await LeaderAsync(cluster.Engine, observer, null, cancellationToken).ConfigureAwait(false);
+            string leader = await LeaderAsync(cluster.Engine, observer, null, cancellationToken).ConfigureAwait(false);
             killed.Add(leader);
             long at = MachineClock.Micros;
             await cluster.Engine.KillAsync(leader).ConfigureAwait(false);
@@ -105,16 +110,15 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
             at = MachineClock.Micros;
             await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
             narrator.Say(at, $"{next} is the new leader");
-            await UntilWrittenAsync(3 * DemoSettings.IncrementsEachAct, cluster, cancellationToken)
-                .ConfigureAwait(false);
+            narrator.ShowNextGrants(1);
+            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
 
             cluster.Engine.Restart(leader);
             killed.Remove(leader);
             at = MachineClock.Micros;
             await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
             narrator.Say(at, $"{leader} was restarted with its data");
-            await UntilWrittenAsync(4 * DemoSettings.IncrementsEachAct, cluster, cancellationToken)
-                .ConfigureAwait(false);
+            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
             await StopWorkersAsync(cluster).ConfigureAwait(false);
         }
     }
@@ -147,8 +151,11 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         string wait = witnessed.Contains(victim)
             ? "etcd, Consul and ZooKeeper would wait 7 to 10 s"
             : $"its session expires {DemoSettings.SessionTimeToLive.TotalSeconds} s after its last renewal";
-        narrator.Blow(at, $"{victim} was killed while holding the lock; {wait}");
+        narrator.Blow(at, $"{victim} was killed holding the lock; {wait}");
     }
+
+    private Task WorkAsync(DemoCluster cluster, CancellationToken cancellationToken) =>
+        UntilWrittenAsync(history.Written + DemoSettings.IncrementsEachAct, cluster, cancellationToken);
 
     private async Task UntilWrittenAsync(int count, DemoCluster cluster, CancellationToken cancellationToken)
     {
@@ -224,24 +231,21 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         DemoChecks checks = DemoChecks.Of(history, countInFile);
         double[] released = DemoChecks.HandOverMillis(history, afterKill: false);
         double[] afterKill = DemoChecks.HandOverMillis(history, afterKill: true);
-        checks.Claim(afterKill.Length > 0, "another worker took over from the killed owner");
+        checks.MinorClaim(afterKill.Length > 0, "another worker took over from the killed owner");
         if (killed.Overlaps(witnessed))
-            checks.Claim(
+            checks.MinorClaim(
                 afterKill.All(static t => t < DemoSettings.ShortestExpiry.TotalMilliseconds),
                 "the next owner did not have to wait for the session to expire"
             );
-        narrator.Plain(string.Empty);
-        narrator.Headline("Checks");
-        foreach (string line in checks.Lines)
-            narrator.Plain(line);
+        narrator.Report(checks);
         if (released.Length > 0)
             narrator.Plain(
-                $"  handover after a release: {released.Length} times, median "
+                $"  {released.Length} handovers: median "
                     + $"{DemoChecks.Millis(released[released.Length / 2])}, max {DemoChecks.Millis(released[^1])} "
                     + "(includes the leader failover)"
             );
         if (afterKill.Length > 0)
-            narrator.Plain(
+            narrator.Detail(
                 $"  failover after the owner was killed: {string.Join(", ", afterKill.Select(DemoChecks.Millis))}"
             );
         return checks.Holds;

@@ -30,6 +30,11 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
         string host = history.Singleton[0].Host;
         await cluster.Hosts[host].SendAsync(DemoHost.First).ConfigureAwait(false);
         await UntilAsync(() => history.Process.Count > 0, cancellationToken).ConfigureAwait(false);
+        narrator.Say(
+            history.Process[0].BegunAt,
+            $"{host} runs the actor, token {Text(history.Process[0].Token)}, and the singleton, token "
+                + Text(history.Singleton[0].Token)
+        );
         foreach (DemoChild child in cluster.Hosts.Values)
             await child.SendAsync(DemoHost.Call).ConfigureAwait(false);
         await UntilCalledByAsync(cluster.Hosts.Keys, cancellationToken).ConfigureAwait(false);
@@ -45,7 +50,7 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
         await UntilAsync(() => history.Process.Count > 1 && history.Singleton.Count > 1, cancellationToken)
             .ConfigureAwait(false);
         await UntilCalledByAsync(cluster.Hosts.Keys.Where(h => h != host), cancellationToken).ConfigureAwait(false);
-        if (history.FirstAnswerAfter(history.Process[1].BegunAt) is { } answered)
+        if (narrator.IsVerbose && history.FirstAnswerAfter(history.Process[1].BegunAt) is { } answered)
             narrator.Say(
                 answered,
                 $"calls resume {DemoChecks.Millis((answered - killedAt) / 1000.0)} after the kill; the new "
@@ -85,7 +90,12 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
 
     private void Record(DemoChild from, DemoEvent e)
     {
-        if (history.Add(from.Name, e) is not { } run)
+        // The first two runs share a line.
+        if (
+            history.Add(from.Name, e) is not { } run
+            || run == history.Process.FirstOrDefault()
+            || run == history.Singleton.FirstOrDefault()
+        )
             return;
         string what = e.Kind == DemoEventKind.SingletonBegan ? "the singleton" : "the actor";
         string after = victim is null
@@ -120,10 +130,7 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
                     < DemoSettings.ShortestExpiry.TotalMicroseconds,
                 $"neither had to wait for the session of {killed} to expire"
             );
-        narrator.Plain(string.Empty);
-        narrator.Headline("Checks");
-        foreach (string line in checks.Lines)
-            narrator.Plain(line);
+        narrator.Report(checks);
         return checks.Holds;
     }
 
@@ -141,15 +148,15 @@ internal static class NameDemoChecks
         List<ServiceRun> counting = history.Process.FindAll(static r => r.Given > 0);
         checks.Claim(OneAtATime(history.Process), "the actor never had two activations at once");
         checks.Claim(OneAtATime(history.Singleton), "the singleton never ran on two hosts at once");
-        checks.Claim(
+        checks.MinorClaim(
             Grow(history.Process) && Grow(history.Singleton),
             $"their fencing tokens increased: {Tokens(history.Process)} and {Tokens(history.Singleton)}"
         );
-        checks.Claim(
+        checks.MinorClaim(
             tickets.Select(static t => t.Number).Distinct().Count() == tickets.Count,
             $"no ticket was issued twice: {tickets.Count} replies, {history.Unknown} calls with unknown outcome"
         );
-        checks.Claim(
+        checks.MinorClaim(
             history.Process[0].First == 1 && history.Process.TrueForAll(static s => s.CountedInOrder),
             "one actor served all hosts: it counted 1, 2, 3, …"
         );

@@ -2,10 +2,19 @@ using System.Globalization;
 
 namespace Paxtor.Cli.Demo;
 
-/// <summary>Prints what happens, as it happens.</summary>
-internal sealed class Narrator(TextWriter output, bool color)
+/// <summary>
+/// Prints what happens, as it happens. Unless it is verbose, a successful demo fits in 45 lines of 100 columns, however
+/// many grants the machine manages.
+/// </summary>
+internal sealed class Narrator(TextWriter output, bool color, bool verbose)
 {
     private readonly long begun = MachineClock.Micros;
+    private int grantsToShow;
+
+    public bool IsVerbose => verbose;
+
+    /// <summary>The number of checks so far, printed or not.</summary>
+    public int Checks { get; private set; }
 
     public void Headline(string text) => output.WriteLine(Paint("1", text));
 
@@ -19,8 +28,25 @@ internal sealed class Narrator(TextWriter output, bool color)
 
     public void Plain(string text) => output.WriteLine(text);
 
+    public void Detail(string text)
+    {
+        if (verbose)
+            Plain(text);
+    }
+
+    public void Report(DemoChecks checks)
+    {
+        Checks += checks.Lines.Count();
+        foreach (string line in verbose || !checks.Holds ? checks.Lines : checks.MainLines)
+            Plain(line);
+    }
+
+    public void ShowNextGrants(int count) => grantsToShow = count;
+
     public void HandOver(Tenure tenure, Tenure? before)
     {
+        if (!verbose && grantsToShow-- <= 0)
+            return;
         string from = before switch
         {
             null => "first owner",

@@ -23,9 +23,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         stopped.UnionWith(cluster.Workers.Keys);
         stopped.UnionWith(cluster.Hosts.Keys);
         string[] workers = cluster.StartWorkers(DemoSettings.Movers);
-        PaxtorNode observer = await PaxtorNode
-            .StartAsync(cluster.ClientOptions("observer"), null, cancellationToken)
-            .ConfigureAwait(false);
+        PaxtorNode observer = await cluster.StartClientAsync("observer", cancellationToken).ConfigureAwait(false);
         await using (observer.ConfigureAwait(false))
         {
             await UntilWrittenAsync(DemoSettings.IncrementsEachAct, cancellationToken).ConfigureAwait(false);
@@ -52,7 +50,8 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         await Quorum.KillAsync(victim).ConfigureAwait(false);
         Quorum.LoseDisk(victim);
         Quorum.Restart(victim);
-        narrator.Blow(MachineClock.Micros, $"{victim} lost its disk and restarted with an empty one");
+        long at = await SettleAsync(cancellationToken).ConfigureAwait(false);
+        narrator.Blow(at, $"{victim} lost its disk and restarted with an empty one");
         await CommandAsync(["replace", Short(victim)], leader, cancellationToken).ConfigureAwait(false);
     }
 
@@ -64,7 +63,8 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         stopped.Add(leader);
         await Quorum.KillAsync(leader).ConfigureAwait(false);
         Quorum.LoseDisk(leader);
-        narrator.Blow(MachineClock.Micros, $"the leader, {leader}, is permanently lost, along with its disk");
+        long at = await SettleAsync(cancellationToken).ConfigureAwait(false);
+        narrator.Blow(at, $"the leader, {leader}, is permanently lost, along with its disk");
         await CommandAsync(
                 ["replace", Short(leader), "--by", Short(next)],
                 Quorum.Names.First(n => n != leader && n != next),
@@ -86,7 +86,8 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         }
 
         Quorum.MoveTo(next);
-        narrator.Say(MachineClock.Micros, $"{string.Join(", ", old)} were stopped: no original node remains");
+        long at = await SettleAsync(cancellationToken).ConfigureAwait(false);
+        narrator.Say(at, $"{string.Join(", ", old)} were stopped: no original node remains");
     }
 
     /// <summary>
@@ -94,9 +95,8 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
     /// </summary>
     private async Task CommandAsync(string[] command, string on, CancellationToken cancellationToken)
     {
-        narrator.Say(MachineClock.Micros, $"$ paxtor quorum {string.Join(' ', command)}");
+        long begun = await SettleAsync(cancellationToken).ConfigureAwait(false);
         int before = history.Tenures.Count;
-        long begun = MachineClock.Micros;
         DemoChild child = DemoChild.Start(
             "paxtor quorum",
             ["quorum", .. command, "--data", Quorum.DataOf(on), .. Quorum.WorkerArguments],
@@ -111,12 +111,21 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
                 throw new InvalidOperationException($"The command failed:{Environment.NewLine}{child.LastErrors()}");
         }
 
+        long now = await SettleAsync(cancellationToken).ConfigureAwait(false);
+        narrator.Say(
+            now,
+            $"'paxtor quorum {string.Join(' ', command)}' took {DemoChecks.Millis((now - begun) / 1000.0)}; "
+                + $"meanwhile {history.Tenures.Count - before} grants"
+        );
+    }
+
+    /// <summary>Records all events up to now, and returns that time, so that the next line is in order.</summary>
+    private async Task<long> SettleAsync(CancellationToken cancellationToken)
+    {
         long now = MachineClock.Micros;
-        string tokens =
-            history.Tenures.Count == before
-                ? "no grants"
-                : $"{history.Tenures.Count - before} grants, up to token {history.Tenures[^1].Token}";
-        narrator.Say(now, $"done after {DemoChecks.Millis((now - begun) / 1000.0)}; meanwhile {tokens}");
+        while (await events.NextBeforeAsync(now, cancellationToken).ConfigureAwait(false) is var (from, e))
+            Record(from, e);
+        return now;
     }
 
     /// <summary>Waits until the quorum knows new nodes, which offer themselves.</summary>
@@ -154,7 +163,8 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
 
     private void Record(DemoChild from, DemoEvent e)
     {
-        history.Add(from.Name, e);
+        if (history.Add(from.Name, e) is { } tenure)
+            narrator.HandOver(tenure, history.Before(tenure));
         lost += e.Kind == DemoEventKind.Lost ? 1 : 0;
     }
 
@@ -173,11 +183,8 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
     {
         DemoChecks checks = DemoChecks.Of(history, countInFile);
         checks.Claim(lost == 0, "no worker lost a lock");
-        narrator.Plain(string.Empty);
-        narrator.Headline("Checks");
-        foreach (string line in checks.Lines)
-            narrator.Plain(line);
-        narrator.Plain(
+        narrator.Report(checks);
+        narrator.Detail(
             $"  longest wait for the next owner: {DemoChecks.Millis(DemoChecks.HandOverMillis(history, afterKill: false)[^1])}"
         );
         return checks.Holds;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Paxtor.Cli.Tests.Commands;
@@ -116,20 +117,28 @@ public sealed class CommandTests
         Assert.Contains(setting, errors, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Theory]
     [Trait("Run", "Long")]
-    public async Task DemoOfEtcd_ProvesItsClaims_AndLeavesNothingBehind()
+    [InlineData("etcd")]
+    [InlineData("quorum")]
+    public async Task VerboseDemo_ProvesItsClaims_PrintsEveryGrant_AndLeavesNothingBehind(string engine)
     {
         using DemoFolder folder = new();
-        await using ChildProcess demo = folder.StartDemo("--engine", "etcd");
+        await using ChildProcess demo = folder.StartDemo("--engine", engine, "--verbose");
         (int code, string output, string errors) = await demo.EndAsync();
         Assert.True(code == 0, output + errors);
         AssertProven(output);
+        Assert.Equal("", errors);
+        int grants = output
+            .Split("fencing tokens only increased: ")
+            .Skip(1)
+            .Sum(static rest => int.Parse(rest.Split(' ')[0], CultureInfo.InvariantCulture));
+        Assert.Equal(grants, output.AsSpan().Count(" owns the lock"));
         folder.AssertIsEmpty();
     }
 
     [Fact]
-    public async Task DemoWithOpen_ProvesItsClaims_AndStaysUntilItIsStopped()
+    public async Task DemoWithOpen_ProvesItsClaimsOnOneScreen_AndStaysUntilItIsStopped()
     {
         using DemoFolder folder = new();
         await using ChildProcess demo = folder.StartDemo("--open");
@@ -141,6 +150,16 @@ public sealed class CommandTests
             output.AppendLine(line);
         } while (!line.StartsWith("The cluster is still running", StringComparison.Ordinal));
         AssertProven(output.ToString());
+        // Only --open prints addresses.
+        string[] story =
+        [
+            .. output
+                .ToString()
+                .TrimEnd()
+                .Split('\n')
+                .Where(static l => !l.Contains("http:", StringComparison.Ordinal)),
+        ];
+        Assert.True(story.Length <= 45 && story.All(static l => l.Length <= 100), output.ToString());
 
         Uri address = new(line.Split(' ').Single(static w => w.StartsWith("http:", StringComparison.Ordinal)));
         using HttpClient browser = new();
@@ -152,6 +171,7 @@ public sealed class CommandTests
 
         demo.Signal(Signals.SIGTERM);
         Assert.Equal(0, await demo.ExitAsync());
+        Assert.Equal("", await demo.ErrorsAsync());
         folder.AssertIsEmpty();
     }
 
@@ -161,10 +181,12 @@ public sealed class CommandTests
         Assert.Contains("the actor never had two activations at once", output, StringComparison.Ordinal);
         Assert.Matches("both failed over from host[123] to another host", output);
         Assert.Matches("neither had to wait for the session of host[123] to expire", output);
+        Assert.Contains("was killed while running job", output, StringComparison.Ordinal);
+        Assert.Contains("the total is exact: 148933 primes", output, StringComparison.Ordinal);
         Assert.DoesNotContain("FAILED", output, StringComparison.Ordinal);
     }
 
-    /// <summary>A folder for the temporary files of one demo. Others may run at the same time.</summary>
+    /// <summary>The temporary, home and working directory of one demo. Others may run at the same time.</summary>
     private sealed class DemoFolder : IDisposable
     {
         private readonly TempFolder folder = TempFolder.OnDisk();
@@ -173,11 +195,14 @@ public sealed class CommandTests
             ChildProcess.Start("Paxtor.Cli", ["demo", .. arguments], info =>
             {
                 info.Environment["TMPDIR"] = folder.Path;
+                info.Environment["HOME"] = folder.Path;
+                info.Environment["XDG_CACHE_HOME"] = folder.Path;
+                info.WorkingDirectory = folder.Path;
                 info.Environment.Remove("DISPLAY"); // No browser opens.
                 info.Environment.Remove("WAYLAND_DISPLAY");
             });
 
-        public void AssertIsEmpty() => Assert.Empty(Directory.GetDirectories(folder.Path));
+        public void AssertIsEmpty() => Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
 
         public void Dispose() => folder.Dispose();
     }
