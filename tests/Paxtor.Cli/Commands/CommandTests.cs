@@ -172,7 +172,8 @@ public sealed class CommandTests
         demo.Signal(Signals.SIGTERM);
         Assert.Equal(0, await demo.ExitAsync());
         Assert.Equal("", await demo.ErrorsAsync());
-        folder.AssertIsEmpty();
+        // --open replaces its process by exec, so the first runtime cannot remove its socket.
+        folder.AssertIsEmpty(except: $"dotnet-diagnostic-{demo.Id}-");
     }
 
     private static void AssertProven(string output)
@@ -202,7 +203,10 @@ public sealed class CommandTests
                 info.Environment.Remove("WAYLAND_DISPLAY");
             });
 
-        public void AssertIsEmpty() => Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
+        public void AssertIsEmpty(string? except = null) =>
+            Assert.DoesNotContain(Directory.GetFileSystemEntries(folder.Path), entry =>
+                except is null || !entry.Contains(except, StringComparison.Ordinal)
+            );
 
         public void Dispose() => folder.Dispose();
     }
