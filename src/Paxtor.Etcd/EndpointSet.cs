@@ -235,7 +235,7 @@ internal sealed partial class EndpointSet : IDisposable
     private void OnTick()
     {
         long now = loop.Time.GetTimestamp();
-        if (observers.HasQuorum && now - lastProof >= loop.Time.ToTimestamp(QuorumLostAfter))
+        if (observers.HasQuorum && now - lastProof >= loop.Time.ToTimestamp(QuorumLostAfter + loop.StallAllowance))
         {
             LogQuorumGone(logger, Problem);
             suspect = true;

@@ -30,13 +30,13 @@ internal sealed partial class EtcdLogin(
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
     /// <summary>How long the member of a first login may be silent while another responds. It doubles.</summary>
-    public static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// How long a first login may take once its connection has been replaced. That connection may be dead, but more
     /// often its member is busy with the logins of others. It doubles.
     /// </summary>
-    public static readonly TimeSpan FirstDoubt = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan FirstDoubt = TimeSpan.FromSeconds(20);
 
     /// <summary>The first pause after a login that has failed. It doubles.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
@@ -130,7 +130,8 @@ internal sealed partial class EtcdLogin(
 
     private static TimeSpan Doubled(TimeSpan first, int times) => first * (1 << Math.Min(times, 10));
 
-    private bool HasPassed(TimeSpan first, long since) => loop.Time.GetElapsedTime(since) >= Doubled(first, failures);
+    private bool HasPassed(TimeSpan first, long since) =>
+        loop.Time.GetElapsedTime(since) >= Doubled(first, failures) + loop.StallAllowance;
 
     /// <summary>Reads the password, and sends it unless it is the one to skip. Not on the loop.</summary>
     private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationTokenSource cancellation)

@@ -133,7 +133,11 @@ internal sealed class EtcdMembers(
         {
             // The settings do not name it. It gets the token if that travels encrypted, or stays on this machine.
             bool isSecure = address.Scheme == Uri.UriSchemeHttps;
-            using GrpcChannel channel = new(address, isSecure ? settings.Tls : null, AnswerTimeout);
+            using GrpcChannel channel = new(
+                address,
+                isSecure ? settings.Tls : null,
+                AnswerTimeout + loop.StallAllowance
+            );
             answer = await AskAsync(address, channel, isSecure || address.IsLoopback ? token : null)
                 .ConfigureAwait(false);
         }
@@ -251,7 +255,7 @@ internal sealed class EtcdMembers(
         };
     }
 
-    private static async Task<GrpcReply> CallAsync(
+    private async Task<GrpcReply> CallAsync(
         GrpcChannel channel,
         string method,
         string? token,
@@ -259,7 +263,7 @@ internal sealed class EtcdMembers(
         byte[]? frame = null
     )
     {
-        using CancellationTokenSource timeout = new(limit, TimeProvider.System);
+        using CancellationTokenSource timeout = new(limit + loop.StallAllowance, TimeProvider.System);
         return await channel
             .CallAsync(method, frame ?? MaintenanceCodec.Empty, token, MaxAnswerBytes, timeout.Token)
             .ConfigureAwait(false);

@@ -206,6 +206,7 @@ public sealed class FenceTests(PostgreSqlServer server) : IAsyncLifetime
             Quorum = { PaxtorOptions.SingleQuorum },
             DataDirectory = data.Path,
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         await using (PaxtorNode node = await PaxtorNode.StartAsync(options, cancellationToken: Stop))

@@ -86,6 +86,7 @@ public sealed class PausedOwnerTests(PostgreSqlServer server) : IAsyncLifetime
                 Quorum = { voters[0], voters[1] },
                 DataDirectory = data[$"{number}"],
                 RequestTimeout = TestOptions.RequestTimeout,
+                StallAllowance = TestOptions.StallAllowance,
                 SessionTimeToLive = TestOptions.SessionTimeToLive,
             }
         );

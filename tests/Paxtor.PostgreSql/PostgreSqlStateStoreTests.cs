@@ -100,6 +100,7 @@ public sealed class PostgreSqlStateStoreTests(PostgreSqlServer server)
             Quorum = { PaxtorOptions.SingleQuorum },
             DataDirectory = data,
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         options.Processes.Add<Cart>(o => o.StateStore = new PostgreSqlStateStore(source));

@@ -230,6 +230,7 @@ public sealed class RefusedKeyTests(PostgreSqlServer server) : IAsyncLifetime
             Quorum = { PaxtorOptions.SingleQuorum },
             DataDirectory = data,
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         options.Processes.Add<Cart>(o => o.StateStore = states);

@@ -8,6 +8,9 @@ namespace Paxtor.Cli.Commands;
 /// <summary>The options with which a command joins a cluster. The environment can set each of them instead.</summary>
 internal sealed class ClusterOptions
 {
+    /// <summary>Sets <see cref="PaxtorOptions.StallAllowance"/>. Only for Paxtor's own tests.</summary>
+    private const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";
+
     private const string TimeoutVariable = "PAXTOR_REQUEST_TIMEOUT";
 
     private static readonly TimeSpan AskingTimeout = TimeSpan.FromSeconds(5);
@@ -121,6 +124,7 @@ internal sealed class ClusterOptions
             RevocationFile = result.GetValue(revocation) ?? Variables.Read("PAXTOR_REVOCATION_FILE"),
             // Whatever DOTNET_ENVIRONMENT says. A guarded command goes on while this process is paused.
             SurvivePauses = false,
+            StallAllowance = ReadSeconds(StallVariable) ?? TimeSpan.Zero,
         };
         if (options.SecretFile is null)
             options.Secret = Variables.Read(Credentials.Secret);
@@ -146,15 +150,17 @@ internal sealed class ClusterOptions
     public PaxtorOptions ReadToAsk(ParseResult result)
     {
         PaxtorOptions options = Read(result);
-        options.RequestTimeout =
-            Variables.ReadClean(TimeoutVariable) is not { } text ? AskingTimeout
-            : int.TryParse(text, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 60
-                ? TimeSpan.FromSeconds(seconds)
-            : throw new PaxtorConfigurationException(
-                $"{TimeoutVariable} is '{text}'; expected a whole number of seconds from 1 to 60."
-            );
+        options.RequestTimeout = ReadSeconds(TimeoutVariable) ?? AskingTimeout;
         return options;
     }
+
+    private static TimeSpan? ReadSeconds(string variable) =>
+        Variables.ReadClean(variable) is not { } text ? null
+        : int.TryParse(text, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= 60
+            ? TimeSpan.FromSeconds(seconds)
+        : throw new PaxtorConfigurationException(
+            $"{variable} is '{text}'; expected a whole number of seconds from 1 to 60."
+        );
 
     /// <summary>Parses the value of an option that is a number of seconds.</summary>
     public static double? ParseSeconds(ArgumentResult result)

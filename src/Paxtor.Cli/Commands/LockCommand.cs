@@ -320,7 +320,7 @@ internal static class LockCommand
         CancellationToken cancellationToken
     )
     {
-        if (!(options.Timeout > TimeSpan.Zero && options.Timeout < LockService.QuorumTimeout))
+        if (!(options.Timeout > TimeSpan.Zero && options.Timeout < node.LockService!.QuorumTimeout))
             return await LockAsync(options).ConfigureAwait(false);
         try
         {

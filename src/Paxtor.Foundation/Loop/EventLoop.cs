@@ -22,6 +22,12 @@ public abstract class EventLoop
     /// <summary>Whether the calling code runs on this loop.</summary>
     public abstract bool IsCurrent { get; }
 
+    /// <summary>
+    /// Added to the node's short deadlines, so that a stall of its machine or of a peer changes no answer. Zero except
+    /// in tests, and set before the loop is used. Nothing that safety depends on, such as a lease, may add it.
+    /// </summary>
+    internal TimeSpan StallAllowance { get; set; }
+
     /// <summary>Queues an item. Thread-safe. In the simulator, other threads must not call it.</summary>
     /// <param name="item">The item. It must not be in the queue. It may be posted again when it runs.</param>
     public abstract void Post(LoopItem item);

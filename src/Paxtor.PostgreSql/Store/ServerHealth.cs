@@ -74,7 +74,7 @@ internal sealed partial class ServerHealth : IDisposable
     private void OnTimer()
     {
         long now = loop.Time.GetTimestamp();
-        TimeSpan left = SilenceLimit - loop.Time.GetElapsedTime(answeredAt!.Value, now);
+        TimeSpan left = SilenceLimit + loop.StallAllowance - loop.Time.GetElapsedTime(answeredAt!.Value, now);
         isArmed = left > TimeSpan.Zero;
         if (isArmed)
             timer.Arm(left);

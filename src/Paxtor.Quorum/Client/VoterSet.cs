@@ -75,7 +75,7 @@ internal sealed class VoterSet
         dialer = new VoterDialer(network, seeds, logger);
         choice = new ClusterChoice(seeds, loop.Time, logger);
         this.seeds = list = seeds;
-        silenceTicks = loop.Time.ToTimestamp(silenceTimeout);
+        silenceTicks = loop.Time.ToTimestamp(silenceTimeout + loop.StallAllowance);
         leftBehindTicks = loop.Time.ToTimestamp(QuorumVoterOptions.LeftBehindAfter);
         Local = local is null ? null : new VoterLink(network.LocalName, peer: null);
         voters = Local is null ? [] : [Local];

@@ -73,7 +73,7 @@ internal sealed partial class QuorumVoter
             return;
         if (message.From != from.VoterId || message.To != driver.Raft.Id)
             return; // it is for or from a data directory that the node had before
-        driver.Raft.Step(message);
+        driver.Step(from, message);
     }
 
     private void OnVoterStatus(PeerConnection from, ReadOnlySpan<byte> message)

@@ -31,6 +31,7 @@ internal sealed class RaftDriver
     private readonly LeaseCommands leaseCommands;
     private readonly LeaderBatcher batcher;
     private readonly SnapshotTaker taker;
+    private readonly StalledVoters? stalled;
     private readonly RaftOutput output = new();
     private readonly ProtoWriter response = new(1024);
     private readonly ProtoWriter entries = new(4096);
@@ -67,6 +68,7 @@ internal sealed class RaftDriver
         this.history = history;
         oldEntries = raft.LastIndex;
         Raft = raft;
+        stalled = options.StallAllowance > TimeSpan.Zero ? new StalledVoters(raft, connections, options) : null;
         leases = new LeaseDeadlines(machine, clock);
         machine.LeaseObserver = leases;
         leaseCommands = new LeaseCommands(options, machine, leases, responder);
@@ -159,6 +161,13 @@ internal sealed class RaftDriver
         RequestRouter router
     ) => batcher.Accept(origin, operation, request, router);
 
+    /// <summary>Passes a message of another voter to the core.</summary>
+    public void Step(PeerConnection from, in RaftMessage message)
+    {
+        stalled?.Hear(from, message.Type);
+        Raft.Step(message);
+    }
+
     /// <summary>Ends a heartbeat interval.</summary>
     /// <param name="ticks">The ticks of the interval that were not reported to the core.</param>
     /// <param name="stoodStill">
@@ -168,7 +177,8 @@ internal sealed class RaftDriver
     /// <param name="router">Routes requests that cannot be proposed.</param>
     public void Tick(int ticks, long stoodStill, RequestRouter router)
     {
-        TickCore(ticks);
+        if (stalled?.SkipHeartbeat() != true)
+            TickCore(ticks);
         long now = clock.GetTimestamp();
         if (stoodStill > 0)
         {
@@ -291,7 +301,8 @@ internal sealed class RaftDriver
     {
         DiskStalls =
             persisting.TryPeek(out var oldest)
-            && now - Math.Max(oldest.At, awakeSince) > clock.ToTimestamp(2 * options.ElectionTimeout);
+            && now - Math.Max(oldest.At, awakeSince)
+                > clock.ToTimestamp((2 * options.ElectionTimeout) + options.StallAllowance);
         if (
             DiskStalls
             && CanAccept

@@ -85,6 +85,9 @@ public sealed class SimulatedCluster
 
     internal QuorumStoreOptions StoreOptions { get; init; } = new();
 
+    /// <summary>See <see cref="PaxtorOptions.StallAllowance"/>.</summary>
+    internal TimeSpan StallAllowance { get; init; }
+
     /// <summary>
     /// See <see cref="Processes.MemberList.SuspendsAbove"/>; for clients. Default null, because code in the simulator
     /// cannot block in its first read of the list.
@@ -193,6 +196,7 @@ public sealed class SimulatedCluster
                 Voters = VoterAddresses,
                 HeartbeatInterval = Options.Heartbeat,
                 ElectionTimeout = Options.ElectionTimeout,
+                StallAllowance = StallAllowance,
                 SnapshotEntries = Options.SnapshotEntries,
                 SnapshotStepBytes = 1024,
                 SnapshotTailEntries = Options.SnapshotTailEntries,

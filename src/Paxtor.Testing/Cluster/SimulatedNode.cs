@@ -155,6 +155,7 @@ public sealed class SimulatedNode
             return;
         SimulatedLoop loop = cluster.Simulation.CreateLoop(Name);
         loop.OnFatal = OnFatal;
+        loop.StallAllowance = cluster.StallAllowance;
         Loop = loop;
         context = new SimulatedUserContext(loop);
         Incarnation = (cluster.Simulation.NowTicks << 8) + Starts;

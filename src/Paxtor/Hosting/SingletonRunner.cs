@@ -145,7 +145,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         }
 
         begun.Loop.Post(static k => k.Abandon(), begun);
-        using CancellationTokenSource limit = new(ReleaseTimeout);
+        using CancellationTokenSource limit = new(ReleaseTimeout + begun.Loop.StallAllowance);
         await EndsAsync(limit.Token).ConfigureAwait(false);
     }
 

@@ -220,7 +220,8 @@ internal sealed partial class DeferredLocks(ILogger log) : ILocks, IFenceChecker
     /// </summary>
     private static TimeSpan TimeoutOf(LockOptions options)
     {
-        TimeSpan quorum = options.NoQuorum == NoQuorum.Retry ? Timeout.InfiniteTimeSpan : LockService.QuorumTimeout;
+        TimeSpan quorum =
+            options.NoQuorum == NoQuorum.Retry ? Timeout.InfiniteTimeSpan : LockService.DefaultQuorumTimeout;
         if (options.Timeout is not { } timeout || timeout < TimeSpan.Zero)
             return quorum;
         return quorum < TimeSpan.Zero || timeout < quorum ? timeout : quorum;

@@ -8,9 +8,6 @@ namespace Paxtor.Locks;
 /// </summary>
 internal sealed class DelayedAnswer
 {
-    /// <summary>How long a request that gives up waits for the store at most.</summary>
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
-
     private readonly LoopTimer timer;
     private Action? answer;
 
@@ -18,8 +15,11 @@ internal sealed class DelayedAnswer
     {
         this.answer = answer;
         timer = loop.CreateTimer(static a => ((DelayedAnswer)a!).Give(), this);
-        timer.Arm(Limit);
+        timer.Arm(LimitOn(loop));
     }
+
+    /// <summary>How long a request that gives up waits for the store at most.</summary>
+    public static TimeSpan LimitOn(EventLoop loop) => TimeSpan.FromSeconds(1) + loop.StallAllowance;
 
     /// <summary>Gives the answer, unless that is done.</summary>
     public void Give()

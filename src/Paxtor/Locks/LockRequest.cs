@@ -86,7 +86,7 @@ internal abstract class LockRequest : LoopItem
     protected virtual bool IsExplained => true;
 
     /// <summary>How long it may wait. One that does not wait in the queue still waits for the store's answer.</summary>
-    private TimeSpan Limit => Options.Timeout == TimeSpan.Zero ? LockService.QuorumTimeout : Options.Timeout!.Value;
+    private TimeSpan Limit => Options.Timeout == TimeSpan.Zero ? service.QuorumTimeout : Options.Timeout!.Value;
 
     /// <summary>
     /// The time that counts against a request which the store has not answered yet. While it queues in this node, that
@@ -149,9 +149,7 @@ internal abstract class LockRequest : LoopItem
             return;
         expectsQuorum = true;
         // The wait for the node's start counts only towards the first answer.
-        TimeSpan limit = quorumTimer is null
-            ? LockService.QuorumTimeout - Options.WaitedForStart
-            : LockService.QuorumTimeout;
+        TimeSpan limit = quorumTimer is null ? service.QuorumTimeout - Options.WaitedForStart : service.QuorumTimeout;
         quorumTimer ??= service.Loop.CreateTimer(static r => ((LockRequest)r!).OnQuorumTimeout(), this);
         quorumTimer.Arm(limit);
     }
@@ -258,7 +256,7 @@ internal abstract class LockRequest : LoopItem
     private void OnTimeout()
     {
         bool isUnanswered = !isSeenHeld && Acquisition is { IsWithoutQuorum: true };
-        if (isUnanswered && Limit > LockService.QuorumTimeout && Limit > Stalled)
+        if (isUnanswered && Limit > service.QuorumTimeout && Limit > Stalled)
         {
             timeoutTimer!.Arm(Limit - Stalled);
             return;
@@ -266,9 +264,9 @@ internal abstract class LockRequest : LoopItem
 
         bool isTry = Options.Timeout == TimeSpan.Zero;
         TimeSpan left =
-            isTry || isUnanswered ? LockService.QuorumTimeout - Stalled
-            : isLate ? DelayedAnswer.Limit - service.Store.SinceQueueAdvanced
-            : DelayedAnswer.Limit;
+            isTry || isUnanswered ? service.QuorumTimeout - Stalled
+            : isLate ? DelayedAnswer.LimitOn(service.Loop) - service.Store.SinceQueueAdvanced
+            : DelayedAnswer.LimitOn(service.Loop);
         if (left <= TimeSpan.Zero || !service.Store.HasQuorum)
         {
             Fail(TimedOut());
@@ -307,7 +305,7 @@ internal abstract class LockRequest : LoopItem
 
     private void OnQuorumTimeout()
     {
-        TimeSpan left = LockService.QuorumTimeout - service.Store.SinceQueueAdvanced;
+        TimeSpan left = service.QuorumTimeout - service.Store.SinceQueueAdvanced;
         if (left > TimeSpan.Zero && service.Store.HasQuorum)
         {
             quorumTimer!.Arm(left);

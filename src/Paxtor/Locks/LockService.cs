@@ -20,7 +20,7 @@ internal sealed class LockService
     /// <see cref="NoQuorum.Return"/> or a time-out of zero. It is less than the 2 s that <see cref="NoQuorum"/>
     /// promises.
     /// </summary>
-    public static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(1750);
+    public static readonly TimeSpan DefaultQuorumTimeout = TimeSpan.FromMilliseconds(1750);
 
     private static readonly TimeSpan MaxInspectionInterval = TimeSpan.FromSeconds(15);
 
@@ -90,6 +90,9 @@ internal sealed class LockService
 
     public EventLoop Loop { get; }
 
+    /// <summary>See <see cref="DefaultQuorumTimeout"/>. Thread-safe.</summary>
+    public TimeSpan QuorumTimeout => QuorumTimeoutOn(Loop);
+
     public SessionManager Sessions { get; }
 
     public ILogger Log { get; }
@@ -141,6 +144,8 @@ internal sealed class LockService
     /// not removed yet.
     /// </summary>
     public int Acquisitions => acquisitions.Count;
+
+    public static TimeSpan QuorumTimeoutOn(EventLoop loop) => DefaultQuorumTimeout + loop.StallAllowance;
 
     /// <summary>Whether an acquisition is one of <see cref="Acquisitions"/>, for tests.</summary>
     public bool Lists(LockAcquisition acquisition) => acquisitions.Has(acquisition);

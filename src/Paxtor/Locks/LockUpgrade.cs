@@ -54,7 +54,7 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
             return;
         timer = acquisition.Loop.CreateTimer(static u => ((LockUpgrade)u!).OnTimeout(), this);
         // A request that does not wait for others still waits for the answer of the store.
-        timer.Arm(limit == TimeSpan.Zero ? LockService.QuorumTimeout : limit);
+        timer.Arm(limit == TimeSpan.Zero ? LockService.QuorumTimeoutOn(acquisition.Loop) : limit);
     }
 
     public void Succeed()
@@ -112,7 +112,7 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
     private void OnTimeout()
     {
         // During a burst, its write may still queue in this node.
-        TimeSpan queued = LockService.QuorumTimeout - acquisition.SinceQueueAdvanced;
+        TimeSpan queued = LockService.QuorumTimeoutOn(acquisition.Loop) - acquisition.SinceQueueAdvanced;
         if (!Blocks && acquisition.HasQuorum && queued > TimeSpan.Zero)
         {
             timer!.Arm(queued);
@@ -126,8 +126,9 @@ internal sealed class LockUpgrade(LockAcquisition acquisition, TimeSpan? timeout
         }
 
         isLate = true;
-        TimeSpan left = LockService.QuorumTimeout - timeout!.Value;
-        timer!.Arm(left > DelayedAnswer.Limit ? left : DelayedAnswer.Limit);
+        TimeSpan left = LockService.QuorumTimeoutOn(acquisition.Loop) - timeout!.Value;
+        TimeSpan least = DelayedAnswer.LimitOn(acquisition.Loop);
+        timer!.Arm(left > least ? left : least);
         OnChanged?.Invoke();
     }
 

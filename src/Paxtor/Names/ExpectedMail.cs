@@ -44,8 +44,9 @@ internal sealed class ExpectedMail(EventLoop loop, ProcessCell cell, string from
     /// <summary>Waits for the messages, and puts them at the front of the mailbox.</summary>
     public async ValueTask WaitAsync()
     {
+        TimeSpan patience = Patience + loop.StallAllowance;
         // A process that must exit has to begin for that, in time for the end of its session.
-        while (arrived < count && cell.Phase == ProcessPhase.Starting && loop.Time.GetElapsedTime(lastAt) < Patience)
+        while (arrived < count && cell.Phase == ProcessPhase.Starting && loop.Time.GetElapsedTime(lastAt) < patience)
             await complete.WaitAsync(Beat).ConfigureAwait(false);
         arrived = count;
         cell.Inherit(first, kept);

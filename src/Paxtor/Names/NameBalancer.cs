@@ -166,7 +166,7 @@ internal sealed class NameBalancer
                     NameCountCodec.WriteRequest,
                     static (in ReplyFrame reply, NodeLink link) =>
                         new NameTaker(link.Name, link.Access, NameCountCodec.Read(reply.Payload)),
-                    CountTimeout,
+                    CountTimeout + service.Loop.StallAllowance,
                     member.Left
                 )
                 .ConfigureAwait(false);

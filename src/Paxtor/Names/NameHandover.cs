@@ -33,7 +33,8 @@ internal sealed class NameHandover(NameService service)
         // reply, so the start must not come before it.
         bool isAwaited = name.MovesTo is not null && mail == 0 && name.Request.StartTimeout >= TimeSpan.Zero;
         TimeSpan limit = isAwaited ? NameResolver.ReplyTimeoutOf(name.Request.StartTimeout) : HandoverTimeout;
-        long deadline = service.Loop.Time.GetTimestamp() + service.Loop.Time.ToTimestamp(limit);
+        long deadline =
+            service.Loop.Time.GetTimestamp() + service.Loop.Time.ToTimestamp(limit + service.Loop.StallAllowance);
         uint[] methods = service.Host.Forwarding.Of(name.Pid.Number)?.Methods ?? [];
         bool isForMethod = service.Versions.LacksHere(name.Request.Class, name.Request.Method);
         while (asked.Count <= MaxAsked && !name.Session!.IsLost && Choose(name, methods, asked) is { } node)

@@ -306,7 +306,7 @@ internal sealed class NameHost
                 Loop.Time.GetUtcNow().ToUnixTimeMilliseconds(),
                 request.Restarts
             );
-            long deadline = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(QuorumTimeout);
+            long deadline = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(QuorumTimeout + Loop.StallAllowance);
             bool mayCreate = request is { Restart: NameRestart.Permanent, MovesFrom: 0, NeedsSpec: false };
             ClaimResult result = await claims
                 .ClaimAsync(

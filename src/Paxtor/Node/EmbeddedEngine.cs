@@ -308,6 +308,7 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
             Voters = settings.Voters,
             HeartbeatInterval = settings.Heartbeat,
             ElectionTimeout = settings.ElectionTimeout,
+            StallAllowance = settings.StallAllowance,
             SnapshotEntries = settings.SnapshotEntries,
             Limits = limits,
             Access = new StoreAccess(limits),

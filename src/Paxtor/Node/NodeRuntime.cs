@@ -360,7 +360,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         }
 
         waitTimer = loop.CreateTimer(static s => ((NodeRuntime)s!).SayIfWaiting(), this);
-        waitTimer.Arm(FirstQuorum.Patience);
+        waitTimer.Arm(FirstQuorum.Patience + loop.StallAllowance);
         securityTimer = loop.CreateTimer(static s => ((NodeRuntime)s!).CheckSecurity(), this);
         CheckSecurity();
         settings.Credentials.Start(UseCredentials, loop.Time, logger, failure.Report);

@@ -66,6 +66,7 @@ internal sealed class NodeServices
             CopiesMessages = options.CopiesMessages,
             Filters = options.Filters,
         };
+        RemotingOptions remoting = new();
         Remoting = new Remoting(
             store.Loop,
             options.Network,
@@ -74,7 +75,10 @@ internal sealed class NodeServices
             declarations,
             options.IsKeptByQuorum,
             options.Listens,
-            new RemotingOptions(),
+            remoting with
+            {
+                ConnectTimeout = remoting.ConnectTimeout + store.Loop.StallAllowance,
+            },
             loggers.CreateLogger("Paxtor.Processes")
         )
         {

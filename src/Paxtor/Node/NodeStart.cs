@@ -48,7 +48,10 @@ internal static partial class NodeStart
                 pausing ?? settings.Engine?.Time ?? BootTimeProvider.Instance,
                 RandomNumberGenerator.GetInt32(int.MaxValue),
                 failure.Report
-            );
+            )
+            {
+                StallAllowance = settings.StallAllowance,
+            };
             INodeNetwork network = settings.Engine?.CreateNetwork(settings.Name, incarnation, loop)
                 ?? new TcpNetwork(
                     loop,

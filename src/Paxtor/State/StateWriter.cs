@@ -146,7 +146,7 @@ internal sealed class StateWriter(
             catch (NoQuorumException e)
             {
                 // It says nothing of an earlier copy, which may still commit.
-                if (unknown is null && loop.Time.GetElapsedTime(begin) >= QuorumTimeout)
+                if (unknown is null && loop.Time.GetElapsedTime(begin) >= QuorumTimeout + loop.StallAllowance)
                     return new SaveResult(SaveOutcome.NoQuorum, e.Message);
             }
             catch (InvalidStoreRequestException e)
@@ -158,7 +158,7 @@ internal sealed class StateWriter(
                     );
             }
 
-            if (unknown is not null && loop.Time.GetElapsedTime(begin) >= UnknownTimeout)
+            if (unknown is not null && loop.Time.GetElapsedTime(begin) >= UnknownTimeout + loop.StallAllowance)
             {
                 isOver = true;
                 return new SaveResult(SaveOutcome.Unknown, unknown);

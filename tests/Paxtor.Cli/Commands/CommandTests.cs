@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Paxtor.Cli.Tests.Processes;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -10,8 +11,7 @@ public sealed class CommandTests
     public async Task LockWithoutQuorum_NoQuorumFail_EndsWith69()
     {
         string nobody = string.Join(',', OwnPorts.Take(3).Select(static (p, i) => $"n{i + 1}@127.0.0.1:{p}"));
-        (int code, _, string errors) = await ChildProcess.RunAsync(
-            "Paxtor.Cli",
+        (int code, _, string errors) = await Cluster.RunWithoutQuorumAsync(
             "lock",
             "k",
             "--quorum",
@@ -21,7 +21,7 @@ public sealed class CommandTests
             "--",
             "true"
         );
-        Assert.Equal(69, code);
+        Assert.True(code == 69, $"It exits with {code}: {errors}");
         Assert.Contains("quorum", errors, StringComparison.OrdinalIgnoreCase);
     }
 
@@ -34,7 +34,7 @@ public sealed class CommandTests
         string[] lines = [$"{voters} -n", $"{voters} -w 0.1", $"{etcd} -n", $"{etcd} -w 0.1"];
         Assert.All(
             await Task.WhenAll(
-                lines.Select(static line => ChildProcess.RunAsync("Paxtor.Cli", $"lock {line} -E 0 k true".Split(' ')))
+                lines.Select(static line => Cluster.RunWithoutQuorumAsync($"lock {line} -E 0 k true".Split(' ')))
             ),
             static result => Assert.Equal(69, result.Code)
         );
@@ -51,10 +51,14 @@ public sealed class CommandTests
         await using ChildProcess command = ChildProcess.Start(
             "Paxtor.Cli",
             ["tokens", "show", "--quorum", absent],
-            info => info.Environment["PAXTOR_REQUEST_TIMEOUT"] = seconds
+            info =>
+            {
+                ChildProcess.Hasty(info);
+                info.Environment["PAXTOR_REQUEST_TIMEOUT"] = seconds;
+            }
         );
         (int code, _, string errors) = await command.EndAsync();
-        Assert.Equal(expected, code);
+        Assert.True(code == expected, $"It exits with {code}: {errors}");
         Assert.Contains(said, errors, StringComparison.Ordinal);
     }
 
@@ -62,8 +66,7 @@ public sealed class CommandTests
     public async Task LockOverEtcd_NoQuorumFail_EndsWith69()
     {
         string nobody = string.Join(',', OwnPorts.Take(3).Select(static p => $"http://127.0.0.1:{p}"));
-        (int code, _, string errors) = await ChildProcess.RunAsync(
-            "Paxtor.Cli",
+        (int code, _, string errors) = await Cluster.RunWithoutQuorumAsync(
             "lock",
             "k",
             "--engine",
@@ -75,7 +78,7 @@ public sealed class CommandTests
             "--",
             "true"
         );
-        Assert.Equal(69, code);
+        Assert.True(code == 69, $"It exits with {code}: {errors}");
         Assert.Contains("quorum", errors, StringComparison.OrdinalIgnoreCase);
     }
 

@@ -169,6 +169,7 @@ public sealed class InspectCommandTests
                 Quorum = { PaxtorOptions.SingleQuorum },
                 Durability = DurabilityMode.Memory,
                 RequestTimeout = TestOptions.RequestTimeout,
+                StallAllowance = TestOptions.StallAllowance,
                 SessionTimeToLive = TestOptions.SessionTimeToLive,
             }
         );

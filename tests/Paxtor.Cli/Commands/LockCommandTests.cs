@@ -1,6 +1,5 @@
 using System.Globalization;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Locks;
 
 namespace Paxtor.Cli.Tests.Commands;
 
@@ -70,15 +69,8 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
     public async Task Timeout_WhileHeld_EndsWith75_EvenIfItPassesWhileConnecting()
     {
         await using ChildProcess holder = await HoldAsync("slow");
-        (int code, string errors) = (0, "");
-        await Wait.UntilAsync(async () =>
-        {
-            long began = TimeProvider.System.GetTimestamp();
-            (code, _, errors) = await RunAsync("slow", "--timeout", "0.001", "--", "true");
-            // On a busy machine, connecting can outlast the wait for a quorum. Only then is 69 right.
-            return code != 69 || TimeProvider.System.GetElapsedTime(began) < LockService.QuorumTimeout;
-        });
-        Assert.Equal(75, code);
+        (int code, _, string errors) = await RunAsync("slow", "--timeout", "0.001", "--", "true");
+        Assert.True(code == 75, $"It exits with {code}: {errors}");
         Assert.Contains("0.001 s. It is held by <holder@127.0.0.1#", errors, StringComparison.Ordinal);
     }
 

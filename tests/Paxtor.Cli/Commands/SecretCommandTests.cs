@@ -59,6 +59,7 @@ public sealed class SecretCommandTests : IDisposable
             Name = "n1@127.0.0.1",
             Durability = DurabilityMode.Memory,
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
             SecretFile = whole,
         };

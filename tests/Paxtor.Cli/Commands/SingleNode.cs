@@ -17,6 +17,7 @@ internal sealed class SingleNode(PaxtorNode node, int port) : IAsyncDisposable
             Quorum = { PaxtorOptions.SingleQuorum },
             Durability = DurabilityMode.Memory,
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
             SessionWitness = false,
         };

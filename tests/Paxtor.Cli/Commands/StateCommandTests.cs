@@ -224,6 +224,7 @@ public sealed class StateCommandTests : IAsyncLifetime
             Quorum = { PaxtorOptions.SingleQuorum },
             Durability = DurabilityMode.Memory,
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         options.Processes.Add<Jar>(o => o.StateStore = store);

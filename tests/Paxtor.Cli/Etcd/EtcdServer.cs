@@ -12,6 +12,7 @@ public sealed class EtcdServer() : EtcdCluster(1)
         {
             Name = $"{name}@127.0.0.1",
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
         }.UseEtcd(Url);
 }

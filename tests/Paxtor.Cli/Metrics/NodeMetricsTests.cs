@@ -79,6 +79,7 @@ public sealed class NodeMetricsTests
                     Quorum = { QuorumOf(ports) },
                     DataDirectory = folder[$"n{index + 1}"],
                     RequestTimeout = TestOptions.RequestTimeout,
+                    StallAllowance = TestOptions.StallAllowance,
                     SessionTimeToLive = TestOptions.SessionTimeToLive,
                 },
                 new TestLog()

@@ -44,6 +44,7 @@ internal sealed class AnyEngine : IAsyncDisposable
     {
         options.Name = $"{name}@127.0.0.1";
         options.RequestTimeout = TestOptions.RequestTimeout;
+        options.StallAllowance = TestOptions.StallAllowance;
         options.SessionTimeToLive = TestOptions.SessionTimeToLive;
         if (quorum is null)
             return etcd is null ? options.UsePostgreSql(Address) : options.UseEtcd(Address);

@@ -7,12 +7,15 @@ internal sealed class Cluster : IAsyncDisposable
     public const string Program = "Paxtor.Cli";
     private readonly TempFolder folder = new();
     private readonly string[] voters;
+    private readonly bool isHasty;
     private readonly ChildProcess?[] nodes = new ChildProcess?[Voters];
 
     /// <param name="program">The program of the nodes.</param>
     /// <param name="secretFile">The cluster's secret; null for none.</param>
-    public Cluster(string program = Program, string? secretFile = null)
+    /// <param name="isHasty">Whether a paused leader is replaced after the real election timeout.</param>
+    public Cluster(string program = Program, string? secretFile = null, bool isHasty = false)
     {
+        this.isHasty = isHasty;
         SecretFile = secretFile;
         voters = [.. OwnPorts.Take(Voters).Select(static (port, i) => $"n{i + 1}@127.0.0.1:{port}")];
         for (int i = 0; i < Voters; i++)
@@ -48,7 +51,8 @@ internal sealed class Cluster : IAsyncDisposable
                 "Warning",
                 "--until-input-closes",
                 .. SecretArguments,
-            ]
+            ],
+            isHasty ? ChildProcess.Hasty : null
         );
 
     public string DataOf(int index) => folder[$"n{index + 1}"];
@@ -67,12 +71,14 @@ internal sealed class Cluster : IAsyncDisposable
         return IndexOf(seen[0].Leader!);
     }
 
-    /// <summary>Runs a command that can find no quorum, with a request time-out that the test can wait for.</summary>
+    /// <summary>Runs a command that can find no quorum, with deadlines that the test can wait for.</summary>
     public static async Task<(int Code, string Output, string Errors)> RunWithoutQuorumAsync(params string[] arguments)
     {
         await using ChildProcess command = ChildProcess.Start(Program, arguments, static start =>
-            start.Environment["PAXTOR_REQUEST_TIMEOUT"] = "1"
-        );
+        {
+            ChildProcess.Hasty(start);
+            start.Environment["PAXTOR_REQUEST_TIMEOUT"] = "1";
+        });
         return await command.EndAsync();
     }
 
@@ -97,6 +103,7 @@ internal sealed class Cluster : IAsyncDisposable
             Name = $"{name}@127.0.0.1",
             SecretFile = SecretFile,
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
         options.Quorum.Add(Quorum);

@@ -96,7 +96,7 @@ public sealed class FaultTests
 
     private static async Task RunAsync(Func<Cluster, Load, Task> act)
     {
-        await using Cluster cluster = new();
+        await using Cluster cluster = new(isHasty: true);
         await using Load load = new(cluster.Quorum, workers: TestOptions.Scale(3, 4), TimeToLive);
         await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
         await act(cluster, load);

@@ -36,6 +36,7 @@ public sealed class LocalQuorum : IAsyncLifetime
             Name = $"{name}@127.0.0.1",
             Quorum = { Address },
             RequestTimeout = TestOptions.RequestTimeout,
+            StallAllowance = TestOptions.StallAllowance,
             SessionTimeToLive = TestOptions.SessionTimeToLive,
         };
 

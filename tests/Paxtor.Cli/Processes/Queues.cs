@@ -6,8 +6,5 @@ internal static class Queues
     /// <summary>Waits until a lock has an owner and a waiter.</summary>
     /// <returns>Its queue.</returns>
     public static Task<IReadOnlyList<LockQueueEntry>> UntilAwaitedAsync(ILocks locks, LockKey key) =>
-        Wait.RetryAsync(
-            () => Wait.ForAsync(async () => await locks.GetQueueAsync(key), static queue => queue.Count > 1),
-            static e => e is QuorumUnavailableException // The node is still connecting, or the voters elect a leader.
-        );
+        Wait.ForAsync(async () => await locks.GetQueueAsync(key), static queue => queue.Count > 1);
 }

@@ -24,7 +24,9 @@ public sealed class GrpcProxyTests(OneMember cluster)
             $"--data-dir={folder["proxy"]}"
         );
         TestLog log = new();
-        await using PaxtorNode refused = await StartAsync("a", log, $"http://{address}");
+        PaxtorOptions hasty = Options("a", $"http://{address}");
+        Deadlines.Hasty(hasty);
+        await using PaxtorNode refused = await PaxtorNode.StartAsync(hasty, log);
         await log.UntilAsync(Refusal);
         await Wait.ForAsync(
             () =>
@@ -40,8 +42,8 @@ public sealed class GrpcProxyTests(OneMember cluster)
                 v is [{ IsReached: false, Problem: { } problem }] && problem.Contains(Refusal, StringComparison.Ordinal)
         );
 
-        await using PaxtorNode first = await StartAsync("b", log, $"http://{address}", member);
-        await using PaxtorNode second = await StartAsync("c", log, $"http://{address}", member);
+        await using PaxtorNode first = await PaxtorNode.StartAsync(Options("b", $"http://{address}", member), log);
+        await using PaxtorNode second = await PaxtorNode.StartAsync(Options("c", $"http://{address}", member), log);
         LockHandle held = await first.Locks.AcquireAsync("k").WaitAsync(Wait.Limit);
         Task<LockHandle> next = second.Locks.AcquireAsync("k");
         await Wait.ForAsync(() => first.Locks.GetQueueAsync("k"), static queue => queue.Count == 2);
@@ -49,11 +51,8 @@ public sealed class GrpcProxyTests(OneMember cluster)
         Assert.True((await next.WaitAsync(Wait.Limit)).Token > held.Token);
     }
 
-    private static Task<PaxtorNode> StartAsync(string name, TestLog log, params string[] endpoints) =>
-        PaxtorNode.StartAsync(
-            new PaxtorOptions { Name = $"{name}@127.0.0.1", Cluster = "proxied" }
-                .Patient()
-                .UseEtcd(endpoints),
-            log
-        );
+    private static PaxtorOptions Options(string name, params string[] endpoints) =>
+        new PaxtorOptions { Name = $"{name}@127.0.0.1", Cluster = "proxied" }
+            .Patient()
+            .UseEtcd(endpoints);
 }

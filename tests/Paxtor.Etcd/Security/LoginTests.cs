@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -94,20 +93,27 @@ public sealed class LoginTests
         int before = await CountLoginsAsync(etcd);
         EtcdOptions options = etcd.Options("app/");
         (options.UserName, options.Password) = ("app", "secret");
-        await using StoreHost host = new();
-        Stopwatch took = Stopwatch.StartNew();
-        EtcdStore[] stores = await Task.WhenAll(Enumerable.Range(0, nodes).Select(_ => host.ConnectAsync(options)));
-        foreach (EtcdStore store in stores)
-            await host.OnLoop(async () =>
-                await store.CommitAsync(Transaction.Of(Operation.Get(StoreKey.FromText("a"))))
+        PaxtorNode[] started = await Task.WhenAll(Enumerable.Range(0, nodes).Select(StartAsync));
+        try
+        {
+            await Wait.UntilAsync(
+                () => Array.TrueForAll(started, static n => n.Status.SessionValid),
+                () => string.Join('\n', started.Select(static n => n.Status))
             );
+            Assert.Equal(nodes, await CountLoginsAsync(etcd) - before);
+        }
+        finally
+        {
+            await Task.WhenAll(started.Select(static n => n.KillAsync()));
+        }
 
-        // On a busy machine, a node gives up a login by design: after this long, then after twice as long, and so on.
-        TimeSpan patience = members == 1 ? EtcdLogin.FirstDoubt : EtcdLogin.FirstPatience;
-        int tries = 1 + (int)Math.Log2(1 + (took.Elapsed / patience));
-        int logins = await CountLoginsAsync(etcd) - before;
-        Console.WriteLine($"figure: {nodes} nodes logged in {logins} times in {took.Elapsed.TotalSeconds:F0} s");
-        Assert.InRange(logins, nodes, nodes * tries);
+        Task<PaxtorNode> StartAsync(int number)
+        {
+            PaxtorOptions node = new PaxtorOptions { Name = $"n{number}@127.0.0.1", SessionWitness = false }.Patient();
+            // The last login waits for the password hashes of all others.
+            node.StallAllowance = Wait.Limit;
+            return PaxtorNode.StartAsync(node.UseEtcd(options));
+        }
     }
 
     private static async Task<int> CountLoginsAsync(EtcdCluster etcd)

@@ -40,6 +40,7 @@ public sealed class DisposedNodeTests
                 Name = name,
                 Quorum = { quorum },
                 RequestTimeout = TestOptions.RequestTimeout,
+                StallAllowance = TestOptions.StallAllowance,
                 SessionTimeToLive = TestOptions.SessionTimeToLive,
             };
     }

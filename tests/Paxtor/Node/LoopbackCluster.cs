@@ -35,12 +35,8 @@ internal sealed class LoopbackCluster : IAsyncDisposable
             DataDirectory = voter is { } j ? DirectoryOf(j) : null,
             OnFatal = Fatal.Enqueue,
             Secret = Secret,
-
-            // The machine that runs this may be slow.
-            ElectionTimeout = TimeSpan.FromSeconds(1),
-            SessionTimeToLive = SessionTimeToLive,
-            RequestTimeout = TestOptions.RequestTimeout,
         };
+        options.Patient().SessionTimeToLive = SessionTimeToLive;
         foreach (string name in Voters)
             options.Quorum.Add(name);
         return options;

@@ -71,12 +71,12 @@ public abstract class LockConformance : IAsyncLifetime
         {
             LockKey key = held.ToString();
             await using LockHandle owner = await A.AcquireAsync(key, held);
-            string holder = Regex.Escape($"{owner.Pid} ({held}, token {owner.Token}, for ") + @"[0-9:]+\)\.";
+            string holder = Regex.Escape($"{owner.Pid} ({held}, token {owner.Token}, for ") + @"[0-9:]+\)\.$";
             foreach (LockMode asked in Modes.Where(m => !LockCrowd.MayMeet(held, m)))
-                Assert.Matches($"It is held by {holder}", await LateAsync(() => B.AcquireAsync(key, asked, timeout)));
+                Assert.Matches($"It is held by {holder}", await LateAsync(B.AcquireAsync(key, asked, timeout)));
             Assert.Matches(
                 $"The lock {key} is held by {holder}",
-                await LateAsync(() => B.AcquireAllAsync(["a", key, "a much longer key"], timeout))
+                await LateAsync(B.AcquireAllAsync(["a", key, "a much longer key"], timeout))
             );
         }
 
@@ -84,22 +84,13 @@ public abstract class LockConformance : IAsyncLifetime
         await using LockHandle upgradeable = await B.AcquireAsync("k", Upgradeable);
         Assert.Contains(
             $"The upgrade waited for {reader.Pid} (shared, token {reader.Token}, ",
-            await LateAsync(() => upgradeable.UpgradeAsync(timeout)),
+            await LateAsync(upgradeable.UpgradeAsync(timeout)),
             StringComparison.Ordinal
         );
 
-        // The holder comes with the store's answer. A stall of the machine outlasts the wait for that answer.
-        static async Task<string> LateAsync(Func<Task> request)
-        {
-            TimeoutException? late = null;
-            await Wait.UntilAsync(async () =>
-            {
-                late = await Assert.ThrowsAsync<TimeoutException>(request);
-                return late.InnerException is not QuorumUnavailableException
-                    && !late.Message.Contains("did not answer in time", StringComparison.Ordinal);
-            });
-            return late!.Message;
-        }
+        // Without the advice for a caller that holds the lock itself, as this method does.
+        static async Task<string> LateAsync(Task request) =>
+            (await Assert.ThrowsAsync<TimeoutException>(() => request)).Message.Split(" The calling code")[0];
     }
 
     [Fact]
@@ -168,25 +159,12 @@ public abstract class LockConformance : IAsyncLifetime
         {
             while (true)
             {
-                await using LockHandle? handle = await TryAsync(locks);
+                await using LockHandle? handle = await locks.TryAcquireAsync("k", LockMode.Semaphore(5));
                 if (handle is null)
                     continue;
                 Assert.InRange(Interlocked.Increment(ref owners), 1, 5);
                 Interlocked.Decrement(ref owners);
                 return;
-            }
-        }
-
-        static async Task<LockHandle?> TryAsync(ILocks locks)
-        {
-            try
-            {
-                return await locks.TryAcquireAsync("k", LockMode.Semaphore(5));
-            }
-            catch (QuorumUnavailableException)
-            {
-                // A try waits only 2 s for a quorum, and these loops can keep the store of a busy machine that long.
-                return null;
             }
         }
     }

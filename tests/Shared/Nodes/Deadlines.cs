@@ -9,11 +9,12 @@ internal static class Deadlines
     /// <summary>For calls that must not time out on a busy machine.</summary>
     public static readonly CallOptions PatientCalls = new() { Timeout = TestOptions.RequestTimeout };
 
-    /// <summary>Lets requests and the session outlast the stalls of a busy machine.</summary>
+    /// <summary>Lets requests, the leader and the session outlast the stalls of a busy machine.</summary>
     public static PaxtorOptions Patient(this PaxtorOptions options)
     {
         options.RequestTimeout = TestOptions.RequestTimeout;
         options.SessionTimeToLive = TestOptions.SessionTimeToLive;
+        options.StallAllowance = TestOptions.StallAllowance;
         return options;
     }
 
@@ -27,6 +28,10 @@ internal static class Deadlines
         options.SessionRenewal = TimeSpan.FromMilliseconds(500);
     }
 
-    /// <summary>For a node whose requests the test lets time out.</summary>
-    public static void Hasty(PaxtorOptions options) => options.RequestTimeout = new PaxtorOptions().RequestTimeout;
+    /// <summary>For a node whose requests the test lets time out, or that must report a missing quorum.</summary>
+    public static void Hasty(PaxtorOptions options)
+    {
+        options.RequestTimeout = new PaxtorOptions().RequestTimeout;
+        options.StallAllowance = TimeSpan.Zero;
+    }
 }

@@ -126,7 +126,7 @@ public abstract class SingletonConformance : IAsyncDisposable
         stage.Play = static (_, _) => Task.CompletedTask;
         IHost first = await StartAsync("a", yearly);
         IScheduledJobs jobs = (await StartAsync("b", yearly)).Services.GetRequiredService<IScheduledJobs>();
-        await Wait.RetryAsync(() => jobs.PauseAsync("stage"), static e => e is QuorumUnavailableException);
+        await jobs.PauseAsync("stage");
         await first.StopAsync();
         DateTimeOffset due = await jobs.RunNowAsync("stage");
         await Wait.UntilAsync(async () => (await jobs.GetAsync("stage")).Runs is [{ Duration: not null }]);

@@ -19,7 +19,7 @@ namespace Paxtor.Locks;
 /// </remarks>
 internal sealed class TryLine(LockService service, LockKey key, int keys, LockMode mode)
 {
-    /// <summary>The longest delay of a refusal. Far below <see cref="DelayedAnswer.Limit"/>.</summary>
+    /// <summary>The longest delay of a refusal. Far below <see cref="DelayedAnswer.LimitOn"/>.</summary>
     public static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(250);
 
     private const int MaxBatch = 512;

@@ -74,6 +74,8 @@ internal sealed class NodeSettings
 
     public required TimeSpan RequestTimeout { get; init; }
 
+    public TimeSpan StallAllowance { get; init; }
+
     public required TimeSpan StopTimeout { get; init; }
 
     public required LockServiceOptions Locks { get; init; }
@@ -193,7 +195,8 @@ internal sealed class NodeSettings
             ElectionTimeout = options.ElectionTimeout,
             SnapshotEntries = options.SnapshotEntries,
             LacksTls13 = options.LacksTls13,
-            RequestTimeout = options.RequestTimeout,
+            RequestTimeout = new TimeSpan(Math.Max(options.RequestTimeout.Ticks, options.StallAllowance.Ticks)),
+            StallAllowance = options.StallAllowance,
             StopTimeout = options.StopTimeout,
             Locks = options.Locks,
             Declarations = ReadProcesses(options),

@@ -126,6 +126,12 @@ public sealed class PaxtorOptions
     /// <summary>Whether the node behaves as on a platform without TLS 1.3. Set by tests.</summary>
     internal bool LacksTls13 { get; set; }
 
+    /// <summary>
+    /// Lengthens the deadlines that have no setting, and the election timeout while voters are connected but silent. It
+    /// is also the least <see cref="RequestTimeout"/>. Set by tests, which share a busy machine.
+    /// </summary>
+    internal TimeSpan StallAllowance { get; set; }
+
     /// <summary>How often the files with credentials are read again. Set by tests.</summary>
     internal TimeSpan CredentialInterval { get; set; } = TimeSpan.FromSeconds(10);
 

@@ -11,7 +11,7 @@ namespace Paxtor.Processes;
 internal sealed class MemberDemand(EventLoop loop, Action resume)
 {
     /// <summary>Longer than an election. Without a quorum the list cannot be loaded, and stays empty.</summary>
-    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
     private readonly object gate = new();
     private volatile bool isNeeded;
@@ -53,7 +53,7 @@ internal sealed class MemberDemand(EventLoop loop, Action resume)
             return;
         lock (gate)
         {
-            if (isBehind && !Monitor.Wait(gate, MaxWait))
+            if (isBehind && !Monitor.Wait(gate, MaxWait + loop.StallAllowance))
                 EndWaits();
         }
     }

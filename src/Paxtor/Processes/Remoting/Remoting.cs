@@ -269,7 +269,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             "The search for a cycle",
             pid,
             static (in ReplyFrame reply, NodeLink _) => CycleProbe.ReadPath(reply.Payload)
-        ).SendAsync(LinkTo(pid.Node), pid.Incarnation, write, timeout, CancellationToken.None);
+        ).SendAsync(LinkTo(pid.Node), pid.Incarnation, write, timeout + Loop.StallAllowance, CancellationToken.None);
 
     public bool IsConnected(Pid pid) =>
         LinkOf(pid.Node) is { Epoch: not 0 } link && link.Incarnation == pid.Incarnation;

@@ -72,11 +72,7 @@ public sealed class SuspendedMembersTests
         await log.UntilAsync(Suspended);
         await Wait.UntilAsync(() => a.Processes.Members.Count == MemberList.SmallCluster + 2);
 
-        long begun = TimeProvider.System.GetTimestamp();
-        IReadOnlyList<ClusterMember> members = b.Processes.Members;
-        // After a stall of the machine, the read may give up.
-        if (TimeProvider.System.GetElapsedTime(begun) < MemberDemand.MaxWait)
-            Assert.Equal(a.Processes.Members, members);
+        Assert.Equal(a.Processes.Members, b.Processes.Members);
         await AddSessionAsync(a, 1_000);
         await Wait.UntilAsync(() => b.Processes.Members.Count == MemberList.SmallCluster + 3);
         Assert.Equal(1, log.CountOf(Suspended));
