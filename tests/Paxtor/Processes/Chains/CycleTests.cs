@@ -37,7 +37,7 @@ public sealed class CycleTests
         Assert.True(error.Fault.Is<CallCycleException>(), error.ToString());
         Assert.Contains("cart ada → stock 7 → cart ada.", error.Fault.Message, StringComparison.Ordinal);
         Assert.Equal("1", await shop.Cart.RunAsync(back));
-        Assert.True(shop.Log.Has("cart ada → stock 7 → cart ada"));
+        await shop.Log.UntilAsync("cart ada → stock 7 → cart ada");
     }
 
     [Fact]
@@ -55,6 +55,8 @@ public sealed class CycleTests
         );
         Assert.Contains("cart ada → cart ada.", message, StringComparison.Ordinal);
         Assert.Contains("[Reentrant]", message, StringComparison.Ordinal);
+        // The detector counts and logs a cycle after it has failed the call.
+        await Wait.UntilAsync(() => shop.Node.ProcessRuntime.Cycles.Broken > 0);
         Assert.Equal(1, shop.Node.ProcessRuntime.Cycles.Broken);
     }
 
