@@ -47,6 +47,7 @@ public sealed class JobEndingTests
     }
 
     [Fact]
+    [Trait("Run", "Alone")]
     public async Task Job_ThatRunsAProgram_ItsProgramIsKilledAndNoOther()
     {
         WorkerProcesses workers = new(),
@@ -126,6 +127,7 @@ public sealed class JobEndingTests
     }
 
     [Fact]
+    [Trait("Run", "Alone")]
     public async Task Job_ThatNothingEnds_RunsAgainWhenItsWorkerHasEnded()
     {
         WorkerProcesses workers = new();
@@ -154,6 +156,7 @@ public sealed class JobEndingTests
 
     /// <summary>One item runs a program for ever, and one blocks for ever. The second costs the only worker.</summary>
     [Fact]
+    [Trait("Run", "Alone")]
     public async Task Map_WithItemsThatDoNotEnd_OthersHaveTheirResults()
     {
         WorkerProcesses workers = new(),

@@ -204,6 +204,7 @@ public sealed class WorkerFaultTests
 
     /// <summary>64 MiB can wait for its connection.</summary>
     [Fact]
+    [Trait("Run", "Alone")]
     public async Task Worker_ThatStands_GetsAllJobsWhenItGoesOn()
     {
         WorkerProcesses workers = new();

@@ -175,6 +175,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         );
 
     [Fact]
+    [Trait("Run", "Alone")]
     public async Task ACluster_StartsInLessThan100Milliseconds()
     {
         List<TimeSpan> times = [];
@@ -190,7 +191,7 @@ public sealed class TestClusterTests : IAsyncDisposable
         Console.WriteLine(
             $"figure: test cluster, until the first lock: {times.Order().ElementAt(10).TotalMilliseconds:0.0} ms"
         );
-        Assert.True(times.Min() < TimeSpan.FromMilliseconds(100));
+        Assert.True(times.Min() < TimeSpan.FromMilliseconds(100), $"The fastest start took {times.Min()}.");
     }
 
     private Task<PaxtorNode> StartTallyNodeAsync(string name) =>

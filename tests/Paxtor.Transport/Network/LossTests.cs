@@ -59,6 +59,7 @@ public sealed class LossTests
     }
 
     [Fact]
+    [Trait("Run", "Alone")]
     public async Task A_quiet_connection_stays_by_its_pings()
     {
         await using var a = new TestNode("a@x", Alert);

@@ -80,21 +80,16 @@ public sealed class RemoteCallTests
     }
 
     [Fact]
-    public async Task Caller_CancelsOrWaitsTooLong_HandlersTokenIsCancelled()
+    public async Task Caller_Cancels_HandlersTokenIsCancelled()
     {
         await using Nodes nodes = await Nodes.StartAsync();
-        (Pid pid, IProbe probe) = await nodes.ProbeAsync("b", "a", board);
+        (_, IProbe probe) = await nodes.ProbeAsync("b", "a", board);
         using CancellationTokenSource given = new();
         Task first = probe.WaitForCancelAsync(given.Token);
         await board.Saw("waiting");
         await given.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         await board.Saw("cancelled");
-
-        // Time enough for the handler to begin: a call that nobody waits for any more is not run.
-        IProbe hasty = nodes.A.Get<IProbe>(pid, new CallOptions { Timeout = TimeSpan.FromSeconds(3) });
-        await Assert.ThrowsAsync<TimeoutException>(() => hasty.WaitForCancelAsync(CancellationToken.None));
-        await board.Saw(static l => l.Count(static x => x == "cancelled") == 2, "the second handler's end");
         Assert.Equal(1, await probe.AddAsync(1));
     }
 

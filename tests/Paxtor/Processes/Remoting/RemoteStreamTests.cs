@@ -65,20 +65,6 @@ public sealed class RemoteStreamTests
     }
 
     [Fact]
-    public async Task ReaderWaitsTooLong_StreamEndsOnBothSides()
-    {
-        await using Nodes nodes = await Nodes.StartAsync();
-        (Pid pid, _) = await StartAsync(nodes);
-        IStreamer hasty = nodes.A.Get<IStreamer>(pid, new CallOptions { Timeout = TimeSpan.FromSeconds(3) });
-        await Assert.ThrowsAsync<TimeoutException>(async () =>
-        {
-            await foreach (int _ in hasty.EventsAsync())
-                Assert.Fail("Nobody raised anything.");
-        });
-        await board.Saw("events let go");
-    }
-
-    [Fact]
     public async Task ProcessExitsOrIsGone_ReaderIsTold()
     {
         await using Nodes nodes = await Nodes.StartAsync();

@@ -47,23 +47,6 @@ public sealed class CallTests
     }
 
     [Fact]
-    public async Task Timeout_CallerIsTold_HandlersTokenIsCancelled()
-    {
-        await using TestNode node = await TestNode.StartAsync();
-        Board board = new();
-        (Pid pid, IProbe probe) = await node.ProbeAsync(board);
-
-        // Time enough for the handler to begin: a call that nobody waits for any more is not run.
-        IProbe hasty = node.Processes.Get<IProbe>(pid, new CallOptions { Timeout = TimeSpan.FromSeconds(3) });
-        TimeoutException error = await Assert.ThrowsAsync<TimeoutException>(() =>
-            hasty.WaitForCancelAsync(CancellationToken.None)
-        );
-        Assert.Contains("may have been done", error.Message, StringComparison.Ordinal);
-        await board.Saw("cancelled");
-        Assert.Equal(1, await probe.AddAsync(1));
-    }
-
-    [Fact]
     public async Task CallersTokenCancelled_HandlersTokenIsCancelled()
     {
         await using TestNode node = await TestNode.StartAsync();

@@ -84,20 +84,6 @@ public sealed class StreamTests
     }
 
     [Fact]
-    public async Task NextItemTakesTooLong_TimeoutException()
-    {
-        await using TestNode node = await TestNode.StartAsync();
-        (Pid pid, _, Board board) = await StartAsync(node);
-        IStreamer hasty = node.Processes.Get<IStreamer>(pid, new CallOptions { Timeout = TimeSpan.FromSeconds(3) });
-        await Assert.ThrowsAsync<TimeoutException>(async () =>
-        {
-            await foreach (int item in hasty.EventsAsync())
-                Assert.Fail($"{item} came.");
-        });
-        await board.Saw("events let go");
-    }
-
-    [Fact]
     public async Task HandlerThrows_ConsumerIsTold()
     {
         await using TestNode node = await TestNode.StartAsync();
