@@ -7,7 +7,8 @@ log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 # A build that is up to date repeats no warnings.
 touch src/*/PublicAPI.Unshipped.txt
-dotnet build Packages.slnf -c Release -v q -nologo -clp:NoSummary -p:TreatWarningsAsErrors=false >"$log" ||
+dotnet build Packages.slnf -c Release -v q -nologo -clp:NoSummary \
+    -p:PaxtorStrict=true -p:TreatWarningsAsErrors=false >"$log" ||
     { grep error "$log"; exit 1; }
 sed -nE "s|.*warning RS0016: Symbol '(.*)' is not part of the declared public API .*\[(.*)/[^/]*\]$|\2\t\1|p" "$log" |
     LC_ALL=C sort -u | while IFS=$'\t' read -r project line; do echo "$line" >>"$project/PublicAPI.Unshipped.txt"; done

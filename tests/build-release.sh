@@ -23,7 +23,7 @@ if [ ! -d "$built" ]; then
     git archive "$commit" | tar -x -C "$sources"
 
     projects=()
-    for folder in src/Paxtor.Generators src/Paxtor.PostgreSql tests/Workers/LockWorker src/Paxtor.Cli; do
+    for folder in src/Paxtor.Generators src/Paxtor.PostgreSql tests/Workers/{Lock,Test}Worker src/Paxtor.Cli; do
         [ ! -d "$sources/$folder" ] || projects+=("$folder/${folder##*/}.csproj")
     done
     list=$(printf '"%s",' "${projects[@]}")
@@ -33,6 +33,12 @@ if [ ! -d "$built" ]; then
     dotnet build "$sources/release.slnf" -c Release -v q -clp:NoSummary --disable-build-servers \
         -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false >&2
     for project in "${projects[@]}"; do cp -R "$sources/${project%/*}"/bin/Release/*/. "$draft"; done
+    # From the fourth release on, one program holds all workers.
+    if [ ! -e "$draft/LockWorker" ]; then
+        # shellcheck disable=SC2016 # The script expands these.
+        printf '%s\n' '#!/bin/sh' 'exec "${0%/*}/TestWorker" lock "$@"' >"$draft/LockWorker"
+        chmod +x "$draft/LockWorker"
+    fi
     # Another run may have been faster.
     mv -T "$draft" "$built" || [ -d "$built" ]
 fi

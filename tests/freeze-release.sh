@@ -5,10 +5,10 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export LC_ALL=C
-project=tests/Paxtor.Compatibility.Api
+project=tests/Default/Guards
 output=$project/bin/Release/net10.0
 dotnet build $project -c Release -v q -nologo -clp:NoSummary
-$output/Paxtor.Compatibility.Api.Tests -noColor -noLogo -class '*.ReleasedApiTests'
+$output/Paxtor.Guards.Tests -noColor -noLogo -class '*.ReleasedApiTests'
 for unshipped in src/*/PublicAPI.Unshipped.txt; do
     grep -qv '^#' "$unshipped" || continue
     shipped=${unshipped/Unshipped/Shipped}
@@ -16,8 +16,8 @@ for unshipped in src/*/PublicAPI.Unshipped.txt; do
     echo "$lines" >"$shipped"
     echo '#nullable enable' >"$unshipped"
 done
-surface=tests/Paxtor.Surface
+surface=tests/Default/Guards/Surface
 sort -u -o $surface/released.txt $surface/released.txt $surface/added.txt
 : >$surface/added.txt
-sha256sum src/*/PublicAPI.Shipped.txt $surface/released.txt >$project/Released/shipped.sha256
-cp $output/api.txt $project/Released/api.txt
+sha256sum src/*/PublicAPI.Shipped.txt $surface/released.txt >$project/Api/Released/shipped.sha256
+cp $output/api.txt $project/Api/Released/api.txt

@@ -16,9 +16,8 @@ for folder in $folders; do
     options=(-noColor -noLogo -parallel none -trait- Run=Long)
     for class in $classes; do options+=(-class "*.$class"); done
     echo "== $folder"
-    # The analyzers find the same on every system, and test.sh runs them.
-    if dotnet build "$folder/$folder.Tests.csproj" -c Release -v q -p:RestoreLockedMode=true -p:RunAnalyzers=false &&
-        dotnet "$folder/bin/Release/net10.0/$folder.Tests.dll" "${options[@]}" </dev/null; then
+    if dotnet build "Default/$folder" -c Release -v q -p:RestoreLockedMode=true &&
+        dotnet "Default/$folder"/bin/Release/net10.0/*.Tests.dll "${options[@]}" </dev/null; then
         passed=$((passed + 1))
     else
         failed=$((failed + 1))

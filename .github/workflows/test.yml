@@ -5,18 +5,23 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  schedule:
+    - cron: "17 2 * * *"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 240
+    env:
+      # The nightly run, and one that is started by hand, take the long tier.
+      LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
     container:
       # test.sh installs packages of Debian 12. Ubuntu has Chromium only as a snap. This image adds git, curl and ICU.
       image: buildpack-deps:bookworm
@@ -31,11 +36,18 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+      - uses: mamba-org/setup-micromamba@v2
+        if: env.LONG == 'true'
+        with:
+          # tests/fetch.sh looks for it on the PATH.
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - name: Test
         # The runner's user owns the checkout and the home directory, and git and ssh refuse those of another user.
         run: |
           chown -R root:root .
-          HOME=/root ./test.sh
+          export HOME=/root
+          if [ "$LONG" = true ]; then ./test.sh --long; else .ci/run; fi
 
   portable:
     strategy:

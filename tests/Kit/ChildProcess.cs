@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text;
-using Xunit;
 
 namespace Paxtor.Tests;
 
@@ -31,6 +30,8 @@ public sealed class ChildProcess : IAsyncDisposable
     public static ChildProcess Start(string program, string[] arguments, Action<ProcessStartInfo>? configure)
     {
         string path = Path.Combine(AppContext.BaseDirectory, program);
+        if (OperatingSystem.IsLinux() && !File.Exists(path) && !program.Contains('/', StringComparison.Ordinal))
+            Installed.Require(program);
         ProcessStartInfo info = new(File.Exists(path) ? path : program, arguments)
         {
             RedirectStandardInput = true,
@@ -78,6 +79,23 @@ public sealed class ChildProcess : IAsyncDisposable
     public async Task<string> LineAsync() =>
         await InTimeAsync(process.StandardOutput.ReadLineAsync(), static () => "prints nothing")
         ?? throw new InvalidOperationException($"{Name} has ended its output: {await ErrorsAsync()}");
+
+    /// <summary>Reads lines until one fits. A failure shows those that did not.</summary>
+    public async Task<string> LineAsync(Predicate<string> fits)
+    {
+        StringBuilder others = new();
+        try
+        {
+            string line;
+            while (!fits(line = await LineAsync()))
+                others.AppendLine(line);
+            return line;
+        }
+        catch (Exception e) when (e is InvalidOperationException or TimeoutException)
+        {
+            throw new InvalidOperationException($"No line fits:\n{others}{e.Message}", e);
+        }
+    }
 
     /// <summary>What it wrote to its standard error, when it has ended.</summary>
     public async Task<string> ErrorsAsync()

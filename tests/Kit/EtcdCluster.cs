@@ -4,6 +4,8 @@ namespace Paxtor.Tests;
 public class EtcdCluster : IDisposable
 {
     private readonly TempFolder folder = new();
+    private readonly List<string> needed;
+    private readonly EtcdMember[] all;
     private readonly string initialCluster;
 
     public EtcdCluster(int members, string scheme = "http", params IReadOnlyList<string> arguments)
@@ -11,7 +13,8 @@ public class EtcdCluster : IDisposable
 
     public EtcdCluster(string program, int members, string scheme, params IReadOnlyList<string> arguments)
     {
-        Members =
+        needed = [program];
+        all =
         [
             .. Enumerable
                 .Range(1, members)
@@ -21,12 +24,19 @@ public class EtcdCluster : IDisposable
                     Program = program,
                 }),
         ];
-        initialCluster = string.Join(',', Members.Select(static m => $"{m.Name}={m.PeerUrl}"));
-        foreach (EtcdMember member in Members)
-            member.Start(initialCluster);
+        initialCluster = string.Join(',', all.Select(static m => $"{m.Name}={m.PeerUrl}"));
+        if (Installed.Has(program))
+            StartAll();
     }
 
-    public IReadOnlyList<EtcdMember> Members { get; }
+    public IReadOnlyList<EtcdMember> Members
+    {
+        get
+        {
+            needed.ForEach(static program => Installed.Require(program));
+            return all;
+        }
+    }
 
     /// <summary>
     /// Turns authentication on. The user app, with the password secret, may use the keys of app/. The user root has the
@@ -35,6 +45,11 @@ public class EtcdCluster : IDisposable
     /// <param name="flags">The flags that etcdctl needs to connect.</param>
     public async Task AddLimitedUserAsync(params string[] flags)
     {
+        // Fixtures call this. Their tests are skipped when they ask for the members.
+        needed.Add("etcdctl");
+        if (!needed.TrueForAll(static program => Installed.Has(program)))
+            return;
+
         await Wait.RetryAsync(() => ControlAsync("get a"), static e => e is InvalidOperationException);
         await ControlAsync("user add root:root");
         await ControlAsync("user add app:secret");
@@ -80,7 +95,7 @@ public class EtcdCluster : IDisposable
 
     public void Dispose()
     {
-        foreach (EtcdMember member in Members)
+        foreach (EtcdMember member in all)
             member.Dispose();
         folder.Dispose();
         GC.SuppressFinalize(this);

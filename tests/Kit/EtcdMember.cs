@@ -137,7 +137,11 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
     private static string Run(string program, params string[] arguments)
     {
         using Process control = Process.Start(
-            new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true }
+            new ProcessStartInfo(Installed.Require(program), arguments)
+            {
+                RedirectStandardError = true,
+                RedirectStandardOutput = true,
+            }
         )!;
         // The output of the commands that tests use fits into the pipe.
         string errors = control.StandardError.ReadToEnd();

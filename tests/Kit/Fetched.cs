@@ -24,6 +24,7 @@ public static class Fetched
     // Not a ChildProcess, since a download may be silent for longer than that waits.
     private static async Task<string> FetchAsync(string[] arguments)
     {
+        Assert.SkipUnless(Installed.ByScript, "Only test.sh downloads programs.");
         ProcessStartInfo info = new(Path.Combine(Tree.Root, "tests", "fetch.sh"), arguments)
         {
             RedirectStandardOutput = true,

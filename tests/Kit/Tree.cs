@@ -14,6 +14,13 @@ public static class Tree
             )
             .Order(StringComparer.Ordinal);
 
+    /// <summary>The output folder of a project, such as <c>samples/Carts</c>, in the tests' configuration.</summary>
+    public static string OutputOf(string project)
+    {
+        DirectoryInfo own = new(AppContext.BaseDirectory);
+        return Path.Combine(Root, project, "bin", own.Parent!.Name, own.Name);
+    }
+
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
 
     /// <summary>The commits that are releases, oldest first.</summary>

@@ -11,12 +11,9 @@ hunts=yes
 if [ "${1:-}" = --apply-only ]; then hunts=; shift; fi
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
-program=tests/Paxtor.Testing/bin/Release/net10.0/Paxtor.Testing.Tests
-# Changes of members are hunted in the core alone. Its seeds are in another program.
-core=tests/Paxtor.Raft/bin/Release/net10.0/Paxtor.Raft.Tests
-core_test=Members_change_under_all_faults
+program=tests/Default/Simulator/bin/Release/net10.0/Paxtor.Simulator.Tests
 # The simulator does not run PostgreSQL. Bugs named postgresql-* are hunted by tests with a real server, which have no seeds.
-real=tests/Paxtor.PostgreSql/bin/Release/net10.0/Paxtor.PostgreSql.Tests
+real=tests/Default/Engines/bin/Release/net10.0/Paxtor.Engines.Tests
 seeds_without=3
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Runs are short: counting which code is hot, to compile it a third time, does not pay.
@@ -42,8 +39,8 @@ for file in "$here"/*.patch; do
     [ -n "${seeds[$name]:-}" ] || { echo "SURVIVED $name: its patch is not in table.txt"; failed=1; }
 done
 
-(cd "$root" && find src tests/Kit tests/Paxtor.Testing tests/Paxtor.Raft tests/Paxtor.PostgreSql tests/Shared tests/Workers \( -name bin -o -name obj \) -prune -o -type f -print0 |
-    tar cf - --null -T - Directory.Build.props Directory.Packages.props .editorconfig BannedSymbols.txt README.md) | tar xf - -C "$tree"
+(cd "$root" && find src tests/Kit tests/Default/Simulator tests/Default/Engines tests/Workers \( -name bin -o -name obj -o -name out \) -prune -o -type f -print0 |
+    tar cf - --null -T - Directory.Build.props Directory.Packages.props global.json tests/Directory.Build.props tests/xunit.runner.json .editorconfig BannedSymbols.txt README.md) | tar xf - -C "$tree"
 cd "$tree" || exit 1
 if grep -rlw DeliberateBug src tests; then echo "the tree itself knows of deliberate bugs"; exit 1; fi
 
@@ -78,16 +75,15 @@ if [ -z "$hunts" ]; then
     exit $((failed > 0))
 fi
 
-for project in tests/Paxtor.Testing tests/Paxtor.Raft tests/Paxtor.PostgreSql; do
+for project in tests/Default/Simulator tests/Default/Engines; do
     dotnet build $project -c Release -v q -nologo -clp:NoSummary \
-        -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:TreatWarningsAsErrors=false -p:WarningLevel=0 >build.log 2>&1 && continue
+        -p:GenerateDocumentationFile=false -p:TreatWarningsAsErrors=false -p:WarningLevel=0 >build.log 2>&1 && continue
     grep -a error build.log | sort -u | head -n 20; echo "SURVIVED all: the tree with the patches does not build"; exit 1
 done
 
 # catch NAME: runs with that bug on.
 catch() {
     local line run=$program
-    [[ ${method[$1]} != *$core_test* ]] || run=$core
     [[ $1 != postgresql-* ]] || run=$real
     RAFT_FUZZ_FIRST=${first[$1]} RAFT_FUZZ_SEEDS=${seeds[$1]} \
         PAXTOR_DELIBERATE_BUG=$1 PAXTOR_SIM_FIRST=${first[$1]} PAXTOR_SIM_SEEDS=${seeds[$1]} PAXTOR_SIM_FAILURES=1 \
@@ -106,7 +102,7 @@ catch() {
 few() {
     local methods
     mapfile -t methods < <(printf '%s\n' "${method[@]}" | sort -u | sed 's/^/-method\n/')
-    PAXTOR_DELIBERATE_BUG='' PAXTOR_SIM_SEEDS=$seeds_without "$1" -noColor -noLogo "${methods[@]}" >"$2" 2>&1 &&
+    PAXTOR_DELIBERATE_BUG='' RAFT_FUZZ_SEEDS=$seeds_without PAXTOR_SIM_SEEDS=$seeds_without "$1" -noColor -noLogo "${methods[@]}" >"$2" 2>&1 &&
         sed -nE 's/^ *(sim: [0-9]+ .*) in [0-9]+ s;/\1;/p' "$2" | sort >"$2.sums" && [ -s "$2.sums" ]
 }
 
@@ -115,7 +111,7 @@ built() {
     local newest
     newest=$(ls -t "$root/$(dirname "$program")"/*.dll 2>/dev/null | head -n 1)
     [ -n "$newest" ] && [ -x "$root/$program" ] &&
-        [ -z "$(cd "$root" && find src tests/Paxtor.Testing tests/Shared -name '*.cs' -not -path '*/obj/*' -newer "$newest" -print -quit)" ]
+        [ -z "$(cd "$root" && find src tests/Default/Simulator/Testing tests/Kit -name '*.cs' -not -path '*/obj/*' -newer "$newest" -print -quit)" ]
 }
 
 # without: with no bug on, the copy runs like the tree, event by event.

@@ -1,7 +1,7 @@
 using Paxtor.Fixtures;
 
 // Writes the fixtures of the release that it is built with: PAXTOR-PROGRAM WORK-FOLDER FIXTURE-FOLDER. It is started by
-// tests/Paxtor.Formats/write-fixtures.sh, with the variables of an empty PostgreSQL.
+// tests/Default/Guards/Formats/write-fixtures.sh, with the variables of an empty PostgreSQL.
 string work = args[1],
     fixtures = args[2];
 Cli cli = new(args[0], work);

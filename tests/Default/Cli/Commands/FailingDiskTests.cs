@@ -1,0 +1,63 @@
+namespace Paxtor.Cli.Tests.Commands;
+
+/// <summary>Commands that write files, on a disk whose syncs fail.</summary>
+[Trait("Run", "Full")]
+public sealed class FailingDiskTests : IDisposable
+{
+    private const string Quorum = "a@127.0.0.1:1,b@127.0.0.1:2";
+
+    private readonly TempFolder data = new();
+    private readonly TempFolder folder = new();
+
+    public FailingDiskTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs strace.");
+
+    public void Dispose()
+    {
+        data.Dispose();
+        folder.Dispose();
+    }
+
+    [Fact]
+    public async Task BackupAndRestore_Fail_AndLeaveNothing()
+    {
+        PaxtorOptions options = new PaxtorOptions
+        {
+            Quorum = { PaxtorOptions.SingleQuorum },
+            DataDirectory = data["voter"],
+        }.Patient();
+        await using (PaxtorNode node = await PaxtorNode.StartAsync(options))
+            await node.BackupAsync(data["backup"]);
+
+        // The first sync is that of the file, the second that of its directory.
+        await FailsAsync("error=EIO:when=1", [], "backup", "backup", "--data", data["voter"]);
+        await FailsAsync("error=EIO:when=2", [], "backup", "backup", "--data", data["voter"]);
+
+        // In the middle of the first voter's files, and when all voters have their names.
+        await FailsAsync("error=EIO:when=6+", [], "restore", data["backup"], "--quorum", Quorum, "--to", ".");
+        await FailsAsync("error=EIO:when=2", [folder.Path], "restore", data["backup"], "--quorum", Quorum, "--to", ".");
+    }
+
+    [Fact]
+    public async Task Secret_Fails_AndLeavesNothing() => await FailsAsync("error=EIO", [], "secret", "new", "secret");
+
+    [Fact]
+    public async Task FileSystemThatSyncsNoDirectories_TakesTheFile()
+    {
+        Assert.Equal((0, "", ""), await RunAsync("error=EINVAL", [folder.Path], "secret", "new", "secret"));
+        Assert.Equal([folder["secret"]], Directory.GetFileSystemEntries(folder.Path));
+    }
+
+    private async Task FailsAsync(string fault, string[] paths, params string[] arguments)
+    {
+        (int code, string output, string errors) = await RunAsync(fault, paths, arguments);
+        Assert.Equal((74, ""), (code, output));
+        Assert.Contains("cannot be synced to disk", errors, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
+    }
+
+    private async Task<(int, string, string)> RunAsync(string fault, string[] paths, params string[] arguments)
+    {
+        await using ChildProcess command = FailingSync.Start(fault, paths, "Paxtor.Cli", arguments, folder.Path);
+        return await command.EndAsync();
+    }
+}

@@ -1,0 +1,74 @@
+namespace Paxtor.Etcd.Tests.Versions;
+
+/// <summary>
+/// Runs the tests of this project that use a real etcd on other versions of it: the newest that Debian has, and the
+/// programs that PAXTOR_ETCD lists, separated by colons. Each run is a process with that etcd first on its PATH.
+/// </summary>
+[Trait("Run", "Long")]
+[Collection(nameof(OtherVersionTests))]
+[CollectionDefinition(nameof(OtherVersionTests), DisableParallelization = true)]
+public sealed class OtherVersionTests
+{
+    private const string Newest = "Debian's sid";
+
+    private static readonly string[] Namespaces =
+    [
+        "Conformance",
+        "Differential",
+        "Faults",
+        "Locks",
+        "Members",
+        "Security",
+    ];
+
+    public static TheoryData<string> Programs =>
+        [
+            Newest,
+            .. (Environment.GetEnvironmentVariable("PAXTOR_ETCD") ?? "").Split(
+                Path.PathSeparator,
+                StringSplitOptions.RemoveEmptyEntries
+            ),
+        ];
+
+    [Theory]
+    [MemberData(nameof(Programs))]
+    public async Task Tests_Pass(string program)
+    {
+        string etcd = program == Newest ? await Fetched.NewestEtcdAsync() : Path.GetFullPath(program, Tree.Root);
+        Assert.True(File.Exists(etcd), $"PAXTOR_ETCD lists '{program}', which is not a file. List etcd programs.");
+
+        // The program may have any name, and its folder may hold other versions.
+        using TempFolder links = new();
+        File.CreateSymbolicLink(links["etcd"], etcd);
+        foreach (string tool in (string[])["etcdctl", "etcdutl"])
+        {
+            string path = Path.Combine(Path.GetDirectoryName(etcd)!, tool);
+            if (File.Exists(path))
+                File.CreateSymbolicLink(links[tool], path);
+        }
+
+        // The verbose reporter prints each test, so the process is never silent for long.
+        await using ChildProcess run = ChildProcess.Start(
+            "Paxtor.Engines.Tests",
+            [
+                "-noColor",
+                "-reporter",
+                "verbose",
+                .. Namespaces.SelectMany(static n => (string[])["-namespace", $"Paxtor.Etcd.Tests.{n}"]),
+            ],
+            start => start.Environment["PATH"] = $"{links.Path}{Path.PathSeparator}{start.Environment["PATH"]}"
+        );
+        (int code, string output, string errors) = await run.EndAsync();
+        string report = string.Join(
+            '\n',
+            output
+                .Split('\n')
+                .Where(static line =>
+                    !line.Contains("[STARTING]", StringComparison.Ordinal)
+                    && !line.Contains("[FINISHED]", StringComparison.Ordinal)
+                )
+        );
+        Assert.True(code == 0, $"{report}\n{errors}");
+        Assert.Contains("WatchesOfThreeMembers", output, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,40 @@
+using Npgsql;
+using Paxtor.Tests.PostgreSql;
+
+namespace Paxtor.PostgreSql.Tests.Nodes;
+
+/// <summary>Gives each test its own part of a shared server.</summary>
+internal static class EngineServer
+{
+    private static int names;
+
+    /// <summary>Returns a name for a cluster, schema, database or role that no other test has.</summary>
+    public static string NewName(string stem) => $"{stem}{Interlocked.Increment(ref names)}";
+
+    /// <summary>Creates a database, and returns its name.</summary>
+    public static async Task<string> CreateDatabaseAsync(this PostgreSqlServer server, string options = "")
+    {
+        string database = NewName("db");
+        await server.ExecuteAsync($"CREATE DATABASE {database} {options}");
+        return database;
+    }
+
+    /// <summary>The connection string for a database.</summary>
+    public static string At(int port, string database, string user = "postgres") =>
+        $"Host=127.0.0.1;Port={port};Username={user};Database={database}";
+
+    /// <summary>Runs a statement in a database as the administrator, and returns its first value.</summary>
+    public static async Task<object?> ExecuteAsync(this PostgreSqlServer server, string database, string sql)
+    {
+        await using NpgsqlDataSource source = NpgsqlDataSource.Create(At(server.Port, database) + ";Pooling=false");
+        await using NpgsqlCommand command = source.CreateCommand(sql);
+        return await command.ExecuteScalarAsync();
+    }
+}
+
+/// <summary>The tests that share a server and leave it running.</summary>
+[CollectionDefinition(nameof(EngineServer))]
+public sealed class EngineServerTests : ICollectionFixture<PostgreSqlServer>;
+
+[CollectionDefinition(nameof(PostgreSqlServer))]
+public sealed class PostgreSqlServerTests : ICollectionFixture<PostgreSqlServer>;

@@ -1,0 +1,146 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Docs;
+
+/// <summary>
+/// Compiles the C# blocks of a page as a web project would, with Paxtor's generator and analyzers. A block with
+/// <c>using Paxtor;</c> is a whole program and must compile alone. Any other is a fragment, which also sees the types
+/// and namespaces of its page, and Context/Context.cs. Blocks that start with a file name are the files of one program.
+/// A block with <c>DistributedApplication.CreateBuilder</c> is an Aspire AppHost.
+/// </summary>
+internal static class CSharpExamples
+{
+    /// <summary>The implicit namespaces of Microsoft.NET.Sdk.Web.</summary>
+    private const string WebNamespaces = """
+        System System.Collections.Generic System.IO System.Linq System.Net.Http System.Net.Http.Json System.Threading
+        System.Threading.Tasks Microsoft.AspNetCore.Builder Microsoft.AspNetCore.Hosting Microsoft.AspNetCore.Http
+        Microsoft.AspNetCore.Routing Microsoft.Extensions.Configuration Microsoft.Extensions.DependencyInjection
+        Microsoft.Extensions.Hosting Microsoft.Extensions.Logging
+        """;
+
+    /// <summary>What Aspire's SDK adds to an AppHost whose project references one named Shop.</summary>
+    private const string AppHost = """
+        global using Aspire.Hosting;
+        global using Aspire.Hosting.ApplicationModel;
+        namespace Projects;
+        public sealed class Shop : IProjectMetadata { public string ProjectPath => ""; }
+        """;
+
+    private static readonly SyntaxTree ImplicitUsings = CSharpSyntaxTree.ParseText(
+        string.Concat(WebNamespaces.Split().Select(static n => $"global using {n};"))
+    );
+    private static readonly CompilationUnitSyntax Context = SyntaxFactory.ParseCompilationUnit(
+        Tree.Read("tests/Default/Guards/Docs/Context/Context.cs")
+    );
+    private static readonly Assembly Generators = Assembly.Load("Paxtor.Generators");
+    private static readonly Assembly JsonGenerator = Assembly.LoadFrom(
+        typeof(CSharpExamples)
+            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(static a => a.Key == "JsonGenerator")
+            .Value!
+    );
+
+    /// <summary>The libraries that an application can reference.</summary>
+    public static string[] Assemblies { get; } =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
+            .Split(Path.PathSeparator)
+            .Where(static f => Path.GetFileName(f) is not ("Paxtor.Guards.Tests.dll" or "Paxtor.Generators.dll"))
+            .Where(static f => Path.GetFileName(f) is not ("Paxtor.Cli.dll" or "TestKit.dll" or "FixtureWriter.dll"))
+            .Where(static f => !f.Contains("Microsoft.CodeAnalysis", StringComparison.Ordinal)),
+    ];
+
+    public static ImmutableArray<DiagnosticAnalyzer> Analyzers { get; } = [.. Create<DiagnosticAnalyzer>(Generators)];
+
+    private static CSharpCompilation Empty { get; } =
+        CSharpCompilation.Create(
+            "Example",
+            [ImplicitUsings],
+            Assemblies.Select(static f => MetadataReference.CreateFromFile(f)),
+            new CSharpCompilationOptions(
+                OutputKind.ConsoleApplication,
+                nullableContextOptions: NullableContextOptions.Enable
+            )
+        );
+
+    /// <summary>Returns the errors and warnings, each with its line in the page.</summary>
+    public static async Task<List<string>> ProblemsAsync(Page page)
+    {
+        CodeBlock[] blocks = [.. page.Blocks.Where(static b => b.Language == "csharp")];
+        CompilationUnitSyntax[] files = [.. blocks.Where(IsFile).Select(Parse)];
+        List<string> problems = [];
+        if (files.Length > 0)
+            problems.AddRange(
+                await CompileAsync([.. files, SyntaxFactory.ParseCompilationUnit("global using Xunit;")])
+            );
+
+        CompilationUnitSyntax[] others = [.. blocks.Where(static b => !IsFile(b)).Select(Parse)];
+        foreach (CompilationUnitSyntax block in others)
+        {
+            if (block.ToString().Contains("DistributedApplication.CreateBuilder", StringComparison.Ordinal))
+            {
+                problems.AddRange(await CompileAsync([block, SyntaxFactory.ParseCompilationUnit(AppHost)]));
+                continue;
+            }
+
+            bool isWhole = block.Usings.Any(static u => u.Name?.ToString() == "Paxtor");
+            problems.AddRange(await CompileAsync(isWhole ? [block] : [block, Surroundings(block, others)]));
+        }
+
+        return problems;
+    }
+
+    private static bool IsFile(CodeBlock block) =>
+        block.Code.StartsWith("// ", StringComparison.Ordinal)
+        && block.Code.Split('\n')[0].EndsWith(".cs", StringComparison.Ordinal);
+
+    /// <summary>The directives of a file-based app are for the SDK.</summary>
+    private static CompilationUnitSyntax Parse(CodeBlock block) =>
+        SyntaxFactory.ParseCompilationUnit(
+            $"#line {block.Line} \"{block.Path}\"\n{block.Code}".Replace("\n#:", "\n//", StringComparison.Ordinal)
+        );
+
+    private static CompilationUnitSyntax Surroundings(CompilationUnitSyntax block, CompilationUnitSyntax[] page)
+    {
+        IEnumerable<string> usings = page.SelectMany(static b => b.Usings)
+            .Concat(Context.Usings)
+            .Select(static u => $"global using {u.StaticKeyword} {u.NamespaceOrType};")
+            .Distinct();
+        IEnumerable<BaseTypeDeclarationSyntax> types = page.Prepend(block)
+            .Append(Context)
+            .SelectMany(static b => b.Members.OfType<BaseTypeDeclarationSyntax>())
+            .DistinctBy(static t => t.Identifier.Text)
+            .Where(t => t.Parent != block);
+        return SyntaxFactory.ParseCompilationUnit(string.Join('\n', usings) + string.Join('\n', types));
+    }
+
+    private static async Task<IEnumerable<string>> CompileAsync(CompilationUnitSyntax[] units)
+    {
+        bool isProgram = units.Any(static u => u.Members.Any(SyntaxKind.GlobalStatement));
+        CSharpCompilation source = Empty
+            .AddSyntaxTrees(units.Select(static u => u.SyntaxTree))
+            .WithOptions(
+                Empty.Options.WithOutputKind(
+                    isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary
+                )
+            );
+        CSharpGeneratorDriver
+            .Create([.. Create<IIncrementalGenerator>(Generators), .. Create<IIncrementalGenerator>(JsonGenerator)])
+            .RunGeneratorsAndUpdateCompilation(source, out Compilation generated, out var found);
+        return found
+            .Concat(await generated.WithAnalyzers(Analyzers).GetAllDiagnosticsAsync())
+            // A package that was built for an earlier .NET runs on this one; the SDK hides these two as well.
+            .Where(static d => d.Severity >= DiagnosticSeverity.Warning && d.Id is not ("CS1701" or "CS1702"))
+            .Select(static d => d.ToString());
+    }
+
+    private static IEnumerable<T> Create<T>(Assembly assembly) =>
+        from type in assembly.GetTypes()
+        where !type.IsAbstract && type.IsAssignableTo(typeof(T))
+        select (T)Activator.CreateInstance(type)!;
+}

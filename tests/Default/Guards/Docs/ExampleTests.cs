@@ -1,0 +1,106 @@
+using System.Reflection;
+
+namespace Docs;
+
+/// <summary>Every C# and F# block of every page compiles without a warning.</summary>
+public sealed class ExampleTests
+{
+    public static TheoryData<string> PagesWithCSharp =>
+        [.. Page.All.Where(static p => p.Blocks.Any(static b => b.Language == "csharp")).Select(static p => p.Path)];
+
+    [Theory]
+    [MemberData(nameof(PagesWithCSharp))]
+    public async Task CSharp_Compiles(string path)
+    {
+        List<string> problems = await CSharpExamples.ProblemsAsync(Page.Read(path));
+        Assert.True(problems.Count == 0, string.Join('\n', problems));
+    }
+
+    [Theory]
+    [InlineData("await locks.TakeAsync(1);", "CS1061")]
+    [InlineData("await locks.AcquireAsync(1);", "PAX030")]
+    [InlineData("using Paxtor; await using LockHandle held = await locks.AcquireAsync(1);", "CS0103")]
+    [InlineData("await using TestCluster cluster = new();", "CS0246")]
+    [InlineData("class Late { } Console.WriteLine();", "CS8803")]
+    public async Task WrongCSharp_IsReportedAtItsLine(string code, string id) =>
+        Assert.Contains(
+            await CSharpExamples.ProblemsAsync(new Page("page.md", $"# Title\n\n```csharp\n{code}\n```\n")),
+            p => p.StartsWith("page.md(4,", StringComparison.Ordinal) && p.Contains(id, StringComparison.Ordinal)
+        );
+
+    /// <summary>The blocks of a page are one module. All pages share one run of the slow compiler.</summary>
+    [Fact]
+    public async Task FSharp_Compiles()
+    {
+        using TempFolder folder = new();
+        List<string> files = [];
+        foreach (var page in Page.All.SelectMany(static p => p.Blocks).Where(IsFSharp).GroupBy(static b => b.Path))
+        {
+            string file = folder[$"Page{files.Count}.fs"];
+            await File.WriteAllLinesAsync(
+                file,
+                [$"module Page{files.Count}", .. page.Select(static b => $"# {b.Line} \"{b.Path}\"\n{b.Code}")],
+                TestContext.Current.CancellationToken
+            );
+            files.Add(file);
+        }
+
+        Assert.NotEmpty(files);
+        string compiler = typeof(ExampleTests)
+            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(static a => a.Key == "FSharpCompiler")
+            .Value!;
+        await using ChildProcess fsc = ChildProcess.Start(
+            "dotnet",
+            [
+                compiler,
+                "--target:library",
+                "--targetprofile:netcore",
+                "--noframework",
+                "--warnaserror",
+                $"--out:{folder["Pages.dll"]}",
+                .. CSharpExamples.Assemblies.Select(static f => $"-r:{f}"),
+                .. files,
+            ]
+        );
+        (int code, string output, string errors) = await fsc.EndAsync();
+        Assert.True(code == 0, output + errors);
+
+        static bool IsFSharp(CodeBlock block) => block.Language == "fsharp";
+    }
+
+    /// <summary>A block marked <c>cs</c>, or not at all, would escape the compilers.</summary>
+    [Fact]
+    public void EachBlock_HasAKnownLanguage() =>
+        Assert.All(Page.All.SelectMany(static p => p.Blocks), static block =>
+            Assert.Contains(block.Language, (string[])["csharp", "fsharp", "sh", "json", "sql", "text", "mermaid"])
+        );
+
+    [Fact]
+    public void Cart_HasOneContractOnAllPages() =>
+        Assert.Single(
+            Page.All.SelectMany(static p => p.Text.Split("public interface ICart\n").Skip(1))
+                .Select(static rest => rest[..rest.IndexOf('}', StringComparison.Ordinal)])
+                .Distinct()
+        );
+
+    /// <summary>These examples also run, in the tests of those files.</summary>
+    [Theory]
+    [InlineData("README.md", "Console.ReadLine", "samples/QuickStart/Program.cs")]
+    [InlineData(
+        "docs/fences.md",
+        "GetDbTransaction",
+        "tests/Default/Engines/EntityFrameworkCore/PostgreSqlFenceTests.cs"
+    )]
+    public void Example_IsInAFileThatRuns(string path, string word, string file)
+    {
+        CodeBlock block = Assert.Single(Page.Read(path).Blocks, b => b.Code.Contains(word, StringComparison.Ordinal));
+        Assert.Contains(Unindented(block.Code), Unindented(Tree.Read(file)), StringComparison.Ordinal);
+
+        static string Unindented(string code) =>
+            string.Join(
+                '\n',
+                code.Split('\n').Where(static l => l is not ['#', ':', ..]).Select(static l => l.TrimStart())
+            );
+    }
+}

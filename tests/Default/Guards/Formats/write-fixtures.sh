@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Writes the fixtures of a release, with the code of that release, into Fixtures/COMMIT. Needs Debian's PostgreSQL, and
+# the ports 34400 to 34430 of 127.0.0.1. PAXTOR_OLD_BUILD may name a folder like those of tests/build-release.sh.
+#
+#   tests/Default/Guards/Formats/write-fixtures.sh COMMIT
+set -euo pipefail
+cd "$(dirname "$0")"
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+
+release=${1:?Name the commit of the release, as in tests/releases.txt.}
+if [ -e "Fixtures/$release" ]; then
+    echo "Fixtures/$release exists. What a release has written never changes." >&2
+    exit 1
+fi
+built=${PAXTOR_OLD_BUILD:-$(../../../build-release.sh "$release")}
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir "$work/fixtures"
+
+dotnet build ../../../Workers/FixtureWriter -c Release -v q -clp:NoSummary \
+    --artifacts-path "$work/build" -o "$work/writer" \
+    -p:ReleaseBuild="$built" -p:ReleaseCommit="$release" -p:NuGetLockFilePath="$work/packages.lock.json" \
+    -p:NuGetAudit=false
+
+# shellcheck disable=SC2016 # The inner shell expands these.
+pg_virtualenv -t bash -ec '
+    "$2/writer/FixtureWriter" "$1/Paxtor.Cli" "$2" "$2/fixtures"
+    pg_dump --column-inserts --no-owner --no-privileges --exclude-schema=paxtor >"$2/dump.sql"
+    if [ -d "$2/fixtures/postgresql" ]; then
+        pg_dump --rows-per-insert=1000 --no-owner --no-privileges --schema=paxtor >"$2/store.sql"
+    fi' - "$built" "$work"
+# Only tables and rows: the rest of a dump depends on the version of PostgreSQL.
+if grep -q '^CREATE TABLE' "$work/dump.sql"; then
+    grep -vE '^(--|SET |SELECT |\\|$)' "$work/dump.sql" >"$work/fixtures/voters-1/postgresql.sql"
+fi
+# The routines stay byte for byte, since their lines are indented. They come before the tables that they use.
+if [ -f "$work/store.sql" ]; then
+    {
+        echo 'SET check_function_bodies = false;'
+        grep -vE '^(--|SET |SELECT |\\)' "$work/store.sql" | cat -s
+    } >"$work/fixtures/postgresql/store.sql"
+fi
+
+chmod -R a+r "$work/fixtures"
+mv "$work/fixtures" "Fixtures/$release"
+echo "Written. Add $release to tests/releases.txt and run ./test.sh Formats: its first run writes records.txt."

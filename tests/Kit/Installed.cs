@@ -1,0 +1,38 @@
+namespace Paxtor.Tests;
+
+/// <summary>
+/// Finds the servers and tools that tests need beyond the SDK. A test that lacks one is skipped, except under test.sh,
+/// which has installed it. A fixture cannot skip its tests, so it stays idle, and requires the program at its first use.
+/// </summary>
+public static class Installed
+{
+    private const string PostgreSql = "/usr/lib/postgresql";
+
+    /// <summary>Whether test.sh runs the tests, rather than <c>dotnet test</c> or an IDE.</summary>
+    public static bool ByScript { get; } = Environment.GetEnvironmentVariable("PAXTOR_TEST_RUN") is not null;
+
+    /// <summary>Debian keeps PostgreSQL's programs outside of the PATH, and sshd outside of that of most users.</summary>
+    private static string[] Folders { get; } =
+    [
+        .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator),
+        "/usr/sbin",
+        .. (Directory.Exists(PostgreSql) ? Directory.GetDirectories(PostgreSql) : []).Select(static d => $"{d}/bin"),
+    ];
+
+    /// <summary>Whether the program is installed under one of these names.</summary>
+    public static bool Has(params string[] names) => Find(names) is not null;
+
+    /// <summary>Returns the path of the program, which has one of these names, or skips or fails the test.</summary>
+    public static string Require(params string[] names)
+    {
+        if (Find(names) is { } path)
+            return path;
+        string reason =
+            $"{names[0]} is not installed. tests/packages.txt has its package, and the tier that installs it.";
+        Assert.SkipUnless(ByScript, reason);
+        throw new InvalidOperationException(reason);
+    }
+
+    private static string? Find(string[] names) =>
+        Folders.SelectMany(_ => names, Path.Combine).FirstOrDefault(File.Exists);
+}

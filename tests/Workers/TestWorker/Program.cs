@@ -1,0 +1,23 @@
+using Paxtor.Workers;
+
+// The programs that tests start, kill and pause. The first argument chooses one, which gets the others.
+string[] rest = args[1..];
+if (args[0] == "starved")
+{
+    StarvedWorker.Run(rest);
+    return;
+}
+
+await (
+    args[0] switch
+    {
+        "crash" => CrashWorker.RunAsync(rest),
+        "lock" => LockWorker.RunAsync(rest),
+        "master" => MasterWorker.RunAsync(rest),
+        "name" => NameWorker.RunAsync(rest),
+        "pause" => PauseWorker.RunAsync(rest),
+        "peer" => PeerWorker.RunAsync(rest),
+        "singleton" => SingletonWorker.RunAsync(rest),
+        _ => throw new ArgumentException($"There is no worker '{args[0]}'."),
+    }
+);
