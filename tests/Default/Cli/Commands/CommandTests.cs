@@ -201,6 +201,7 @@ public sealed class CommandTests
         public ChildProcess StartDemo(params string[] arguments) =>
             ChildProcess.Start("Paxtor.Cli", ["demo", .. arguments], info =>
             {
+                ChildProcess.Hasty(info);
                 info.Environment["TMPDIR"] = folder.Path;
                 info.Environment["HOME"] = folder.Path;
                 info.Environment["XDG_CACHE_HOME"] = folder.Path;

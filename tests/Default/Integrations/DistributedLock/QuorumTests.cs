@@ -9,7 +9,7 @@ public sealed class QuorumTests
     {
         await using MemoryNode node = await MemoryNode.StartAsync(static o =>
         {
-            o.RequestTimeout = new PaxtorOptions().RequestTimeout;
+            Deadlines.Hasty(o);
             o.Quorum.Clear();
             foreach (int port in OwnPorts.Take(3))
                 o.Quorum.Add($"n{port}@127.0.0.1:{port}");
