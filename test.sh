@@ -211,6 +211,10 @@ finish() {
     bad=$(($(count Failed) + $(count Errors)))
     good=$(($(count Total) - $(count Failed) - skips - $(count 'Not Run')))
     [ -n "$line" ] || { echo "$title ended with code $code and no summary"; bad=1; }
+    # Only a selection, or the rest of a program of the default tier, may be empty.
+    if [ "$(count Total)" -eq 0 ] && [ -z "${wanted[*]}$by_name" ] && [ "$bad" -eq 0 ]; then
+        [[ $tier:${project[$title]:-} == rest:tests/Default/* ]] || { echo "$title ran no test"; bad=1; }
+    fi
     [ "$code" -eq 0 ] || [ "$bad" -ne 0 ] || bad=1
     if [ "$bad" -ne 0 ]; then cat "$log"; else sed -nE '/\[SKIP\]$/{N;p}; s/^ *((sim|figure):[^;]*).*/\1/p' "$log"; fi
     used=$(awk -F '[ms ]+' 'NR == 2 { printf "%d", ($1 + $3) * 60 + $2 + $4 + 0.5 }' "$log.times")

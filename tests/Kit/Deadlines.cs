@@ -9,12 +9,13 @@ public static class Deadlines
     /// <summary>For calls that must not time out on a busy machine.</summary>
     public static readonly CallOptions PatientCalls = new() { Timeout = TestOptions.RequestTimeout };
 
-    /// <summary>Lets requests, the leader and the session outlast the stalls of a busy machine.</summary>
+    /// <summary>Lets requests, calls, the leader and the session outlast the stalls of a busy machine.</summary>
     public static PaxtorOptions Patient(this PaxtorOptions options)
     {
         options.RequestTimeout = TestOptions.RequestTimeout;
         options.SessionTimeToLive = TestOptions.SessionTimeToLive;
         options.StallAllowance = TestOptions.StallAllowance;
+        options.Processes.CallTimeout = TestOptions.RequestTimeout;
         return options;
     }
 
@@ -33,5 +34,6 @@ public static class Deadlines
     {
         options.RequestTimeout = new PaxtorOptions().RequestTimeout;
         options.StallAllowance = TimeSpan.Zero;
+        options.Processes.CallTimeout = CallOptions.Default.Timeout;
     }
 }

@@ -8,7 +8,7 @@ namespace Paxtor.Cli.Commands;
 internal static class DemoCommand
 {
     private const string Description = """
-        Runs a local cluster and a worker pool, kills some of their processes, and verifies the result.
+        Runs a local cluster and a worker pool, kills some processes, and verifies the result.
 
         With --open, the dashboard shows the cluster in a browser while the demo runs. After the checks, the cluster
         keeps running for you to explore until you press Ctrl+C.

@@ -60,7 +60,8 @@ public sealed class TestScriptTests : IDisposable
 
     [Theory]
     [InlineData("echo 'Total: 1, Errors: 0, Failed: 1'; exit 1")]
-    [InlineData("echo 'Total: 0, Errors: 0, Failed: 0'; exit 134")]
+    [InlineData("echo 'Total: 1, Errors: 0, Failed: 0, Not Run: 1'; exit 134")]
+    [InlineData("echo 'Total: 0'; exit 0")]
     [InlineData("exit 0")]
     public async Task FailureOfTheDefaultTier_FailsCi_AndIsPrinted(string end)
     {
