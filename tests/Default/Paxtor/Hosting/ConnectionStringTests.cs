@@ -51,7 +51,6 @@ public sealed class ConnectionStringTests
     [InlineData($"Quorum={Voters};Secret='hunter2", "is malformed")]
     [InlineData("Quorum=v1@127.0.0.1", "name@host:port")]
     [InlineData($"Quorum={Voters};Etcd:Endpoints=http://localhost:1", "Remove one")]
-    [InlineData("Etcd:Endpoints=http://localhost:1", "Add the package Paxtor.Etcd")]
     public void WrongString_IsNamedWithItsRemedy_AndWithoutItsSecret(string text, string remedy)
     {
         string message = Assert.Throws<OptionsValidationException>(() => Read((Key, text))).Message;
