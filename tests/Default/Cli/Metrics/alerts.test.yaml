@@ -1,6 +1,6 @@
 # Unit tests of the alerts, for "promtool test rules". Samples are a minute apart. Each check lists all firing alerts,
 # so it also shows that the others are silent.
-rule_files: [../../../deploy/helm/paxtor/files/alerts.yaml]
+rule_files: [../../../../deploy/helm/paxtor/files/alerts.yaml]
 evaluation_interval: 1m
 tests:
   - name: No quorum fires once, and not during an election

@@ -5,6 +5,7 @@ public sealed class StrictBuildTests
 {
     /// <summary>The strict build comes second, when the assembly is up to date.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task BannedCall_FailsOnlyTheStrictBuild()
     {
         using TempFolder copy = new();
