@@ -177,8 +177,11 @@ start() {
         fi
     fi
     [ -z "${PAXTOR_RESULTS:-}" ] || filters+=(-xml "$PAXTOR_RESULTS/${title// /-}-$tier.xml")
-    # These wait for other processes most of the time.
-    [[ $name != Cli && $name != Engines ]] || filters+=(-maxThreads 8)
+    case $name in
+        # The first wait for other processes much of the time. More tests of the second would only stall the others.
+        Cli | Engines) filters+=(-maxThreads 6) ;;
+        Simulator | Tooling) filters+=(-maxThreads "$(nproc)") ;;
+    esac
     case $name in
         Bugs) command=(tests/mutants/run.sh); [ "$tier" = long ] || command+=(--apply-only) ;;
         Lint) command=(tests/lint/run.sh) ;;

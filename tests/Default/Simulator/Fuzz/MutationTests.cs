@@ -3,6 +3,7 @@ namespace Fuzz;
 /// <summary>
 /// Random inputs for each parser, the same in each run except for secrets and keys. run.sh finds more.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class MutationTests
 {
     private static readonly byte[] Interesting = [0, 1, 0x7F, 0x80, 0xFF];

@@ -124,6 +124,7 @@ internal sealed class NativeWorker(params string[] command)
                 $"--role={role}",
                 $"--Paxtor:SessionTimeToLive={TestOptions.SessionTimeToLive}",
                 $"--Paxtor:RequestTimeout={TestOptions.RequestTimeout}",
+                $"--Paxtor:Processes:CallTimeout={TestOptions.RequestTimeout}",
                 .. arguments,
             ]
         );

@@ -29,6 +29,7 @@ public sealed partial class TutorialTests(PackedPackages packages)
             set -e
             trap 'kill -9 $(jobs -p) 2>/dev/null || true; tail n?.log >&2' EXIT
             export Paxtor__SessionTimeToLive=00:00:40 Paxtor__RequestTimeout=00:00:15
+            export Paxtor__Processes__CallTimeout=00:00:30
 
             """;
         string limit = (3 * Wait.Limit).TotalSeconds.ToString(CultureInfo.InvariantCulture);

@@ -4,6 +4,7 @@ using Paxtor.Testing.Tests.Runs.Schedules;
 namespace Paxtor.Testing.Tests.Runs;
 
 /// <summary>Runs in which the store also denies requests for a while. No node may end, and all work must resume.</summary>
+[Trait("Run", "Full")]
 public sealed class DenialSeedsTests
 {
     [Fact]

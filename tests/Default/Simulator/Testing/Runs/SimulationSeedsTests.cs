@@ -14,6 +14,7 @@ public sealed class SimulationSeedsTests
         SeedSweep.RunAsked("", 200, SimulationRun.Execute);
 
     [Fact]
+    [Trait("Run", "Full")]
     public void The_voters_change_among_all_faults_and_nothing_is_lost() =>
         SeedSweep.RunAsked("membership ", 100, SimulationRun.ExecuteWithMembers);
 

@@ -23,6 +23,7 @@ public sealed class NameSeedsTests
     public void Idle_deactivation_loses_no_message() => SeedSweep.RunAsked("idle ", 10, IdleRun.Execute);
 
     [Fact]
+    [Trait("Run", "Full")]
     public void The_same_seed_gives_the_same_run_byte_for_byte()
     {
         for (int seed = 7_001; seed <= 7_005; seed++)
