@@ -2,7 +2,7 @@ namespace Paxtor.Tests;
 
 /// <summary>
 /// Finds the servers and tools that tests need beyond the SDK. A test that lacks one is skipped, except under test.sh,
-/// which has installed it. A fixture cannot skip its tests, so it stays idle, and requires the program at its first use.
+/// which has installed it. A fixture cannot skip its tests, so it stays idle until a test uses it.
 /// </summary>
 public static class Installed
 {
@@ -11,7 +11,7 @@ public static class Installed
     /// <summary>Whether test.sh runs the tests, rather than <c>dotnet test</c> or an IDE.</summary>
     public static bool ByScript { get; } = Environment.GetEnvironmentVariable("PAXTOR_TEST_RUN") is not null;
 
-    /// <summary>Debian keeps PostgreSQL's programs outside of the PATH, and sshd outside of that of most users.</summary>
+    /// <summary>On Debian, the PATH lacks PostgreSQL's programs, and for most users sshd.</summary>
     private static string[] Folders { get; } =
     [
         .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator),

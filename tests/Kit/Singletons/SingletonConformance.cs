@@ -193,8 +193,8 @@ public abstract class SingletonConformance : IAsyncDisposable
         else
             builder.Services.AddClusterSingleton<Actor>("stage", schedule);
         IHost host = builder.Build();
-        hosts.Add(host);
         await host.StartAsync();
+        hosts.Add(host);
         return host;
     }
 

@@ -147,6 +147,7 @@ public abstract class PlatformTests(Platform platform) : IDisposable
             [
                 $"--urls=http://127.0.0.1:{port}",
                 $"--Paxtor:RequestTimeout={TestOptions.RequestTimeout}",
+                $"--Paxtor:Processes:CallTimeout={TestOptions.RequestTimeout}",
                 "--Logging:LogLevel:Microsoft.AspNetCore=Warning",
                 .. settings,
             ]
