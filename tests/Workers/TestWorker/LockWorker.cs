@@ -32,7 +32,7 @@ internal static class LockWorker
         );
         await using PaxtorNode node = await PaxtorNode.StartAsync(options, logging);
 
-        // The work takes time. Workers that only take turns would use all processors while a test waits for something else.
+        // The work takes time. Workers that only take turns would use all processors while a test waits.
         using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));
         while (true)
         {

@@ -67,7 +67,9 @@ internal static class SingletonWorker
 
         public static void Tell(string what, long token) => Tell(what, token, Now());
 
-        /// <summary>By the time before the look: it owned then for sure, and perhaps no more when it has looked.</summary>
+        /// <summary>
+        /// By the time before the look: it owned then for sure, and perhaps no more when it has looked.
+        /// </summary>
         public static void Beat(SingletonTenure tenure)
         {
             long micros = Now();

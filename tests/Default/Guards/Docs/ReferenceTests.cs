@@ -6,7 +6,7 @@ using Paxtor;
 namespace Docs;
 
 /// <summary>
-/// The reference pages list what the code has. Settings and commands come from the records of tests/Default/Guards/Surface,
+/// The reference pages list what the code has. Settings and commands come from the records of ../Surface,
 /// which that project holds equal to the running code. Metrics and limits are checked beside their code, by
 /// <c>TelemetryTests</c>, <c>PoolMetricsTests</c> and <c>LimitsPageTests</c>.
 /// </summary>
