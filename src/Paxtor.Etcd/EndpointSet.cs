@@ -252,9 +252,10 @@ internal sealed partial class EndpointSet : IDisposable
             LogNoQuorum(logger, loggedProblem);
         }
 
+        long abandonAfter = loop.Time.ToTimestamp(AbandonAfter + loop.StallAllowance);
         foreach (EtcdEndpoint endpoint in endpoints)
         {
-            if (endpoint.Probe is { } probe && now - probe.SentAt >= loop.Time.ToTimestamp(AbandonAfter))
+            if (endpoint.Probe is { } probe && now - probe.SentAt >= abandonAfter)
             {
                 // The connection may be dead although the member is not.
                 probe.Cancel();
