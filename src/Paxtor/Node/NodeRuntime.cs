@@ -255,6 +255,17 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         if (Interlocked.Exchange(ref stopping, 1) == 0)
         {
             watchdog?.Dispose();
+            if (failure.Error is null && services?.Remoting is { } remoting)
+            {
+                // In one turn of the loop, which would otherwise tell other nodes of the aborted processes.
+                Task aborted = loop.RunOnLoopAsync(() =>
+                {
+                    Processes.Abort();
+                    remoting.Close(inOrder: false);
+                });
+                await WithinAsync(aborted, loop.Time.GetTimestamp(), "stopping actors").ConfigureAwait(false);
+            }
+
             await StopAsync().ConfigureAwait(false);
         }
 

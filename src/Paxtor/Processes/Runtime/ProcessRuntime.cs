@@ -455,6 +455,8 @@ internal sealed partial class ProcessRuntime
     /// <summary>Ends the runtime as in a crash. No message is handled afterwards.</summary>
     public void Abort()
     {
+        if (IsAborted)
+            return;
         stopping = true;
         letsHandlersFinish = false;
         IsAborted = true;

@@ -44,6 +44,6 @@ public sealed class SplitStatusTests
                 Listen = voter.Split('@')[1],
                 Quorum = { PaxtorOptions.SingleQuorum },
                 Durability = DurabilityMode.Memory,
-            }
+            }.Patient()
         );
 }

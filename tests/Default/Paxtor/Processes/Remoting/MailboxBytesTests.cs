@@ -65,6 +65,8 @@ public sealed class MailboxBytesTests
     {
         await using Nodes nodes = await StartAsync();
         IHoarder hoarder = Named(nodes["b"]);
+        // Until the name has a process, the calls would meet the limit of their own node.
+        Assert.Equal(0, await hoarder.CountAsync());
         await hoarder.HoldAsync(gate);
         Task[] calls = [.. Enumerable.Range(0, 8).Select(_ => hoarder.TakeAsync(new byte[MiB]))];
         await Assert.ThrowsAsync<LimitReachedException>(() => calls[^1].WaitAsync(Wait.Limit));

@@ -33,6 +33,7 @@ public sealed class ProcessSettingsTests
         await Assert.ThrowsAsync<LimitReachedException>(() => fragile.CountAsync());
         board.Open("gate");
         await held.WaitAsync(Wait.Limit);
+        await board.Saw("noted all");
         Assert.Equal(Fragile.Room, await fragile.CountAsync());
     }
 
@@ -64,7 +65,11 @@ public sealed class ProcessSettingsTests
             return board.Pass(gate);
         }
 
-        public void Note(int number) => count++;
+        public void Note(int number)
+        {
+            if (++count == Room)
+                board.Write("noted all");
+        }
 
         public Task<int> CountAsync() => Task.FromResult(count);
     }
