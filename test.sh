@@ -195,7 +195,9 @@ start() {
         # Hundreds of processes that live for seconds. Optimizing their code again and again costs a third of it all.
         Cli) command=(env DOTNET_TC_CallCounting=0 "${command[@]}") ;;
         # These only compute, and give way to tests with real deadlines. At 19 they would starve beside other work.
-        Bugs | Simulator | Lint) command=(nice -n 5 "${command[@]}") ;;
+        Bugs | Simulator | Lint) command=(nice -n 5 "${command[@]}") ;;&
+        # .NET optimizes no hot loop while new methods keep being called, as they are until the last test.
+        Bugs | Simulator) command=(env DOTNET_TC_CallCountingDelayMs=0 DOTNET_gcConcurrent=0 "${command[@]}") ;;
     esac
     timed "$work/$title.times" "${command[@]}" >"$work/$title" 2>&1 &
     running[$!]=$title began[$title]=$SECONDS

@@ -66,6 +66,8 @@ internal static partial class User
         // A build node that stays would keep the output open.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["DOTNET_NOLOGO"] = "1";
+        // MSBuild and NuGet end before code that they optimize again would pay for that. Hexadecimal.
+        start.Environment["DOTNET_TC_CallCountThreshold"] = "4000";
         using Process process = Process.Start(start)!;
         process.StandardInput.Close();
         Task<string> errors = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
