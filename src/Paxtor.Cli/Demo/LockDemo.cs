@@ -180,8 +180,16 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         CancellationToken cancellationToken
     )
     {
-        (DemoChild from, DemoEvent e) = await events.NextAsync(cancellationToken).ConfigureAwait(false);
-        cluster.CheckAlive(c => killed.Contains(c.Name));
+        Task<(DemoChild From, DemoEvent Event)> next = events.NextAsync(cancellationToken);
+        do
+        {
+            // Once voters have exited, no event comes.
+            Task second = Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellationToken);
+            await Task.WhenAny(next, second).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            cluster.CheckAlive(c => killed.Contains(c.Name));
+        } while (!next.IsCompleted);
+        (DemoChild from, DemoEvent e) = await next.ConfigureAwait(false);
         Record(from, e);
         return (from, e);
     }

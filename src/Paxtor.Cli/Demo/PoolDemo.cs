@@ -49,9 +49,20 @@ internal sealed class PoolDemo(Narrator narrator, string folder)
 
         await using (pool.ConfigureAwait(false))
         {
+            // No worker got to run: the machine lacks something, as it may lack .NET for a self-contained paxtor.
+            if (pool.Report.Failures.Count(static f => f.OutputFile is null) == DemoSettings.PoolWorkers)
+            {
+                narrator.Plain($"  Skipped. {pool.Report.Failures[0].Reason}");
+                return true;
+            }
+
             DemoChecks checks = new();
             foreach (PoolStartFailure failure in pool.Report.Failures)
-                checks.Claim(holds: false, $"the start of {failure.Node}: {failure.Reason}");
+            {
+                string cause = string.Join(' ', [failure.Reason, .. failure.LastLines]);
+                checks.Claim(holds: false, $"the start of {failure.Node}: {cause}");
+            }
+
             if (checks.Holds)
                 checks = Check(await MapAsync(pool, cancellationToken).ConfigureAwait(false));
             narrator.Report(checks);
