@@ -255,21 +255,26 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         if (Interlocked.Exchange(ref stopping, 1) == 0)
         {
             watchdog?.Dispose();
-            if (failure.Error is null && services?.Remoting is { } remoting)
+            try
             {
-                // In one turn of the loop, which would otherwise tell other nodes of the aborted processes.
-                Task aborted = loop.RunOnLoopAsync(() =>
-                {
-                    Processes.Abort();
-                    remoting.Close(inOrder: false);
-                });
-                await WithinAsync(aborted, loop.Time.GetTimestamp(), "stopping actors").ConfigureAwait(false);
+                if (failure.Error is null && services is not null)
+                    await WithinAsync(loop.RunOnLoopAsync(Abort), loop.Time.GetTimestamp(), "stopping actors")
+                        .ConfigureAwait(false);
             }
-
-            await StopAsync().ConfigureAwait(false);
+            finally
+            {
+                await StopAsync().ConfigureAwait(false);
+            }
         }
 
         await stopped.Task.ConfigureAwait(false);
+
+        // In one turn of the loop, which would otherwise tell other nodes of the aborted processes.
+        void Abort()
+        {
+            Processes.Abort();
+            services.Remoting?.Close(inOrder: false);
+        }
     }
 
     /// <summary>Makes the parts that live on the loop and starts them. On the loop.</summary>
