@@ -216,9 +216,10 @@ finish() {
     bad=$(($(count Failed) + $(count Errors)))
     good=$(($(count Total) - $(count Failed) - skips - $(count 'Not Run')))
     [ -n "$line" ] || { echo "$title ended with code $code and no summary"; bad=1; }
-    # Only a selection, or the rest of a program of the default tier, may be empty.
+    # May be empty: a selection, the rest of a program of the default tier, and lone tests that are all long.
     if [ "$(count Total)" -eq 0 ] && [ -z "${wanted[*]}$by_name" ] && [ "$bad" -eq 0 ]; then
-        [[ $tier:${project[$title]:-} == rest:tests/Default/* ]] || { echo "$title ran no test"; bad=1; }
+        [[ $tier:${project[$title]:-} == rest:tests/Default/* || ($tier != long && $title == *' alone') ]] ||
+            { echo "$title ran no test"; bad=1; }
     fi
     [ "$code" -eq 0 ] || [ "$bad" -ne 0 ] || bad=1
     if [ "$bad" -ne 0 ]; then cat "$log"; else sed -nE '/\[SKIP\]$/{N;p}; s/^ *((sim|figure):[^;]*).*/\1/p' "$log"; fi

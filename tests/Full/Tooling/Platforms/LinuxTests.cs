@@ -68,4 +68,6 @@ public sealed class Musl123Tests(Musl123 platform) : MuslTests(platform), IClass
 
 public sealed class Musl125Tests(Musl125 platform) : MuslTests(platform), IClassFixture<Musl125>;
 
+/// <summary>Beside other tests, a TLS handshake under qemu takes longer than its 5 s.</summary>
+[Trait("Run", "Alone")]
 public sealed class Arm64Tests(Arm64 platform) : LinuxTests(platform), IClassFixture<Arm64>;
