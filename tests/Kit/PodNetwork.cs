@@ -26,7 +26,7 @@ internal sealed class PodNetwork : IAsyncDisposable
     /// <summary>Makes a network without pods; null where this user or kernel has no namespaces.</summary>
     public static async Task<PodNetwork?> TryMakeAsync()
     {
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess || !File.Exists("/usr/sbin/ip"))
+        if (!Namespaces.AreAllowed || !File.Exists("/usr/sbin/ip"))
             return null;
         PodNetwork made = new();
         (int code, _, _) = await ChildProcess.RunAsync("ip", "netns", "add", made.Switch);

@@ -110,7 +110,8 @@ public sealed class ProgramStartTests : IDisposable
     [InlineData("unshare -pf --mount-proc", "lock k --", Traits = ["Run", "Long"])]
     public async Task Command_InheritsWhatTheCallerHas_ButNoSecret(string prefix, string command)
     {
-        Assert.SkipWhen(prefix != "" && !Environment.IsPrivilegedProcess, "Namespaces need root.");
+        if (prefix != "")
+            Namespaces.Require();
         string[] lines = await ProbeAsync($"{prefix} env --ignore-signal=HUP,CHLD", command);
         Assert.Equal([Bytes + " fe 20", "0", "HUP        ( 1): IGNORE"], lines);
     }

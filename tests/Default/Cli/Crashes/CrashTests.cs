@@ -204,7 +204,7 @@ public sealed class CrashTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
     [Fact]
     public async Task FirstProcessOfAContainer_IsMostlyReplacedAtOnce()
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "A process namespace needs root.");
+        Namespaces.Require();
         string[] below = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"];
         for (int i = 0; i < 10; i++)
         {

@@ -107,7 +107,7 @@ public sealed class WitnessScriptTests
     [InlineData(": this /proc shows other processes")]
     public async Task NoProofIsPossible_TheWitnessEndsAtOnce(string command)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "Namespaces need root.");
+        Namespaces.Require();
         using Node node = new(
             LongTimeToLive,
             ["unshare", "--mount", "--pid", "--fork", "--kill-child"],
@@ -121,7 +121,7 @@ public sealed class WitnessScriptTests
     [Fact]
     public async Task HardenedProc_IsEnough()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "Namespaces need root.");
+        Namespaces.Require();
         const string command = "mount -t proc -o hidepid=2,subset=pid proc /proc";
         using Node node = new(LongTimeToLive, ["unshare", "--mount"], command, "sh");
         await node.UntilWatchedAsync();
@@ -132,7 +132,7 @@ public sealed class WitnessScriptTests
     [Fact]
     public async Task AnotherProcMountedLater_ChangesNothing()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "Namespaces need root.");
+        Namespaces.Require();
         using Node node = new(LongTimeToLive, ["unshare", "--mount"], "", "sh");
         await node.UntilWatchedAsync();
         node.Run("mount -t tmpfs none /proc");

@@ -52,7 +52,7 @@ public sealed class WithoutShellTests : IDisposable
     [InlineData(0, "echo a", "pool", "map", "-S", ":", "--dry-run", "echo", ":::", "a")]
     public async Task Command_IsRefusedOnlyIfItNeedsBinSh(int expected, string text, params string[] arguments)
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Namespaces need root.");
+        Namespaces.Require();
         const string Hide = "/bin/mount -t tmpfs none /bin && exec \"$0\" \"$@\"";
 
         (int code, string output, string errors) = await RunAsync(

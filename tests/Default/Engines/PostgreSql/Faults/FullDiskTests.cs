@@ -19,7 +19,7 @@ public sealed class FullDiskTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!Environment.IsPrivilegedProcess || (await ChildProcess.RunAsync("unshare", "--mount", "true")).Code != 0)
+        if (!Namespaces.AreAllowed)
             return;
 
         // It becomes the server's user, who may then enter its root.

@@ -11,7 +11,7 @@ public sealed class EntrypointTests
     public async Task AsFirstProcessOfAContainer_ItOutlivesTheWitness(params string[] shell)
     {
         Installed.Require(shell[0]);
-        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Namespaces need root.");
+        Namespaces.Require();
         using WatchedShell node = new();
         await using ChildProcess container = ChildProcess.Start(
             "unshare",
