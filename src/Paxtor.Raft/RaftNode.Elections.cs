@@ -215,7 +215,8 @@ public sealed partial class RaftNode
         {
             Send(Answer(message, type) with { Reject = true });
             // A spare follower often misses the leader first, but lacks its last entries. This node can win instead.
-            if (pre && isAhead && Role == RaftRole.Follower && Leader == 0 && now >= favouredUntil)
+            // Not after repeated failures: two nodes that are ahead would campaign in step, and split the votes again.
+            if (pre && isAhead && Role == RaftRole.Follower && Leader == 0 && campaigns < 3 && now >= favouredUntil)
                 electionTimeout = Math.Min(electionTimeout, electionElapsed + 1);
             return;
         }

@@ -81,6 +81,15 @@ public sealed class RaftFuzzTests
         Assert.True(wipes > seeds && told > seeds / 3 && lost < seeds / 4, "Too few or too many disks are lost.");
     }
 
+    /// <summary>Two of four voters have empty logs. Their pre-votes make the two others campaign in one tick.</summary>
+    [Fact]
+    public void Voters_that_are_ahead_do_not_campaign_in_step_for_ever()
+    {
+        var run = new RaftFuzz(1698);
+        run.Run(Steps);
+        Assert.NotNull(run.Cluster.Leader);
+    }
+
     private static void Say(string line) => TestContext.Current.TestOutputHelper?.WriteLine(line);
 
     private static int RunAll(bool changes, Action<RaftFuzz> ended)
