@@ -25,7 +25,7 @@ internal sealed class LedgerAudit : IDisposable
     {
         Id = id;
         this.simulation = simulation;
-        All[id] = this;
+        Assert.True(All.TryAdd(id, this), $"Two runs at once have the id '{id}'.");
     }
 
     private enum Fate

@@ -23,17 +23,19 @@ internal sealed class LedgerRun
 
     /// <summary>Whether temporary ledgers have an idle time-out, and are used so rarely that it often passes.</summary>
     private bool isIdle;
-    private bool isDenied;
+    private readonly bool isDenied;
     private long lastId;
     private bool isCalm;
     private string problem = "nothing was asked";
 
-    private LedgerRun(int seed, bool hasStateStore, Action<string>? listener)
+    private LedgerRun(int seed, bool hasStateStore, bool denies, Action<string>? listener)
     {
         random = new Random(seed);
         Simulation simulation = new(seed);
         simulation.Trace.Listener = listener;
-        audit = new LedgerAudit($"ledgers {seed}", simulation);
+        // Runs with denials belong to another test class, which may be at the same seed at the same time.
+        audit = new LedgerAudit(denies ? $"denied ledgers {seed}" : $"ledgers {seed}", simulation);
+        isDenied = denies;
         states = hasStateStore ? new FaultyStates(simulation, audit) : null;
         cluster = new SimulatedCluster(
             simulation,
@@ -96,7 +98,7 @@ internal sealed class LedgerRun
         LedgerRun? run = null;
         try
         {
-            run = new LedgerRun(seed, hasStateStore, listener) { isIdle = isIdle, isDenied = denies };
+            run = new LedgerRun(seed, hasStateStore, denies, listener) { isIdle = isIdle };
             if (denies)
                 Faults.DenyingStore.AddTo(run.cluster, Safety, run.audit.Counts);
             run.Execute();
