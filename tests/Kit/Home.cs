@@ -20,6 +20,6 @@ internal static class Home
     }
 
     /// <summary>What the workers of a host have printed.</summary>
-    public static string OutputOf(string host) =>
-        string.Concat(Directory.EnumerateFiles(Path, $".paxtor.worker.out.{host}*").Select(File.ReadAllText));
+    public static string OutputOf(string host, string? home = null) =>
+        string.Concat(Directory.EnumerateFiles(home ?? Path, $".paxtor.worker.out.{host}*").Select(File.ReadAllText));
 }

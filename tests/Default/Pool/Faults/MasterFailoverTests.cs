@@ -204,7 +204,10 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         await pool.Member.Node.KillAsync();
         Signals.Send(other, Signals.SIGKILL);
         // Both workers, the next master, and two standbys.
-        await Wait.UntilAsync(() => workers.Programs.Length == 5);
+        await Wait.UntilAsync(
+            () => workers.Programs.Length == 5,
+            () => $"5 programs, not {workers.Programs.Length}. They wrote:\n{Home.OutputOf("", sshd.RemoteHome)}"
+        );
         await File.WriteAllBytesAsync(file + ".enough", []);
         await workers.GoneAsync();
         await AssertCompleteAsync(file);
