@@ -13,6 +13,9 @@ public sealed class MessageLimitsTests
     [Fact]
     public void Specs_NestedUpToTheLimit_ComeBack()
     {
+#if DEBUG
+        Assert.Skip("The frames of a debug build are too large for this depth.");
+#endif
         Assert.Equal(typeof(Supervisor), PayloadKit.Copy(Tree(MessageLimits.SpecDepth)).Type);
         Assert.Throws<LimitReachedException>(static () => PayloadKit.Write(Tree(MessageLimits.SpecDepth + 1)));
         Assert.NotEmpty(PayloadKit.Write(Tree(MessageLimits.SpecDepth)));
