@@ -141,7 +141,8 @@ module internal Parts =
             && (candidate.IsGenericType && candidate.GetGenericTypeDefinition() = typedefof<obj -> obj>
                 || derives candidate.BaseType)
 
-        derives (value.GetType())
+        // Debug builds keep a local generic function as an object that specializes it.
+        (value :? FSharpTypeFunc) || derives (value.GetType())
 
     let fieldsOf (made: Type) =
         made.GetFields(BindingFlags.Instance ||| BindingFlags.Public ||| BindingFlags.NonPublic)

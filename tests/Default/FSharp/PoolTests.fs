@@ -77,6 +77,18 @@ type PoolTests(fixture: PoolFixture) =
         }
 
     [<Fact>]
+    member _.``A generic function is sent in the form that debug builds give it``() =
+        let generic =
+            { new FSharpTypeFunc() with
+                member _.Specialize<'T>() = typeof<'T>.Name
+            }
+
+        task {
+            let! name = Pool.run pool (fun () -> string (generic.Specialize<int>()))
+            Assert.Equal("Int32", name)
+        }
+
+    [<Fact>]
     member _.``Functions that call each other are sent together``() =
         let start = Environment.ProcessId
         let rec isEven n = if n = start then true else isOdd (n - 1)
