@@ -48,16 +48,23 @@ public sealed class DurableStateTests
     {
         await using Nodes nodes = await Nodes.StartAsync(static o => o.Processes.Add<Ledger>());
         ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
-        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
-            await ledger.AddTwiceAsync("one")
-        );
+        Processes.Board board = new();
+        Task twice = ledger.AddTwiceAsync(board.Id).AsTask();
+        await board.Saw("called");
+        await nodes["a"]
+            .OnStoreAsync(_ =>
+            {
+                board.Open("voter held");
+                return ValueTask.FromResult(board.Pass("both begun").Wait(Wait.Limit));
+            });
+        CallFaultedException error = await Assert.ThrowsAsync<CallFaultedException>(() => twice);
         Assert.Contains("Another save of this state is still in progress", error.Message, StringComparison.Ordinal);
         error = await Assert.ThrowsAsync<CallFaultedException>(async () =>
         {
             await foreach (int _ in ledger.StreamAsync("two")) { }
         });
         Assert.Contains("A streaming method cannot save", error.Message, StringComparison.Ordinal);
-        Assert.Equal(["one"], await ledger.ReadAsync());
+        Assert.Equal([board.Id], await ledger.ReadAsync());
     }
 
     [Fact]

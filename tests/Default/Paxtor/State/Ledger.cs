@@ -42,12 +42,18 @@ public sealed class Ledger(DurableState<LedgerState> state, ProcessContext conte
 
     public ValueTask<ImmutableArray<string>> ReadAsync() => new(Entries);
 
+    /// <summary>The entry names a board, by which the test holds the voter until both saves have begun.</summary>
     public async ValueTask AddTwiceAsync(string entry)
     {
+        Processes.Board board = Processes.Board.Of(entry);
+        board.Write("called");
+        await board.Pass("voter held");
         ValueTask<int> first = AddAsync(entry);
+        ValueTask<int> second = AddAsync(entry);
+        board.Open("both begun");
         try
         {
-            await AddAsync(entry);
+            await second;
         }
         finally
         {
