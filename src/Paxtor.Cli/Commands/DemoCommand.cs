@@ -28,7 +28,7 @@ internal static class DemoCommand
         Command command = new("demo", Description) { open, engine, verbose };
         command.SetAction(
             (result, cancellationToken) =>
-                CommandErrors.RunAsync(() =>
+                CommandErrors.RunAsync(async () =>
                 {
                     string chosen = EngineOptions.Canonical(result.GetValue(engine)) ?? "quorum";
                     if (chosen == EngineOptions.Postgres)
@@ -40,11 +40,14 @@ internal static class DemoCommand
                     if (chosen == EngineOptions.Etcd)
                         DemoEtcd.Find();
                     if (result.GetValue(open) && !Running.AspNetCore.IsPresent)
-                        return Running.AspNetCore.RunAgainAsync();
+                        return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
                     bool color =
                         !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
                     Narrator narrator = new(Console.Out, color, result.GetValue(verbose));
-                    return new LockDemo(narrator, chosen, result.GetValue(open)).RunAsync(cancellationToken);
+                    using EventStream events = new();
+                    return await new LockDemo(narrator, events, chosen, result.GetValue(open))
+                        .RunAsync(cancellationToken)
+                        .ConfigureAwait(false);
                 })
         );
         return command;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using System.Threading.Channels;
 using Paxtor.Cli.Running;
 
 namespace Paxtor.Cli.Demo;
@@ -15,26 +14,23 @@ internal sealed class DemoChild : IAsyncDisposable
     private readonly Process process;
     private readonly Task reading;
     private readonly Queue<string> errors = new();
+    private volatile bool isKilled;
+    private volatile bool mayEnd;
 
-    private DemoChild(string name, Process process, ChannelWriter<(DemoChild From, DemoEvent Event)> events)
+    private DemoChild(string name, Process process, EventStream events, bool mayEnd)
     {
         Name = name;
         this.process = process;
-        reading = Task.WhenAll(ReadEventsAsync(events), ReadErrorsAsync());
+        this.mayEnd = mayEnd;
+        reading = WatchAsync(events);
     }
 
     public string Name { get; }
 
     public bool HasExited => process.HasExited;
 
-    /// <summary>The exit code of the process, after its end.</summary>
-    public int ExitCode => process.ExitCode;
-
-    public static DemoChild Start(
-        string name,
-        IEnumerable<string> arguments,
-        ChannelWriter<(DemoChild From, DemoEvent Event)> events
-    )
+    /// <summary>Starts a process. If it fails, or ends unasked without <paramref name="mayEnd"/>, the demo fails.</summary>
+    public static DemoChild Start(string name, IEnumerable<string> arguments, EventStream events, bool mayEnd = false)
     {
         ProcessStartInfo info = Self.Start(arguments);
         info.Environment[DemoSettings.DiagnosticsVariable] = "0";
@@ -42,7 +38,7 @@ internal sealed class DemoChild : IAsyncDisposable
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;
         Process started = Process.Start(info) ?? throw new InvalidOperationException($"{name} could not be started.");
-        return new DemoChild(name, started, events);
+        return new DemoChild(name, started, events, mayEnd);
     }
 
     /// <summary>Sends one line.</summary>
@@ -59,9 +55,17 @@ internal sealed class DemoChild : IAsyncDisposable
         }
     }
 
+    /// <summary>Sends the line that makes the process end.</summary>
+    public Task SendLastAsync(string line)
+    {
+        mayEnd = true;
+        return SendAsync(line);
+    }
+
     /// <summary>Ends the process by SIGKILL, like a power failure.</summary>
     public async Task KillAsync()
     {
+        isKilled = true;
         process.Kill();
         await process.WaitForExitAsync().ConfigureAwait(false);
     }
@@ -81,20 +85,23 @@ internal sealed class DemoChild : IAsyncDisposable
         process.Dispose();
     }
 
-    /// <summary>Returns the last lines of its standard error.</summary>
-    public string LastErrors()
+    private async Task WatchAsync(EventStream events)
     {
-        lock (errors)
-            return string.Join(Environment.NewLine, errors);
+        await Task.WhenAll(ReadEventsAsync(events), ReadErrorsAsync(), process.WaitForExitAsync())
+            .ConfigureAwait(false);
+        if (isKilled || (mayEnd && process.ExitCode == ExitCodes.Ok))
+            return;
+        string reason = $"The demo cannot go on: {Name} exited with code {process.ExitCode}.";
+        events.Fail(string.Join(Environment.NewLine, [reason, .. errors]));
     }
 
-    private async Task ReadEventsAsync(ChannelWriter<(DemoChild From, DemoEvent Event)> events)
+    private async Task ReadEventsAsync(EventStream events)
     {
         while (await process.StandardOutput.ReadLineAsync().ConfigureAwait(false) is { } line)
         {
             try
             {
-                events.TryWrite((this, DemoEvent.Parse(line)));
+                events.Add(this, DemoEvent.Parse(line));
             }
             catch (JsonException)
             {

@@ -58,7 +58,7 @@ internal sealed class DemoCluster : IAsyncDisposable
                 "--seed",
                 i.ToString(CultureInfo.InvariantCulture),
             ];
-            workers[name] = DemoChild.Start(name, arguments, events.Writer);
+            workers[name] = DemoChild.Start(name, arguments, events);
         }
 
         return [.. Enumerable.Range(first, count).Select(static i => $"worker{i}")];
@@ -71,25 +71,8 @@ internal sealed class DemoCluster : IAsyncDisposable
         for (int i = first; i < first + DemoSettings.Hosts; i++)
         {
             string name = $"host{i}";
-            hosts[name] = DemoChild.Start(
-                name,
-                ["demo-host", "--name", name, .. Engine.WorkerArguments],
-                events.Writer
-            );
+            hosts[name] = DemoChild.Start(name, ["demo-host", "--name", name, .. Engine.WorkerArguments], events);
         }
-    }
-
-    /// <summary>Throws if a process that should run has ended by itself.</summary>
-    public void CheckAlive(Func<DemoChild, bool> expectedDead)
-    {
-        DemoChild? dead = Engine
-            .Processes.Concat(workers.Values)
-            .Concat(hosts.Values)
-            .FirstOrDefault(c => c.HasExited && !expectedDead(c));
-        if (dead is not null)
-            throw new InvalidOperationException(
-                $"{dead.Name} exited unexpectedly:{Environment.NewLine}{dead.LastErrors()}"
-            );
     }
 
     public async ValueTask DisposeAsync()

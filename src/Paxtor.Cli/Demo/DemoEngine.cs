@@ -24,9 +24,6 @@ internal abstract class DemoEngine(string folder, EventStream events)
     /// <summary>The names of the members.</summary>
     public IReadOnlyCollection<string> Names => members.Keys;
 
-    /// <summary>The processes of the members.</summary>
-    public IEnumerable<DemoChild> Processes => members.Values;
-
     protected string Folder => folder;
 
     /// <summary>Starts all members.</summary>
@@ -44,7 +41,7 @@ internal abstract class DemoEngine(string folder, EventStream events)
 
     /// <summary>Starts one more process.</summary>
     protected void StartOne(string name, string[] arguments) =>
-        members[name] = DemoChild.Start(name, arguments, events.Writer);
+        members[name] = DemoChild.Start(name, arguments, events);
 
     /// <summary>Ends all members.</summary>
     public async Task StopAsync()

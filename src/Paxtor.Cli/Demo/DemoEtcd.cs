@@ -92,7 +92,7 @@ internal sealed class DemoEtcd : DemoEngine
 
     protected override async Task KillAsync(DemoChild member)
     {
-        await member.SendAsync(Kill).ConfigureAwait(false);
+        await member.SendLastAsync(Kill).ConfigureAwait(false);
         await member.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
     }
 

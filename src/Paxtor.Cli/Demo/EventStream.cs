@@ -6,7 +6,7 @@ namespace Paxtor.Cli.Demo;
 /// Sorts the events of all processes by time. Pipes of different processes are read at different moments, so each event
 /// waits a little for earlier events of others.
 /// </summary>
-internal sealed class EventStream
+internal sealed class EventStream : IDisposable
 {
     private const long SettleMicros = 40_000;
     private readonly Channel<(DemoChild From, DemoEvent Event)> arriving = Channel.CreateUnbounded<(
@@ -14,9 +14,24 @@ internal sealed class EventStream
         DemoEvent Event
     )>();
     private readonly PriorityQueue<(DemoChild From, DemoEvent Event), long> waiting = new();
+    private readonly CancellationTokenSource failed = new();
+    private string? failure;
 
-    /// <summary>Receives the events of the child processes.</summary>
-    public ChannelWriter<(DemoChild From, DemoEvent Event)> Writer => arriving.Writer;
+    /// <summary>Why the demo cannot go on; null while it can.</summary>
+    public string? Failure => failure;
+
+    /// <summary>Cancelled once there is a <see cref="Failure"/>.</summary>
+    public CancellationToken Failed => failed.Token;
+
+    public void Add(DemoChild from, DemoEvent e) => arriving.Writer.TryWrite((from, e));
+
+    public void Fail(string reason)
+    {
+        Interlocked.CompareExchange(ref failure, reason, null);
+        failed.Cancel();
+    }
+
+    public void Dispose() => failed.Dispose();
 
     /// <summary>Returns the next event.</summary>
     public async Task<(DemoChild From, DemoEvent Event)> NextAsync(CancellationToken cancellationToken)

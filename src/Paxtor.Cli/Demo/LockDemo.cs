@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Cli.Commands;
 
 namespace Paxtor.Cli.Demo;
 
@@ -8,9 +9,8 @@ namespace Paxtor.Cli.Demo;
 /// <see cref="NameDemo"/>, the <see cref="QuorumDemo"/> and the <see cref="PoolDemo"/>. On request, a browser shows the
 /// cluster, which then stays (<see cref="DemoDashboard"/>).
 /// </summary>
-internal sealed class LockDemo(Narrator narrator, string engine, bool open)
+internal sealed class LockDemo(Narrator narrator, EventStream events, string engine, bool open)
 {
-    private readonly EventStream events = new();
     private readonly DemoLockHistory history = new();
     private readonly HashSet<string> killed = new(StringComparer.Ordinal);
 
@@ -26,7 +26,8 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         );
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
             cancellationToken,
-            limit.Token
+            limit.Token,
+            events.Failed
         );
         DemoCluster cluster = new(events, engine);
         await using (cluster.ConfigureAwait(false))
@@ -63,6 +64,11 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
                     await dashboard.StayAsync(events, cancellationToken).ConfigureAwait(false);
                 return holds ? ExitCodes.Ok : ExitCodes.Failed;
             }
+            catch (OperationCanceledException)
+                when (events.Failure is { } reason && !cancellationToken.IsCancellationRequested)
+            {
+                return Output.Fail(ExitCodes.Failed, reason);
+            }
             catch (OperationCanceledException) when (limit.IsCancellationRequested)
             {
                 narrator.Bad($"The demo did not complete within {DemoSettings.Limit.TotalSeconds} s.");
@@ -86,7 +92,7 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         cluster.Engine.StartAll();
         cluster.StartWorkers(DemoSettings.Workers);
         narrator.ShowNextGrants(3);
-        return UntilWrittenAsync(1, cluster, cancellationToken);
+        return UntilWrittenAsync(1, cancellationToken);
     }
 
     private async Task PlayAsync(DemoCluster cluster, CancellationToken cancellationToken)
@@ -94,31 +100,29 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         PaxtorNode observer = await cluster.StartClientAsync("demo", cancellationToken).ConfigureAwait(false);
         await using (observer.ConfigureAwait(false))
         {
-            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
+            await WorkAsync(cancellationToken).ConfigureAwait(false);
 
             await KillOwnerAsync(cluster, cancellationToken).ConfigureAwait(false);
             narrator.ShowNextGrants(1);
-            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
+            await WorkAsync(cancellationToken).ConfigureAwait(false);
 
             string leader = await LeaderAsync(cluster.Engine, observer, null, cancellationToken).ConfigureAwait(false);
-            killed.Add(leader);
             long at = MachineClock.Micros;
             await cluster.Engine.KillAsync(leader).ConfigureAwait(false);
-            await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
+            await SettleAsync(at, cancellationToken).ConfigureAwait(false);
             narrator.Blow(at, $"the leader, {leader}, was killed");
             string next = await LeaderAsync(cluster.Engine, observer, leader, cancellationToken).ConfigureAwait(false);
             at = MachineClock.Micros;
-            await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
+            await SettleAsync(at, cancellationToken).ConfigureAwait(false);
             narrator.Say(at, $"{next} is the new leader");
             narrator.ShowNextGrants(1);
-            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
+            await WorkAsync(cancellationToken).ConfigureAwait(false);
 
             cluster.Engine.Restart(leader);
-            killed.Remove(leader);
             at = MachineClock.Micros;
-            await SettleAsync(at, cluster, cancellationToken).ConfigureAwait(false);
+            await SettleAsync(at, cancellationToken).ConfigureAwait(false);
             narrator.Say(at, $"{leader} was restarted with its data");
-            await WorkAsync(cluster, cancellationToken).ConfigureAwait(false);
+            await WorkAsync(cancellationToken).ConfigureAwait(false);
             await StopWorkersAsync(cluster).ConfigureAwait(false);
         }
     }
@@ -134,12 +138,12 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         while (
             history.Open.Count == 0 || (!witnessed.Contains(history.Open.First().Worker) && MachineClock.Micros < until)
         )
-            await NextAsync(cluster, cancellationToken).ConfigureAwait(false);
+            await NextAsync(cancellationToken).ConfigureAwait(false);
         string victim = history.Open.First().Worker;
         await cluster.Workers[victim].SendAsync("stall").ConfigureAwait(false);
         while (true)
         {
-            (DemoChild from, DemoEvent e) = await NextAsync(cluster, cancellationToken).ConfigureAwait(false);
+            (DemoChild from, DemoEvent e) = await NextAsync(cancellationToken).ConfigureAwait(false);
             if (e.Kind == DemoEventKind.Stalled && from.Name == victim)
                 break;
         }
@@ -154,42 +158,27 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
         narrator.Blow(at, $"{victim} was killed holding the lock; {wait}");
     }
 
-    private Task WorkAsync(DemoCluster cluster, CancellationToken cancellationToken) =>
-        UntilWrittenAsync(history.Written + DemoSettings.IncrementsEachAct, cluster, cancellationToken);
+    private Task WorkAsync(CancellationToken cancellationToken) =>
+        UntilWrittenAsync(history.Written + DemoSettings.IncrementsEachAct, cancellationToken);
 
-    private async Task UntilWrittenAsync(int count, DemoCluster cluster, CancellationToken cancellationToken)
+    private async Task UntilWrittenAsync(int count, CancellationToken cancellationToken)
     {
         while (history.Written < count)
-            await NextAsync(cluster, cancellationToken).ConfigureAwait(false);
+            await NextAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
     /// Records all events from before a moment, so that the narrator's next line is in the right order.
     /// </summary>
-    private async Task SettleAsync(long at, DemoCluster cluster, CancellationToken cancellationToken)
+    private async Task SettleAsync(long at, CancellationToken cancellationToken)
     {
         while (await events.NextBeforeAsync(at, cancellationToken).ConfigureAwait(false) is var (from, e))
-        {
-            cluster.CheckAlive(c => killed.Contains(c.Name));
             Record(from, e);
-        }
     }
 
-    private async Task<(DemoChild From, DemoEvent Event)> NextAsync(
-        DemoCluster cluster,
-        CancellationToken cancellationToken
-    )
+    private async Task<(DemoChild From, DemoEvent Event)> NextAsync(CancellationToken cancellationToken)
     {
-        Task<(DemoChild From, DemoEvent Event)> next = events.NextAsync(cancellationToken);
-        do
-        {
-            // Once voters have exited, no event comes.
-            Task second = Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellationToken);
-            await Task.WhenAny(next, second).ConfigureAwait(false);
-            cancellationToken.ThrowIfCancellationRequested();
-            cluster.CheckAlive(c => killed.Contains(c.Name));
-        } while (!next.IsCompleted);
-        (DemoChild from, DemoEvent e) = await next.ConfigureAwait(false);
+        (DemoChild from, DemoEvent e) = await events.NextAsync(cancellationToken).ConfigureAwait(false);
         Record(from, e);
         return (from, e);
     }
@@ -207,7 +196,7 @@ internal sealed class LockDemo(Narrator narrator, string engine, bool open)
     private async Task StopWorkersAsync(DemoCluster cluster)
     {
         DemoChild[] alive = [.. cluster.Workers.Values.Where(w => !killed.Contains(w.Name))];
-        await Task.WhenAll(alive.Select(static w => w.SendAsync("stop"))).ConfigureAwait(false);
+        await Task.WhenAll(alive.Select(static w => w.SendLastAsync("stop"))).ConfigureAwait(false);
         using CancellationTokenSource timeout = new(DemoSettings.StopTimeout, TimeProvider.System);
         foreach (DemoChild worker in alive)
             await worker.WaitForExitAsync(timeout.Token).ConfigureAwait(false);

@@ -74,7 +74,6 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
         while (!condition())
         {
             (DemoChild from, DemoEvent e) = await events.NextAsync(cancellationToken).ConfigureAwait(false);
-            CheckAlive();
             Record(from, e);
         }
     }
@@ -112,14 +111,12 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
         DemoChild[] alive = [.. cluster.Hosts.Values.Where(h => h.Name != victim)];
         using CancellationTokenSource timeout = new(DemoSettings.StopTimeout, TimeProvider.System);
         foreach (DemoChild host in alive)
-            await host.SendAsync(DemoHost.Stop).ConfigureAwait(false);
+            await host.SendLastAsync(DemoHost.Stop).ConfigureAwait(false);
         foreach (DemoChild host in alive)
             await host.WaitForExitAsync(timeout.Token).ConfigureAwait(false);
         foreach ((DemoChild from, DemoEvent e) in events.Rest())
             history.Add(from.Name, e);
     }
-
-    private void CheckAlive() => cluster.CheckAlive(c => c.Name == victim || cluster.Workers.ContainsKey(c.Name));
 
     private bool Conclude(string killed)
     {

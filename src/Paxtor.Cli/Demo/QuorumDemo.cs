@@ -9,7 +9,7 @@ namespace Paxtor.Cli.Demo;
 internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventStream events)
 {
     private readonly DemoLockHistory history = new();
-    private readonly HashSet<string> stopped = new(StringComparer.Ordinal);
+    private string? lostLeader;
     private int lost;
 
     private DemoQuorum Quorum => (DemoQuorum)cluster.Engine;
@@ -20,8 +20,6 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         narrator.Plain(string.Empty);
         narrator.Headline($"Replacing every voter while {DemoSettings.Movers} workers keep acquiring the lock");
         await File.WriteAllTextAsync(cluster.CounterFile, "0", cancellationToken).ConfigureAwait(false);
-        stopped.UnionWith(cluster.Workers.Keys);
-        stopped.UnionWith(cluster.Hosts.Keys);
         string[] workers = cluster.StartWorkers(DemoSettings.Movers);
         PaxtorNode observer = await cluster.StartClientAsync("observer", cancellationToken).ConfigureAwait(false);
         await using (observer.ConfigureAwait(false))
@@ -60,7 +58,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         string leader = await LeaderAsync(observer, cancellationToken).ConfigureAwait(false);
         string next = Quorum.StartSpare();
         await UntilWillingAsync(observer, [next], cancellationToken).ConfigureAwait(false);
-        stopped.Add(leader);
+        lostLeader = leader;
         await Quorum.KillAsync(leader).ConfigureAwait(false);
         Quorum.LoseDisk(leader);
         long at = await SettleAsync(cancellationToken).ConfigureAwait(false);
@@ -75,16 +73,12 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
 
     private async Task MoveAsync(PaxtorNode observer, CancellationToken cancellationToken)
     {
-        string[] old = [.. Quorum.Names.Where(n => !stopped.Contains(n))];
+        string[] old = [.. Quorum.Names.Where(n => n != lostLeader)];
         string[] next = [.. Enumerable.Range(0, DemoSettings.Voters).Select(_ => Quorum.StartSpare())];
         await UntilWillingAsync(observer, next, cancellationToken).ConfigureAwait(false);
         await CommandAsync(["set", .. next.Select(Short)], old[0], cancellationToken).ConfigureAwait(false);
         foreach (string name in old)
-        {
-            stopped.Add(name);
             await Quorum.KillAsync(name).ConfigureAwait(false);
-        }
-
         Quorum.MoveTo(next);
         long at = await SettleAsync(cancellationToken).ConfigureAwait(false);
         narrator.Say(at, $"{string.Join(", ", old)} were stopped: no original node remains");
@@ -100,15 +94,14 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         DemoChild child = DemoChild.Start(
             "paxtor quorum",
             ["quorum", .. command, "--data", Quorum.DataOf(on), .. Quorum.WorkerArguments],
-            events.Writer
+            events,
+            mayEnd: true
         );
         await using (child.ConfigureAwait(false))
         {
             while (!child.HasExited)
                 await NextAsync(cancellationToken).ConfigureAwait(false);
             await child.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            if (child.ExitCode != ExitCodes.Ok)
-                throw new InvalidOperationException($"The command failed:{Environment.NewLine}{child.LastErrors()}");
         }
 
         long now = await SettleAsync(cancellationToken).ConfigureAwait(false);
@@ -157,7 +150,6 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
     private async Task NextAsync(CancellationToken cancellationToken)
     {
         (DemoChild from, DemoEvent e) = await events.NextAsync(cancellationToken).ConfigureAwait(false);
-        cluster.CheckAlive(c => stopped.Contains(c.Name));
         Record(from, e);
     }
 
@@ -172,7 +164,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
     {
         using CancellationTokenSource timeout = new(DemoSettings.StopTimeout, TimeProvider.System);
         foreach (string worker in workers)
-            await cluster.Workers[worker].SendAsync("stop").ConfigureAwait(false);
+            await cluster.Workers[worker].SendLastAsync("stop").ConfigureAwait(false);
         foreach (string worker in workers)
             await cluster.Workers[worker].WaitForExitAsync(timeout.Token).ConfigureAwait(false);
         foreach ((DemoChild from, DemoEvent e) in events.Rest())

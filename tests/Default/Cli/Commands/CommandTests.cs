@@ -182,6 +182,22 @@ public sealed class CommandTests
         folder.AssertIsEmpty(except: $"dotnet-diagnostic-{demo.Id}-");
     }
 
+    /// <summary>No worker gets a lock then, so no event tells the demo.</summary>
+    [Fact]
+    public async Task Demo_WhoseMembersFail_SaysWhy_AndLeavesNothing()
+    {
+        using DemoFolder folder = new();
+        using TempFolder programs = TempFolder.OnDisk();
+        // The shell refuses the options of etcd.
+        File.CreateSymbolicLink(programs["etcd"], "/bin/sh");
+        folder.Programs = programs.Path;
+        await using ChildProcess demo = folder.StartDemo("--engine", "etcd");
+        (int code, _, string errors) = await demo.EndAsync();
+        Assert.Matches(@"(?s)^paxtor: The demo cannot go on: etcd\d exited with code 2\..*option", errors);
+        Assert.Equal(1, code);
+        folder.AssertIsEmpty();
+    }
+
     private static void AssertProven(string output)
     {
         Assert.Contains("the count in the file is exact", output, StringComparison.Ordinal);
@@ -198,6 +214,9 @@ public sealed class CommandTests
     {
         private readonly TempFolder folder = TempFolder.OnDisk();
 
+        /// <summary>A folder that comes first on the PATH.</summary>
+        public string? Programs { get; set; }
+
         public ChildProcess StartDemo(params string[] arguments) =>
             ChildProcess.Start("Paxtor.Cli", ["demo", .. arguments], info =>
             {
@@ -205,6 +224,8 @@ public sealed class CommandTests
                 info.Environment["TMPDIR"] = folder.Path;
                 info.Environment["HOME"] = folder.Path;
                 info.Environment["XDG_CACHE_HOME"] = folder.Path;
+                if (Programs is not null)
+                    info.Environment["PATH"] = $"{Programs}:{info.Environment["PATH"]}";
                 info.WorkingDirectory = folder.Path;
                 info.Environment.Remove("DISPLAY"); // No browser opens.
                 info.Environment.Remove("WAYLAND_DISPLAY");
