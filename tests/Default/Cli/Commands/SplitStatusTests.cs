@@ -16,24 +16,22 @@ public sealed class SplitStatusTests
         await using PaxtorNode second = await StartAsync(voters[1]);
         await using PaxtorNode third = await StartAsync(voters[2]);
 
-        // On a busy machine, the command may not reach all of them in time. It must fail then, too.
-        for (int seconds = 2; ; seconds *= 2)
-        {
-            (int code, string output, _) = await ChildProcess.RunAsync(
-                Cluster.Program,
-                ["status", "--json", "--timeout", $"{seconds}", "--quorum", string.Join(',', voters)]
-            );
-            Assert.Equal(69, code);
-            using JsonDocument status = JsonDocument.Parse(output);
-            Assert.False(status.RootElement.GetProperty("hasQuorum").GetBoolean());
-            if (output.Contains("voters of several clusters", StringComparison.Ordinal))
-            {
-                Assert.True(status.RootElement.GetProperty("isSplit").GetBoolean());
-                return;
-            }
-
-            Assert.True(seconds < 30, output);
-        }
+        (int code, string output, _) = await ChildProcess.RunAsync(
+            Cluster.Program,
+            [
+                "status",
+                "--json",
+                "--timeout",
+                $"{TestOptions.RequestTimeout.TotalSeconds}",
+                "--quorum",
+                string.Join(',', voters),
+            ]
+        );
+        Assert.Equal(69, code);
+        Assert.Contains("voters of several clusters", output, StringComparison.Ordinal);
+        using JsonDocument status = JsonDocument.Parse(output);
+        Assert.False(status.RootElement.GetProperty("hasQuorum").GetBoolean());
+        Assert.True(status.RootElement.GetProperty("isSplit").GetBoolean());
     }
 
     private static Task<PaxtorNode> StartAsync(string voter) =>
