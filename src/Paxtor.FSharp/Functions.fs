@@ -141,8 +141,13 @@ module internal Parts =
             && (candidate.IsGenericType && candidate.GetGenericTypeDefinition() = typedefof<obj -> obj>
                 || derives candidate.BaseType)
 
-        // Debug builds keep a local generic function as an object that specializes it.
-        (value :? FSharpTypeFunc) || derives (value.GetType())
+        // Debug builds keep a local generic function as an object: one that specializes it, or, if it has subtype
+        // constraints, one of a plain class.
+        let made = value.GetType()
+
+        derives made
+        || (value :? FSharpTypeFunc)
+        || (made.Name.Contains '@' && made.GetRuntimeMethods() |> Seq.exists (fun m -> m.Name = "DirectInvoke"))
 
     let fieldsOf (made: Type) =
         made.GetFields(BindingFlags.Instance ||| BindingFlags.Public ||| BindingFlags.NonPublic)

@@ -88,6 +88,17 @@ type PoolTests(fixture: PoolFixture) =
             Assert.Equal("Int32", name)
         }
 
+    /// Only a debug build, as `dotnet test` makes, captures it.
+    [<Fact>]
+    member _.``A generic function with a subtype constraint is sent``() =
+        let start = Environment.ProcessId
+        let count (items: #Collections.ICollection) = start + items.Count
+
+        task {
+            let! sum = Pool.run pool (fun () -> count [| 1; 2 |])
+            Assert.Equal(start + 2, sum)
+        }
+
     [<Fact>]
     member _.``Functions that call each other are sent together``() =
         let start = Environment.ProcessId
