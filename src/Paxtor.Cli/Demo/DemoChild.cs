@@ -29,7 +29,7 @@ internal sealed class DemoChild : IAsyncDisposable
 
     public bool HasExited => process.HasExited;
 
-    /// <summary>Starts a process. If it fails, or ends unasked without <paramref name="mayEnd"/>, the demo fails.</summary>
+    /// <summary>Starts a process. An error exit is a failure, and so is an unasked one unless it may end.</summary>
     public static DemoChild Start(string name, IEnumerable<string> arguments, EventStream events, bool mayEnd = false)
     {
         ProcessStartInfo info = Self.Start(arguments);
@@ -87,12 +87,19 @@ internal sealed class DemoChild : IAsyncDisposable
 
     private async Task WatchAsync(EventStream events)
     {
-        await Task.WhenAll(ReadEventsAsync(events), ReadErrorsAsync(), process.WaitForExitAsync())
-            .ConfigureAwait(false);
+        Task output = Task.WhenAll(ReadEventsAsync(events), ReadErrorsAsync());
+        await process.WaitForExitAsync().ConfigureAwait(false);
         if (isKilled || (mayEnd && process.ExitCode == ExitCodes.Ok))
+        {
+            await output.ConfigureAwait(false);
             return;
+        }
+
+        await Task.WhenAny(output, Task.Delay(DemoSettings.OutputTimeout, TimeProvider.System)).ConfigureAwait(false);
         string reason = $"The demo cannot go on: {Name} exited with code {process.ExitCode}.";
-        events.Fail(string.Join(Environment.NewLine, [reason, .. errors]));
+        lock (errors)
+            reason = string.Join(Environment.NewLine, [reason, .. errors]);
+        events.Fail(reason);
     }
 
     private async Task ReadEventsAsync(EventStream events)

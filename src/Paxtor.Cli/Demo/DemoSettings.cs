@@ -39,5 +39,6 @@ internal static class DemoSettings
     /// <summary>The demo fails if it takes longer.</summary>
     public static TimeSpan Limit { get; } = TimeSpan.FromSeconds(180);
 
-    public static TimeSpan StopTimeout { get; } = TimeSpan.FromSeconds(8);
+    /// <summary>How long the output of a process may stay open after its end: its own child may hold it.</summary>
+    public static TimeSpan OutputTimeout { get; } = TimeSpan.FromSeconds(5);
 }

@@ -123,7 +123,7 @@ internal sealed class LockDemo(Narrator narrator, EventStream events, string eng
             await SettleAsync(at, cancellationToken).ConfigureAwait(false);
             narrator.Say(at, $"{leader} was restarted with its data");
             await WorkAsync(cancellationToken).ConfigureAwait(false);
-            await StopWorkersAsync(cluster).ConfigureAwait(false);
+            await StopWorkersAsync(cluster, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -193,13 +193,12 @@ internal sealed class LockDemo(Narrator narrator, EventStream events, string eng
             narrator.Blow(e.At, $"{from.Name} was notified that it lost the lock");
     }
 
-    private async Task StopWorkersAsync(DemoCluster cluster)
+    private async Task StopWorkersAsync(DemoCluster cluster, CancellationToken cancellationToken)
     {
         DemoChild[] alive = [.. cluster.Workers.Values.Where(w => !killed.Contains(w.Name))];
         await Task.WhenAll(alive.Select(static w => w.SendLastAsync("stop"))).ConfigureAwait(false);
-        using CancellationTokenSource timeout = new(DemoSettings.StopTimeout, TimeProvider.System);
         foreach (DemoChild worker in alive)
-            await worker.WaitForExitAsync(timeout.Token).ConfigureAwait(false);
+            await worker.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
         foreach ((DemoChild from, DemoEvent e) in events.Rest())
             Record(from, e);
     }

@@ -56,7 +56,7 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
                 $"calls resume {DemoChecks.Millis((answered - killedAt) / 1000.0)} after the kill; the new "
                     + $"activation continues at ticket {Text(history.Process[1].First)}"
             );
-        await StopAsync().ConfigureAwait(false);
+        await StopAsync(cancellationToken).ConfigureAwait(false);
         return Conclude(host);
     }
 
@@ -106,14 +106,13 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
         );
     }
 
-    private async Task StopAsync()
+    private async Task StopAsync(CancellationToken cancellationToken)
     {
         DemoChild[] alive = [.. cluster.Hosts.Values.Where(h => h.Name != victim)];
-        using CancellationTokenSource timeout = new(DemoSettings.StopTimeout, TimeProvider.System);
         foreach (DemoChild host in alive)
             await host.SendLastAsync(DemoHost.Stop).ConfigureAwait(false);
         foreach (DemoChild host in alive)
-            await host.WaitForExitAsync(timeout.Token).ConfigureAwait(false);
+            await host.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
         foreach ((DemoChild from, DemoEvent e) in events.Rest())
             history.Add(from.Name, e);
     }

@@ -32,7 +32,7 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
                 .ConfigureAwait(false);
         }
 
-        await StopAsync(workers).ConfigureAwait(false);
+        await StopAsync(workers, cancellationToken).ConfigureAwait(false);
         return Conclude(
             long.Parse(
                 await File.ReadAllTextAsync(cluster.CounterFile, CancellationToken.None).ConfigureAwait(false),
@@ -160,13 +160,12 @@ internal sealed class QuorumDemo(Narrator narrator, DemoCluster cluster, EventSt
         lost += e.Kind == DemoEventKind.Lost ? 1 : 0;
     }
 
-    private async Task StopAsync(string[] workers)
+    private async Task StopAsync(string[] workers, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource timeout = new(DemoSettings.StopTimeout, TimeProvider.System);
         foreach (string worker in workers)
             await cluster.Workers[worker].SendLastAsync("stop").ConfigureAwait(false);
         foreach (string worker in workers)
-            await cluster.Workers[worker].WaitForExitAsync(timeout.Token).ConfigureAwait(false);
+            await cluster.Workers[worker].WaitForExitAsync(cancellationToken).ConfigureAwait(false);
         foreach ((DemoChild from, DemoEvent e) in events.Rest())
             Record(from, e);
     }
