@@ -134,7 +134,9 @@ build() {
         echo "{ \"solution\": { \"path\": \"$PWD/Paxtor.slnx\", \"projects\": [ ${files//$'\n'/,} ] } }" >"$solution"
     fi
     echo "Building ${chosen[*]}"
-    dotnet build "$solution" -c Release -v q -nologo -clp:NoSummary -p:RestoreLockedMode=true
+    # src/CompilerStart.targets explains these.
+    DOTNET_TC_CallCountingDelayMs=0 DOTNET_TC_CallCountThreshold=1000 \
+        dotnet build "$solution" -c Release -v q -nologo -clp:NoSummary -p:RestoreLockedMode=true
 }
 
 # format: whether all C# is formatted.
