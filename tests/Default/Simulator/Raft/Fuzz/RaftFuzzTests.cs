@@ -110,7 +110,7 @@ public sealed class RaftFuzzTests
             {
                 var method = changes ? "*Members_change*" : "*Thousands*";
                 Assert.Fail(
-                    $"Seed {seed}: {broken.Message}\nReplay: RAFT_FUZZ_SEED={seed} dotnet run --project tests/Default/Simulator -- -method '{method}'\n{broken}"
+                    $"Seed {seed}: {broken.Message}\nReplay: RAFT_FUZZ_SEED={seed} ./test.sh Simulator -method '{method}'\n{broken}"
                 );
             }
 

@@ -21,6 +21,6 @@ internal sealed class SimulationFailure(
             The last events:
             {simulation?.Trace.Last(60)}
             {cause}
-            Replay it with: PAXTOR_SIM_SEED={seed} dotnet run -c Release --project tests/Default/Simulator -- -class "*.{test}"
+            Replay it with: PAXTOR_SIM_SEED={seed} ./test.sh Simulator -class "*.{test}"
             """;
 }
