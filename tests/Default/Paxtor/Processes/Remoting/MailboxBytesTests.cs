@@ -64,14 +64,27 @@ public sealed class MailboxBytesTests
     public async Task CallsFromAnotherNode_BeyondTheLimit_AreRefused()
     {
         await using Nodes nodes = await StartAsync();
-        IHoarder hoarder = Named(nodes["b"]);
-        // Until the name has a process, the calls would meet the limit of their own node.
-        Assert.Equal(0, await hoarder.CountAsync());
+        Pid pid = await nodes.A.StartAsync(ProcessSpec.For<Hoarder>());
+        IHoarder hoarder = nodes.B.Get<IHoarder>(pid, Deadlines.PatientCalls);
         await hoarder.HoldAsync(gate);
         Task[] calls = [.. Enumerable.Range(0, 8).Select(_ => hoarder.TakeAsync(new byte[MiB]))];
         await Assert.ThrowsAsync<LimitReachedException>(() => calls[^1].WaitAsync(Wait.Limit));
         Hoarder.Open(gate);
         await calls[0].WaitAsync(Wait.Limit);
+    }
+
+    /// <summary>Concurrent calls that look up a name arrive in any order.</summary>
+    [Fact]
+    public async Task CallsByName_BeyondTheLimit_AreRefused()
+    {
+        await using Nodes nodes = await StartAsync();
+        IHoarder hoarder = Named(nodes["b"]);
+        await hoarder.HoldAsync(gate);
+        Task[] calls = [.. Enumerable.Range(0, 8).Select(_ => hoarder.TakeAsync(new byte[MiB]))];
+        await Assert.ThrowsAsync<LimitReachedException>(() => Task.WhenAny(calls).Unwrap().WaitAsync(Wait.Limit));
+        Hoarder.Open(gate);
+        await Assert.ThrowsAsync<LimitReachedException>(() => Task.WhenAll(calls).WaitAsync(Wait.Limit));
+        Assert.Contains(calls, static call => call.IsCompletedSuccessfully);
     }
 
     [Fact]
