@@ -122,7 +122,11 @@ work=$(mktemp -d)
 # With this, a missing program fails a test (tests/Kit/Installed.cs). The folders of tests carry it in their names
 # (tests/Kit/TempFolder.cs): in memory, they must not outlast the run.
 export PAXTOR_TEST_RUN=$$
-trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work" {/dev/shm,"${TMPDIR:-/tmp}"}/paxtor-test-$$-*' EXIT
+# Builds take twice as long without the compiler server. Where the environment turns it off, it ends with this script.
+keep_server=${UseSharedCompilation:-true}
+export UseSharedCompilation=true
+trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work" {/dev/shm,"${TMPDIR:-/tmp}"}/paxtor-test-$$-*
+    [ "${keep_server,,}" = true ] || dotnet build-server shutdown --vbcscompiler >/dev/null' EXIT
 
 # build: the chosen projects and what they need, or the whole solution.
 build() {

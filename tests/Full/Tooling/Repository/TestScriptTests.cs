@@ -87,6 +87,16 @@ public sealed class TestScriptTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task CompilerServerThatIsTurnedOff_Builds_AndEndsWithTheRun()
+    {
+        Fake("bin/dotnet", "echo \"$1 $UseSharedCompilation\" >>builds");
+
+        await TypeAsync("UseSharedCompilation=false ./test.sh");
+
+        Assert.Equal(["build true", "build-server true"], File.ReadLines(tree["builds"]));
+    }
+
     /// <summary><c>id</c> names a user other than root, and sudo refuses.</summary>
     [Theory]
     [InlineData("", "a")]
@@ -110,7 +120,7 @@ public sealed class TestScriptTests : IDisposable
     }
 
     private Task<string> TypeAsync(string command) =>
-        User.TypesAsync(tree.Path, $"unset PAXTOR_RESULTS; PATH=$PWD/bin:$PATH; {command}");
+        User.TypesAsync(tree.Path, $"unset PAXTOR_RESULTS UseSharedCompilation; PATH=$PWD/bin:$PATH; {command}");
 
     private void Program(string tier, string name, string text)
     {
