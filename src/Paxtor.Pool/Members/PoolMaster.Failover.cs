@@ -23,8 +23,7 @@ internal sealed partial class PoolMaster
 
     private static readonly TimeSpan IdleCheck = TimeSpan.FromSeconds(2);
 
-    /// <summary>The workers that this master or one before it has started: the host of each, by its name.</summary>
-    private readonly Dictionary<string, PoolHost> wanted = new(StringComparer.Ordinal);
+    private readonly WantedWorkers wanted;
 
     /// <summary>The members of the master before, which have not come to this one yet.</summary>
     private readonly HashSet<PoolMemberInfo> returning = [];
@@ -139,8 +138,7 @@ internal sealed partial class PoolMaster
         // Hold writes the record at once. Without these workers in it, the next master would not start them again.
         lock (gate)
         {
-            foreach ((string worker, PoolHost host) in record.Workers)
-                wanted[worker] = host;
+            wanted.Inherit(record);
             drained.UnionWith(
                 record.Members.Where(static m => m.IsDraining).Select(static m => (m.Node, m.Incarnation))
             );
@@ -216,7 +214,7 @@ internal sealed partial class PoolMaster
                 Term = term,
                 Master = Node.Name,
                 Members = members,
-                Workers = new Dictionary<string, PoolHost>(wanted, StringComparer.Ordinal),
+                Workers = wanted.For(members),
                 Options = options,
             };
         }
@@ -239,7 +237,7 @@ internal sealed partial class PoolMaster
     private PoolHost[] KnownHosts()
     {
         lock (gate)
-            return [.. wanted.Values, .. hosts];
+            return [.. wanted.Hosts, .. hosts];
     }
 
     // After a take-over.

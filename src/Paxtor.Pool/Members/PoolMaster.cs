@@ -50,6 +50,7 @@ internal sealed partial class PoolMaster
         this.starter = starter;
         this.log = log;
         Node = node;
+        wanted = new WantedWorkers(here);
         lost = new LostWorkers(node, StartWorkerAsync, IsDrained, log, stopping.Token);
         standbys = new Standbys(node, options, here, KnownHosts, StartWorkerAsync, stopping.Token);
     }
@@ -167,6 +168,8 @@ internal sealed partial class PoolMaster
 
         async Task<WorkerStart> StartAndKeepAsync(WorkerLocation location)
         {
+            lock (gate)
+                wanted.Request(location);
             WorkerStart result = await StartWorkerAsync(location, cancellationToken).ConfigureAwait(false);
             if (result.Incarnation > 0)
                 Keep(location, result.Incarnation);
@@ -212,8 +215,7 @@ internal sealed partial class PoolMaster
         {
             if (stop is not null)
                 return;
-            // The next master may run on another machine.
-            wanted[location.Node] = location.IsHere ? location.Settings with { Name = here } : location.Settings;
+            wanted.Keep(location);
             starts.Add(lost.KeepAsync(location, incarnation));
         }
     }

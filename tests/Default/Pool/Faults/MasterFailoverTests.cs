@@ -168,9 +168,12 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         await AssertCompleteAsync(file);
     }
 
-    [Fact]
+    /// <param name="joinsLast">Whether the worker that dies has joined after the standbys.</param>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Run", "Long")]
-    public async Task Master_LostWhileWorkersRunOnOtherHosts_TheNextOneStartsThemFromItsHost()
+    public async Task Master_LostWhileWorkersRunOnOtherHosts_TheNextOneStartsThemFromItsHost(bool joinsLast)
     {
         WorkerProcesses workers = new();
         await using Sshd sshd = await Sshd.StartAsync();
@@ -194,7 +197,10 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
             () => FailoverMaster.MapToFileAsync(file),
             new JobOptions { Node = $"spread@{Sshd.HostA}" }
         );
-        int other = await pool.RunAsync(() => Chores.ProcessId(), new JobOptions { Node = $"spread@{Sshd.HostB}" });
+        if (joinsLast)
+            Assert.Empty((await pool.StartWorkersAsync([new PoolHost(Sshd.HostB, 4) { Workers = 2 }])).Failures);
+        JobOptions onOther = new() { Node = joinsLast ? $"spread-2@{Sshd.HostB}" : $"spread@{Sshd.HostB}" };
+        int other = await pool.RunAsync(() => Chores.ProcessId(), onOther);
         // A failing node ends its processes before its voter. What it writes in between is the next master's list.
         IReadOnlyList<PoolMemberInfo> members = pool.Member.Roster.Now;
         pool.Member.Node.ProcessRuntime.Abort();
@@ -203,10 +209,11 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         Assert.Equal(members, pool.Member.Roster.Now);
         await pool.Member.Node.KillAsync();
         Signals.Send(other, Signals.SIGKILL);
-        // Both workers, the next master, and two standbys.
+        // All workers, the next master, and two standbys.
+        int all = joinsLast ? 6 : 5;
         await Wait.UntilAsync(
-            () => workers.Programs.Length == 5,
-            () => $"5 programs, not {workers.Programs.Length}. They wrote:\n{Home.OutputOf("", sshd.RemoteHome)}"
+            () => workers.Programs.Length == all,
+            () => $"{all} programs, not {workers.Programs.Length}. They wrote:\n{Home.OutputOf("", sshd.RemoteHome)}"
         );
         await File.WriteAllBytesAsync(file + ".enough", []);
         await workers.GoneAsync();
