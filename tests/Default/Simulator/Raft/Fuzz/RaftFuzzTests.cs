@@ -109,9 +109,8 @@ public sealed class RaftFuzzTests
             catch (Exception broken)
             {
                 var method = changes ? "*Members_change*" : "*Thousands*";
-                Assert.Fail(
-                    $"Seed {seed}: {broken.Message}\nReplay: RAFT_FUZZ_SEED={seed} ./test.sh Simulator -method '{method}'\n{broken}"
-                );
+                var replay = $"RAFT_FUZZ_SEED={seed} ./test.sh Simulator -method '{method}'";
+                Assert.Fail($"Seed {seed}: {broken.Message}\nReplay: {replay}\n{broken}");
             }
 
             ended(run);
