@@ -12,10 +12,10 @@ namespace Paxtor.Cli.Demo;
 internal sealed class LockDemo(Narrator narrator, EventStream events, string engine, bool open)
 {
     private readonly DemoLockHistory history = new();
-    private readonly HashSet<string> killed = new(StringComparer.Ordinal);
 
     /// <summary>The workers whose end others will learn at once.</summary>
     private readonly HashSet<string> witnessed = new(StringComparer.Ordinal);
+    private string killed = "";
 
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
@@ -148,7 +148,7 @@ internal sealed class LockDemo(Narrator narrator, EventStream events, string eng
                 break;
         }
 
-        killed.Add(victim);
+        killed = victim;
         long at = MachineClock.Micros;
         await cluster.Workers[victim].KillAsync().ConfigureAwait(false);
         history.Killed(victim, at);
@@ -195,7 +195,7 @@ internal sealed class LockDemo(Narrator narrator, EventStream events, string eng
 
     private async Task StopWorkersAsync(DemoCluster cluster, CancellationToken cancellationToken)
     {
-        DemoChild[] alive = [.. cluster.Workers.Values.Where(w => !killed.Contains(w.Name))];
+        DemoChild[] alive = [.. cluster.Workers.Values.Where(w => w.Name != killed)];
         await Task.WhenAll(alive.Select(static w => w.SendLastAsync("stop"))).ConfigureAwait(false);
         foreach (DemoChild worker in alive)
             await worker.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
@@ -228,7 +228,7 @@ internal sealed class LockDemo(Narrator narrator, EventStream events, string eng
         double[] released = DemoChecks.HandOverMillis(history, afterKill: false);
         double[] afterKill = DemoChecks.HandOverMillis(history, afterKill: true);
         checks.MinorClaim(afterKill.Length > 0, "another worker took over from the killed owner");
-        if (killed.Overlaps(witnessed))
+        if (witnessed.Contains(killed))
             checks.MinorClaim(
                 afterKill.All(static t => t < DemoSettings.ShortestExpiry.TotalMilliseconds),
                 "the next owner did not have to wait for the session to expire"

@@ -46,6 +46,16 @@ public sealed class WithoutShellTests : IDisposable
         Assert.Contains(Remedy, errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task Demo_SkipsThePool_AndPasses()
+    {
+        (int code, string output, string errors) = await RunAsync(Command, ["demo"]);
+
+        Assert.True(code == 0, $"{code}: {output}{errors}");
+        Assert.Matches($@"Worker pool: .*\n  Skipped\. .*{Remedy}.*\nAll checks passed", output);
+    }
+
     [Theory]
     [InlineData(127, Remedy, "lock", "--quorum", "single", "key", "-c", "echo a")]
     [InlineData(78, Remedy, "pool", "map", "-S", ":", "echo", ":::", "a")]
