@@ -214,7 +214,7 @@ internal sealed partial class PoolMaster
                 Term = term,
                 Master = Node.Name,
                 Members = members,
-                Workers = wanted.For(members),
+                Workers = wanted.Read(),
                 Options = options,
             };
         }
@@ -234,11 +234,7 @@ internal sealed partial class PoolMaster
     }
 
     /// <summary>The hosts on which standbys may run: those of the workers, and those of the pool's start.</summary>
-    private PoolHost[] KnownHosts()
-    {
-        lock (gate)
-            return [.. wanted.Hosts, .. hosts];
-    }
+    private PoolHost[] KnownHosts() => [.. wanted.Read().Values, .. hosts];
 
     // After a take-over.
 

@@ -168,8 +168,6 @@ internal sealed partial class PoolMaster
 
         async Task<WorkerStart> StartAndKeepAsync(WorkerLocation location)
         {
-            lock (gate)
-                wanted.Request(location);
             WorkerStart result = await StartWorkerAsync(location, cancellationToken).ConfigureAwait(false);
             if (result.Incarnation > 0)
                 Keep(location, result.Incarnation);
@@ -196,6 +194,7 @@ internal sealed partial class PoolMaster
                 return null;
             if (!expected.TryGetValue(member.Node, out long incarnation) || incarnation != member.Incarnation)
                 return $"The master does not expect {member.Node}: its start was abandoned.";
+            wanted.Join(member.Node);
             return Node.Roster.Add(member)
                 ? null
                 : $"The pool {options.Name} already has a member named {member.Node}.";
@@ -213,10 +212,8 @@ internal sealed partial class PoolMaster
     {
         lock (gate)
         {
-            if (stop is not null)
-                return;
-            wanted.Keep(location);
-            starts.Add(lost.KeepAsync(location, incarnation));
+            if (stop is null)
+                starts.Add(lost.KeepAsync(location, incarnation));
         }
     }
 
@@ -296,12 +293,14 @@ internal sealed partial class PoolMaster
         // A worker that was removed and hangs still has its connection. Another node with its name would be refused
         // until the network has noticed.
         await Node.Node.DisconnectAsync(location.Node).ConfigureAwait(false);
+        wanted.BeginStart(location);
         Task joined = WhenJoinedAsync(location.Node, incarnation, limit.Token);
         (ShellProcess? shell, PoolStartFailure? failure) = await starter
             .StartAsync(location, Credentials with { Incarnation = incarnation }, joined, limit.Token)
             .ConfigureAwait(false);
         lock (gate)
             expected.Remove(location.Node);
+        wanted.EndStart(location.Node, failed: shell is null);
 #pragma warning disable VSTHRD103 // Nothing that is registered there takes long.
         limit.Cancel();
 #pragma warning restore VSTHRD103

@@ -3,47 +3,66 @@ using Paxtor.Pool.Workers;
 namespace Paxtor.Pool.Members;
 
 /// <summary>
-/// The workers that a master or one before it has started, and that the next one must watch and restart: the host of
-/// each, by its name. Not thread-safe.
+/// The workers that a master or one before it has started, and that the next one must watch and restart. The master's
+/// record is written only when the members change, so a worker counts from its join, before its start completes.
+/// Thread-safe.
 /// </summary>
 /// <param name="here">The name by which others reach this machine.</param>
 internal sealed class WantedWorkers(string here)
 {
-    private readonly Dictionary<string, PoolHost> kept = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, PoolHost> requested = new(StringComparer.Ordinal);
+    private readonly Lock gate = new();
+    private readonly Dictionary<string, PoolHost> hosts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (PoolHost Host, bool IsNew)> starting = new(StringComparer.Ordinal);
 
-    public IEnumerable<PoolHost> Hosts => kept.Values;
-
-    /// <summary>Notes a worker whose start may still fail.</summary>
-    public void Request(WorkerLocation location) => requested[location.Node] = HostOf(location);
-
-    public void Keep(WorkerLocation location) => kept[location.Node] = HostOf(location);
+    /// <summary>Returns the host of each worker, by its name.</summary>
+    public Dictionary<string, PoolHost> Read()
+    {
+        lock (gate)
+            return new Dictionary<string, PoolHost>(hosts, StringComparer.Ordinal);
+    }
 
     public void Inherit(MasterRecord record)
     {
-        foreach ((string node, PoolHost host) in record.Workers)
-            kept[node] = host;
-    }
-
-    public void Remove(string node) => kept.Remove(node);
-
-    /// <summary>
-    /// Returns the workers for the record of these members. A start completes only after the record of the worker's
-    /// join was written, and it may be the last record, so it must already name the worker.
-    /// </summary>
-    public Dictionary<string, PoolHost> For(IEnumerable<PoolMemberInfo> members)
-    {
-        Dictionary<string, PoolHost> all = new(kept, StringComparer.Ordinal);
-        foreach (PoolMemberInfo member in members)
+        lock (gate)
         {
-            if (member.Role == PoolRole.Worker && requested.TryGetValue(member.Node, out PoolHost? host))
-                all.TryAdd(member.Node, host);
+            foreach ((string node, PoolHost host) in record.Workers)
+                hosts[node] = host;
         }
-
-        return all;
     }
 
-    // The next master may run on another machine.
-    private PoolHost HostOf(WorkerLocation location) =>
-        location.IsHere ? location.Settings with { Name = here } : location.Settings;
+    public void BeginStart(WorkerLocation location)
+    {
+        if (location.IsStandby)
+            return;
+        // The next master may run on another machine.
+        PoolHost host = location.IsHere ? location.Settings with { Name = here } : location.Settings;
+        lock (gate)
+            starting[location.Node] = (host, !hosts.ContainsKey(location.Node));
+    }
+
+    /// <summary>Does nothing for a standby or an attached node.</summary>
+    public void Join(string node)
+    {
+        lock (gate)
+        {
+            if (starting.TryGetValue(node, out (PoolHost Host, bool IsNew) start))
+                hosts[node] = start.Host;
+        }
+    }
+
+    /// <summary>Forgets a worker whose first start has failed. A lost one stays wanted.</summary>
+    public void EndStart(string node, bool failed)
+    {
+        lock (gate)
+        {
+            if (starting.Remove(node, out (PoolHost Host, bool IsNew) start) && start.IsNew && failed)
+                hosts.Remove(node);
+        }
+    }
+
+    public void Remove(string node)
+    {
+        lock (gate)
+            hosts.Remove(node);
+    }
 }
