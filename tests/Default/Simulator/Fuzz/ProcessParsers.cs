@@ -13,6 +13,7 @@ namespace Fuzz;
 /// <summary>What nodes read of each other's processes, and of the store.</summary>
 internal static class ProcessParsers
 {
+    private static readonly HashSet<byte> FrameKinds = [.. FrameSamples.All().Select(static f => f[0])];
     private static readonly IPayloadSerializer Json = new JsonPayloadSerializer();
     private static readonly Pid Pid = new("a@h", 5, 9);
 
@@ -66,7 +67,7 @@ internal static class ProcessParsers
 
     private static void Frame(ReadOnlySpan<byte> frame)
     {
-        if (frame is [>= 32 and <= 49, ..])
+        if (frame is [var kind, ..] && FrameKinds.Contains(kind))
             FrameSamples.Read(frame);
     }
 
