@@ -258,8 +258,9 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
                     : default;
             CancellationTokenRegistration cancelled = cancellationToken.Register(() =>
             {
-                RequestExit(node, pending);
+                // First, or the member's report of the exit could become the outcome.
                 pending.TrySetCanceled(cancellationToken);
+                RequestExit(node, pending);
             });
             await using (asked.ConfigureAwait(false))
             await using (cancelled.ConfigureAwait(false))
