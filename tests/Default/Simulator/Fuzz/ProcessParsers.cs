@@ -13,7 +13,6 @@ namespace Fuzz;
 /// <summary>What nodes read of each other's processes, and of the store.</summary>
 internal static class ProcessParsers
 {
-    private static readonly HashSet<byte> FrameKinds = [.. FrameSamples.All().Select(static f => f[0])];
     private static readonly IPayloadSerializer Json = new JsonPayloadSerializer();
     private static readonly Pid Pid = new("a@h", 5, 9);
 
@@ -67,7 +66,7 @@ internal static class ProcessParsers
 
     private static void Frame(ReadOnlySpan<byte> frame)
     {
-        if (frame is [var kind, ..] && FrameKinds.Contains(kind))
+        if (frame is [var kind, ..] && Enum.IsDefined((ProcessFrameKind)kind))
             FrameSamples.Read(frame);
     }
 

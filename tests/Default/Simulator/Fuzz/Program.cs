@@ -10,7 +10,8 @@ internal static class Program
 {
     /// <summary>
     /// Instrumented code writes to a coverage map, which afl-fuzz supplies only later. Paxtor's generated module
-    /// initializer runs such code before <c>Main</c>, so it gets a spare map of the same size.
+    /// initializer runs such code before <c>Main</c>, so it gets a spare map of the same size. This initializer runs
+    /// first, because the compiler puts generated files after the project's own.
     /// </summary>
     [ModuleInitializer]
     internal static unsafe void UseSpareMap() => SharpFuzz.Common.Trace.SharedMem = (byte*)NativeMemory.Alloc(1 << 16);
