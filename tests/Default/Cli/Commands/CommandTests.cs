@@ -125,6 +125,7 @@ public sealed class CommandTests
 
     [Theory]
     [Trait("Run", "Long")]
+    [Trait("Run", "Alone")]
     [InlineData("etcd")]
     [InlineData("quorum")]
     public async Task VerboseDemo_ProvesItsClaims_PrintsEveryGrant_AndLeavesNothingBehind(string engine)

@@ -48,6 +48,7 @@ public sealed class WithoutShellTests : IDisposable
 
     [Fact]
     [Trait("Run", "Long")]
+    [Trait("Run", "Alone")]
     public async Task Demo_SkipsThePool_AndPasses()
     {
         (int code, string output, string errors) = await RunAsync(Command, ["demo"]);
@@ -80,6 +81,7 @@ public sealed class WithoutShellTests : IDisposable
     {
         await using ChildProcess command = ChildProcess.Start(program, arguments, info =>
         {
+            ChildProcess.Hasty(info);
             info.Environment["PATH"] = info.Environment["HOME"] = info.Environment["PAXTOR_POOLS"] = home.Path;
             info.Environment["PARALLEL_SHELL"] = "sh";
             info.Environment.Remove("SHELL");
