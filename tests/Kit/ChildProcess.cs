@@ -39,12 +39,11 @@ public sealed class ChildProcess : IAsyncDisposable
             RedirectStandardError = true,
         };
         info.Environment["PAXTOR_REQUEST_TIMEOUT"] = $"{TestOptions.RequestTimeout.TotalSeconds}";
-        info.Environment[TestOptions.StallVariable] = $"{TestOptions.StallAllowance.TotalSeconds}";
         configure?.Invoke(info);
         return new ChildProcess(Process.Start(info)!);
     }
 
-    /// <summary>Gives a command its real deadlines, for a test that waits for one of them.</summary>
+    /// <summary>Gives a program its real deadlines, for a test that waits for one of them.</summary>
     public static void Hasty(ProcessStartInfo info) => info.Environment.Remove(TestOptions.StallVariable);
 
     /// <summary>Runs a program to its end.</summary>

@@ -14,7 +14,6 @@ public static class Deadlines
     {
         options.RequestTimeout = TestOptions.RequestTimeout;
         options.SessionTimeToLive = TestOptions.SessionTimeToLive;
-        options.StallAllowance = TestOptions.StallAllowance;
         options.Processes.CallTimeout = TestOptions.RequestTimeout;
         return options;
     }

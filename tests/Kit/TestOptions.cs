@@ -6,8 +6,8 @@ namespace Paxtor.Tests;
 /// </summary>
 public static class TestOptions
 {
-    /// <summary>The environment variable that gives <see cref="StallAllowance"/> to the command.</summary>
-    public const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";
+    /// <summary>The environment variable that gives <see cref="StallAllowance"/> to every node.</summary>
+    public const string StallVariable = Paxtor.Node.TimingSetting.StallVariable;
 
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 

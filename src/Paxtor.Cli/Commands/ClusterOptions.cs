@@ -8,9 +8,6 @@ namespace Paxtor.Cli.Commands;
 /// <summary>The options with which a command joins a cluster. The environment can set each of them instead.</summary>
 internal sealed class ClusterOptions
 {
-    /// <summary>Sets <see cref="PaxtorOptions.StallAllowance"/>. Only for Paxtor's own tests.</summary>
-    private const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";
-
     private const string TimeoutVariable = "PAXTOR_REQUEST_TIMEOUT";
 
     private static readonly TimeSpan AskingTimeout = TimeSpan.FromSeconds(5);
@@ -124,7 +121,6 @@ internal sealed class ClusterOptions
             RevocationFile = result.GetValue(revocation) ?? Variables.Read("PAXTOR_REVOCATION_FILE"),
             // Whatever DOTNET_ENVIRONMENT says. A guarded command goes on while this process is paused.
             SurvivePauses = false,
-            StallAllowance = ReadSeconds(StallVariable) ?? TimeSpan.Zero,
         };
         if (options.SecretFile is null)
             options.Secret = Variables.Read(Credentials.Secret);

@@ -144,7 +144,7 @@ internal sealed class NameService : IClusterNames
     /// </summary>
     public ValueTask<Pid> StartAsync(NamedProcessSpec spec, CancellationToken cancellationToken) =>
         FindAsync(
-            new NameLookup(spec) { ProblemTimeout = CallOptions.Default.Timeout },
+            new NameLookup(spec) { ProblemTimeout = CallOptions.Default.Timeout + Loop.StallAllowance },
             NameResolver.ReplyTimeoutOf(spec.Options.StartTimeout),
             cancellationToken
         );

@@ -101,6 +101,7 @@ type LockTests() =
             // One of three voters, of which the others never come.
             use! node =
                 Paxtor.node (fun options ->
+                    Paxtor.Tests.Deadlines.Hasty options
                     options.Name <- "n1@127.0.0.1"
                     options.Listen <- "127.0.0.1:0"
 

@@ -88,7 +88,6 @@ type StateTests() =
                     Nodes.settings options
                     options.Processes.Add<Plan>(fun names -> names.MaxReminderRetries <- 3) |> ignore)
 
-            do! Nodes.ready node.Names node.Processes
             let! set = node.Names.Get<IPlan>("ada", CallOptions(Timeout = Paxtor.Tests.Wait.Limit)).Subscribe()
             Assert.Equal<string list>([ "bill" ], set)
             let! page = node.Names.ListKeysAsync<IPlan>()
@@ -107,7 +106,6 @@ type StateTests() =
                     options.Processes.VerifyRoundTrips <- true
                     options.Processes.Add<Shelf>() |> ignore)
 
-            do! Nodes.ready node.Names node.Processes
             let shelf = node.Names.Get<IShelf>("ada", CallOptions(Timeout = Paxtor.Tests.Wait.Limit))
 
             let! kept =
@@ -134,7 +132,6 @@ type StateTests() =
                     Nodes.settings options
                     options.Processes.Add<BookKeeper>() |> ignore)
 
-            do! Nodes.ready node.Names node.Processes
             let book = node.Names |> Paxtor.get<IBook> "ada"
             let! first = book.Add(Paid 5m)
             Assert.Equal<Entry list>([ Paid 5m ], first)

@@ -275,7 +275,7 @@ internal sealed class NodeSettings
             );
         try
         {
-            return new ProcessDeclarations(options.Processes);
+            return new ProcessDeclarations(options.Processes, options.StallAllowance);
         }
         catch (ContractException e)
         {

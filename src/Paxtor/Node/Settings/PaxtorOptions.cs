@@ -128,9 +128,10 @@ public sealed class PaxtorOptions
 
     /// <summary>
     /// Lengthens the deadlines that have no setting, and the election timeout while voters are connected but silent. It
-    /// is also the least <see cref="RequestTimeout"/>. Set by tests, which share a busy machine.
+    /// is also the least <see cref="RequestTimeout"/> and <see cref="ProcessOptions.CallTimeout"/>. Zero, except in
+    /// Paxtor's own tests, which share a busy machine.
     /// </summary>
-    internal TimeSpan StallAllowance { get; set; }
+    internal TimeSpan StallAllowance { get; set; } = TimingSetting.ReadStallAllowance();
 
     /// <summary>How often the files with credentials are read again. Set by tests.</summary>
     internal TimeSpan CredentialInterval { get; set; } = TimeSpan.FromSeconds(10);

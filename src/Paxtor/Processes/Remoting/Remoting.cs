@@ -222,7 +222,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             (writer, id) => new LookupFrame { Id = id, Name = name }.Write(writer, ProcessFrameKind.WhereIs),
             static (in ReplyFrame reply, NodeLink from) =>
                 reply.Number == 0 ? null : new Pid(from.Name, from.Incarnation, reply.Number),
-            CallOptions.Default.Timeout,
+            CallOptions.Default.Timeout + Loop.StallAllowance,
             cancellationToken
         );
 
@@ -244,7 +244,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                             Name = "",
                             Number = pid.Number,
                         }.Write(writer, ProcessFrameKind.IsAlive),
-                    CallOptions.Default.Timeout,
+                    CallOptions.Default.Timeout + Loop.StallAllowance,
                     cancellationToken
                 )
                 .ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Node;
 using Paxtor.Raft;
 using Paxtor.State;
 using Paxtor.Testing;
@@ -26,12 +27,25 @@ public sealed class StallAllowanceTests
     private List<SimulatedNode> Followers => [.. cluster.Nodes.Where(n => n.Votes && n != Leader)];
 
     [Fact]
-    public async Task RealNode_TakesItFromItsOptions()
+    public async Task RealNode_HasItWithoutAsking()
     {
         PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, Durability = DurabilityMode.Memory };
-        Assert.Equal(TimeSpan.Zero, options.StallAllowance);
-        await using PaxtorNode node = await PaxtorNode.StartAsync(options.Patient());
+        await using PaxtorNode node = await PaxtorNode.StartAsync(options);
         Assert.Equal(TimeSpan.FromSeconds(1.75) + TestOptions.StallAllowance, node.LockService!.QuorumTimeout);
+    }
+
+    [Theory]
+    [InlineData(true, 5_000, 15_000)]
+    [InlineData(true, 20_000, 20_000)]
+    [InlineData(true, Timeout.Infinite, Timeout.Infinite)]
+    [InlineData(false, 5_000, 5_000)]
+    public void CallTimeout_IsAtLeastAsLong(bool isPatient, int setMilliseconds, int usedMilliseconds)
+    {
+        PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, Durability = DurabilityMode.Memory };
+        if (!isPatient)
+            Deadlines.Hasty(options);
+        options.Processes.CallTimeout = TimeSpan.FromMilliseconds(setMilliseconds);
+        Assert.Equal(usedMilliseconds, NodeSettings.Read(options).Declarations.CallOptions.Timeout.TotalMilliseconds);
     }
 
     [Theory]

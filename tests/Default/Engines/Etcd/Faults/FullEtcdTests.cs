@@ -18,7 +18,7 @@ public sealed class FullEtcdTests
     {
         using EtcdCluster etcd = new(1, "http", "--quota-backend-bytes=1");
         TestLog log = new();
-        await using PaxtorNode node = await StartAsync(etcd, log);
+        await using PaxtorNode node = await StartAsync(etcd, log, Deadlines.Hasty);
         await log.UntilAsync(Remedy);
         QuorumUnavailableException failed = await Wait.ForAsync(
             () =>
@@ -88,11 +88,10 @@ public sealed class FullEtcdTests
             new() { Registration = new HealthCheckRegistration("ready", static _ => null!, null, null) };
     }
 
-    private static Task<PaxtorNode> StartAsync(EtcdCluster etcd, TestLog log) =>
-        PaxtorNode.StartAsync(
-            new PaxtorOptions { Name = "a@127.0.0.1", SessionTimeToLive = TestOptions.SessionTimeToLive }.UseEtcd(
-                etcd.Options()
-            ),
-            log
-        );
+    private static Task<PaxtorNode> StartAsync(EtcdCluster etcd, TestLog log, Action<PaxtorOptions>? change = null)
+    {
+        PaxtorOptions options = new() { Name = "a@127.0.0.1", SessionTimeToLive = TestOptions.SessionTimeToLive };
+        change?.Invoke(options);
+        return PaxtorNode.StartAsync(options.UseEtcd(etcd.Options()), log);
+    }
 }

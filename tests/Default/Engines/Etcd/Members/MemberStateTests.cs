@@ -65,9 +65,9 @@ public sealed class MemberStateTests(FaultyMembers cluster)
     public async Task MembersThatTheSettingsDoNotName_AreAskedToo()
     {
         EtcdOptions etcd = new() { Prefix = "one/", Endpoints = { cluster.Members[0].ClientUrl } };
-        await using PaxtorNode node = await PaxtorNode.StartAsync(
-            new PaxtorOptions { Name = "a@127.0.0.1" }.UseEtcd(etcd)
-        );
+        PaxtorOptions options = new PaxtorOptions { Name = "a@127.0.0.1" }.UseEtcd(etcd);
+        Deadlines.Hasty(options);
+        await using PaxtorNode node = await PaxtorNode.StartAsync(options);
         await ViewAsync(node, static v => v.Health == "all 3 voters healthy");
         cluster.Members[1].Pause();
         try

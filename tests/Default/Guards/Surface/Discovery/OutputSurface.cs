@@ -40,7 +40,6 @@ internal static class OutputSurface
         using TempFolder folder = new();
         Environment.SetEnvironmentVariable("PAXTOR_POOLS", folder["pools"]);
         Environment.SetEnvironmentVariable("PAXTOR_REQUEST_TIMEOUT", $"{TestOptions.RequestTimeout.TotalSeconds}");
-        Environment.SetEnvironmentVariable(TestOptions.StallVariable, $"{TestOptions.StallAllowance.TotalSeconds}");
         await using WorkerPool pool = await WorkerPool.StartAsync(new PoolOptions { Hosts = [] });
         await using PoolServer server = (await PoolServer.OpenAsync(PoolSocket.Of(pool.Name), default))!;
         server.Serve(pool);

@@ -83,8 +83,8 @@ public sealed class TestClusterTests : IAsyncDisposable
     [Fact]
     public async Task ANode_ReachesTheOthersAgain_AfterHeal()
     {
-        PaxtorNode a = await StartTallyNodeAsync("a");
-        PaxtorNode b = await StartTallyNodeAsync("b");
+        PaxtorNode a = await StartTallyNodeAsync("a", Deadlines.Hasty);
+        PaxtorNode b = await StartTallyNodeAsync("b", Deadlines.Hasty);
         PaxtorNode owner = (await a.Names.Get<ITally>("apples").AddAsync(1)).Node == a.Name ? a : b;
         PaxtorNode other = owner == a ? b : a;
         cluster.CutOff(other.Name);
@@ -194,8 +194,13 @@ public sealed class TestClusterTests : IAsyncDisposable
         Assert.True(times.Min() < TimeSpan.FromMilliseconds(100), $"The fastest start took {times.Min()}.");
     }
 
-    private Task<PaxtorNode> StartTallyNodeAsync(string name) =>
-        cluster.StartNodeAsync(name, static o => o.Processes.Add<Tally>());
+    private Task<PaxtorNode> StartTallyNodeAsync(string name, Action<PaxtorOptions>? change = null) =>
+        cluster.StartNodeAsync(name, o =>
+        {
+            change?.Invoke(o);
+            o.Processes.CallTimeout = TestOptions.RequestTimeout;
+            o.Processes.Add<Tally>();
+        });
 }
 
 [ProcessContract("tally.v1")]
