@@ -9,7 +9,7 @@ public static class Deadlines
     /// <summary>For calls that must not time out on a busy machine.</summary>
     public static readonly CallOptions PatientCalls = new() { Timeout = TestOptions.RequestTimeout };
 
-    /// <summary>Lets requests, calls, the leader and the session outlast the stalls of a busy machine.</summary>
+    /// <summary>Lets requests, calls and the session outlast the stalls of a busy machine.</summary>
     public static PaxtorOptions Patient(this PaxtorOptions options)
     {
         options.RequestTimeout = TestOptions.RequestTimeout;
@@ -28,7 +28,7 @@ public static class Deadlines
         options.SessionRenewal = TimeSpan.FromMilliseconds(500);
     }
 
-    /// <summary>For a node whose requests the test lets time out, or that must report a missing quorum.</summary>
+    /// <summary>Gives a node its real deadlines, for a test that waits for one of them or outlasts it.</summary>
     public static void Hasty(PaxtorOptions options)
     {
         options.RequestTimeout = new PaxtorOptions().RequestTimeout;

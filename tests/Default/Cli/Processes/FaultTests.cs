@@ -99,7 +99,9 @@ public sealed class FaultTests
     private static async Task RunAsync(Func<Cluster, Load, Task> act)
     {
         await using Cluster cluster = new(isHasty: true);
-        await using Load load = new(cluster.Quorum, workers: TestOptions.Scale(3, 4), TimeToLive);
+        await using Load load = new(cluster.Quorum, workers: TestOptions.Scale(3, 4), TimeToLive, static arguments =>
+            ChildProcess.StartHasty("TestWorker", ["lock", .. arguments])
+        );
         await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
         await act(cluster, load);
         Assert.Empty(load.Register.Faults);

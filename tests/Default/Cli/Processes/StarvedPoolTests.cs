@@ -31,7 +31,7 @@ public sealed class StarvedPoolTests
     }
 
     private static ChildProcess Start(string name, string quorum, string secret) =>
-        ChildProcess.Start(
+        ChildProcess.StartHasty(
             "TestWorker",
             "starved",
             $"{name}@127.0.0.1",

@@ -174,7 +174,6 @@ public sealed class OwnersStopFirstTests
             Durability = DurabilityMode.Memory,
             SessionTimeToLive = TimeSpan.FromMinutes(2),
             RequestTimeout = TestOptions.RequestTimeout,
-            StallAllowance = TestOptions.StallAllowance,
             OnFatal = fatal.SetResult,
         };
         options.Processes.Add<Stubborn>();

@@ -32,7 +32,7 @@ public sealed class PoolNodeTests
     {
         await using LocalNetwork network = await LocalNetwork.StartAsync();
         PoolNode a = await network.JoinAsync("a");
-        TimeSpan usual = new CallOptions().Timeout;
+        TimeSpan usual = a.Node.ProcessRuntime.Declarations.CallOptions.Timeout;
         await Assert.ThrowsAsync<TimeoutException>(() => a.MasterLost.WaitAsync(usual + TimeSpan.FromSeconds(1)));
         Assert.Equal(2, network.Master.Members.Count);
     }

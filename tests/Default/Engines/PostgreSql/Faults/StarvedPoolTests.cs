@@ -13,7 +13,7 @@ public sealed class StarvedPoolTests(PostgreSqlServer server) : IClassFixture<Po
     public async Task PoolsBlocked_LocksAreKeptAndHandedOver_AlsoAfterARestartOfTheServer(string host)
     {
         string database = $"Host={host};Port={server.Port};Username=postgres";
-        await using ChildProcess first = ChildProcess.Start(
+        await using ChildProcess first = ChildProcess.StartHasty(
             "TestWorker",
             "starved",
             $"a@{host}",
@@ -21,7 +21,7 @@ public sealed class StarvedPoolTests(PostgreSqlServer server) : IClassFixture<Po
             "none",
             "20"
         );
-        await using ChildProcess second = ChildProcess.Start(
+        await using ChildProcess second = ChildProcess.StartHasty(
             "TestWorker",
             "starved",
             $"b@{host}",

@@ -1,11 +1,6 @@
 namespace Samples.Tests.Started;
 
-/// <summary>
-/// The samples that run to their end by themselves. They use the product's default time-outs of 5 s, and compile their
-/// code within them, so they do not run beside the dozens of processes of the other tests.
-/// </summary>
-[CollectionDefinition(nameof(SmallSampleTests), DisableParallelization = true)]
-[Collection(nameof(SmallSampleTests))]
+/// <summary>The samples that run to their end by themselves.</summary>
 public sealed class SmallSampleTests
 {
     [Theory]
