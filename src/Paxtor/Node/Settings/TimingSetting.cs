@@ -101,8 +101,8 @@ internal static class TimingSetting
     }
 
     /// <summary>
-    /// Returns the default of <see cref="PaxtorOptions.StallAllowance"/>. It comes from the environment, so that it also
-    /// reaches the nodes that a test does not configure: those of pools, commands, samples and other programs.
+    /// Returns the default of <see cref="PaxtorOptions.StallAllowance"/>. It comes from the environment, so that it
+    /// also reaches the nodes that a test does not configure: those of pools, commands, samples and other programs.
     /// </summary>
     public static TimeSpan ReadStallAllowance() =>
         byte.TryParse(Environment.GetEnvironmentVariable(StallVariable), CultureInfo.InvariantCulture, out byte seconds)
