@@ -147,7 +147,8 @@ public static class FenceExtensions
     /// <exception cref="StaleTokenException">Another owner of the lock has changed the rows since.</exception>
     /// <exception cref="LockLostException">The lock is not held any more. Nothing was sent.</exception>
     /// <exception cref="ArgumentException">
-    /// The statement does not use <c>@token</c> as a parameter, or begins or ends a transaction.
+    /// The statement does not use <c>@token</c> as a parameter, or has transaction control other than an enclosing
+    /// <c>BEGIN</c> and <c>COMMIT</c>.
     /// </exception>
     /// <exception cref="NpgsqlException">
     /// The statement has failed, or its commit was cancelled while it waited for a synchronous replica.
@@ -160,7 +161,7 @@ public static class FenceExtensions
     {
         ArgumentNullException.ThrowIfNull(command);
         Check(held);
-        return await new GuardedCommand(command, held.Token).ExecuteAsync(cancellationToken).ConfigureAwait(false)
+        return await GuardedCommand.ExecuteAsync(command, held, cancellationToken).ConfigureAwait(false)
             ?? throw Stale(held.Key.ToString(), held.Token);
     }
 

@@ -32,9 +32,8 @@ internal sealed class GuardedCommand
     private readonly Action? resetParameters;
 
     /// <exception cref="ArgumentException">The command cannot be guarded.</exception>
-    public GuardedCommand(NpgsqlCommand command, long token)
+    private GuardedCommand(NpgsqlCommand command, GuardedSql sql, long token)
     {
-        GuardedSql sql = new(command.CommandText);
         if (!sql.UsesToken)
             throw new ArgumentException(
                 "The statement does not use @token, so a stale token would not be rejected. Inside a DO block, a "
@@ -59,19 +58,81 @@ internal sealed class GuardedCommand
                 resetParameters += () => parameter.Value = value;
             if (value is not Stream stream)
                 continue;
-            long position = stream.CanSeek
-                ? stream.Position
-                : throw new ArgumentException(
-                    $"The parameter {parameter.ParameterName} is a non-seekable stream, but a guarded statement may "
-                        + "run twice. Pass its bytes, or guard a transaction with GuardAsync.",
-                    nameof(command)
-                );
+            long position = stream.Position;
             resetParameters += () => stream.Position = position;
         }
     }
 
     /// <returns>The row count of the command. Null if the token was refused.</returns>
-    public async Task<int?> ExecuteAsync(CancellationToken cancellationToken)
+    /// <exception cref="ArgumentException">The command cannot be guarded.</exception>
+    public static async Task<int?> ExecuteAsync(
+        NpgsqlCommand command,
+        LockHandle held,
+        CancellationToken cancellationToken
+    )
+    {
+        await BufferStreamsAsync(command, cancellationToken).ConfigureAwait(false);
+        string text = command.CommandText;
+        GuardedSql sql = new(text);
+        if (sql.FindCommitted() is not var (begin, body))
+            return await new GuardedCommand(command, sql, held.Token)
+                .ExecuteAsync(cancellationToken)
+                .ConfigureAwait(false);
+        GuardedCommand guarded = new(command, new GuardedSql(text[body]), held.Token);
+        held.WarnOfGuardedWrite(
+            "A statement of ExecuteNonQueryAsync(held) ends with COMMIT, which takes further round trips. Remove BEGIN "
+                + "and COMMIT, since the statement is atomic without them, or guard a transaction with GuardAsync."
+        );
+        command.CommandText = text[body];
+        try
+        {
+            return await guarded.ExecuteAndCommitAsync(text[begin], cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            command.CommandText = text;
+        }
+    }
+
+    /// <summary>The command may run twice, and then reads its streams twice.</summary>
+    private static async Task BufferStreamsAsync(NpgsqlCommand command, CancellationToken cancellationToken)
+    {
+        foreach (NpgsqlParameter parameter in command.Parameters)
+        {
+            if (parameter.Value is not Stream { CanSeek: false } stream)
+                continue;
+            MemoryStream copy = new();
+            await stream.CopyToAsync(copy, cancellationToken).ConfigureAwait(false);
+            copy.Position = 0;
+            parameter.Value = copy;
+        }
+    }
+
+    /// <summary>Sends the caller's BEGIN and COMMIT separately, so that the trial is never committed.</summary>
+    private async Task<int?> ExecuteAndCommitAsync(string begin, CancellationToken cancellationToken)
+    {
+        int? rows = null;
+        if (begin.Length > 0)
+            await RunAsync(begin).ConfigureAwait(false);
+        try
+        {
+            rows = await ExecuteAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (rows is null && begin.Length > 0 && connection.State == ConnectionState.Open)
+                await RunAsync("ROLLBACK").ConfigureAwait(false);
+        }
+
+        if (rows is null)
+            return null;
+        using ReplicaWait replicas = new(connection);
+        await RunAsync("COMMIT").ConfigureAwait(false);
+        replicas.ThrowIfCancelled();
+        return rows;
+    }
+
+    private async Task<int?> ExecuteAsync(CancellationToken cancellationToken)
     {
         using ReplicaWait replicas = new(connection);
         if (isByKey)

@@ -11,7 +11,11 @@ internal readonly partial struct GuardedSql(string text)
     private const string Key = @"[\w.]+ \s* = \s* [@:-]? \w+ (::\w+)?";
     private const string Guard = @"([\w.]+ \s* <= \s* [@:]token | [@:]token \s* >= \s* [\w.]+)";
 
-    private readonly string code = NoCode.Replace(text, static m => m.Groups["comment"].Success ? " " : "_");
+    /// <summary>The text with those parts blanked out, at the same positions.</summary>
+    private readonly string code = NoCode.Replace(text, static m => new string(
+        m.Groups["comment"].Success ? ' ' : '_',
+        m.Length
+    ));
 
     /// <summary>
     /// Whether the parameter is used. Inside a string or a DO block, Npgsql does not replace <c>@token</c>. PostgreSQL
@@ -27,6 +31,23 @@ internal readonly partial struct GuardedSql(string text)
     /// changed row shows that the token was accepted.
     /// </summary>
     public bool IsByKey => ByKey.IsMatch(code);
+
+    /// <summary>Finds the parts of <c>BEGIN; body; COMMIT</c>, where the first may be empty.</summary>
+    /// <returns>Null if the text does not end with a commit.</returns>
+    public (Range Begin, Range Body)? FindCommitted() =>
+        Committed.Match(code).Groups["body"] is { Success: true } body
+            ? (..body.Index, body.Index..(body.Index + body.Length))
+            : null;
+
+    [GeneratedRegex(
+        """
+            ^(?> (\s* (BEGIN | START) \b [^;]* ;)? ) (?<body> [\s\S]+ )
+            ; \s* (COMMIT | END) (\s+ (WORK | TRANSACTION))? [\s;]* $
+            """,
+        Options,
+        Timeout.Infinite
+    )]
+    private static partial Regex Committed { get; }
 
     [GeneratedRegex(
         """

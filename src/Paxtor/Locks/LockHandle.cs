@@ -102,4 +102,7 @@ public abstract class LockHandle : IAsyncDisposable
     /// owner gets the lock only when the quorum has confirmed the release. Thread-safe.
     /// </summary>
     internal virtual void UseFence() { }
+
+    /// <summary>Logs advice about a write that this lock guards, once for the node. Thread-safe.</summary>
+    internal virtual void WarnOfGuardedWrite(string warning) { }
 }

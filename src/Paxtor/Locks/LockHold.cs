@@ -84,6 +84,9 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
 
     internal override void UseFence() => _ = acquisition.Fence;
 
+    internal override void WarnOfGuardedWrite(string warning) =>
+        acquisition.Service.GuardedWriteWarning.Log(acquisition.Service.Log, warning);
+
     /// <summary>Cancels <see cref="Lost"/>, before a release that the owner knows nothing of. On the loop.</summary>
     public ValueTask SignalLostAsync() => acquisition.SignalLostAsync();
 

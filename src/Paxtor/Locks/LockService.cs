@@ -97,6 +97,8 @@ internal sealed class LockService
 
     public ILogger Log { get; }
 
+    public OneTimeWarning GuardedWriteWarning { get; } = new();
+
     public ForeignRecordLog ForeignRecords { get; }
 
     public LockServiceOptions Options => options;

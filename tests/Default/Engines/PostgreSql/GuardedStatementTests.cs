@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Data;
+using System.IO.Pipelines;
 using Npgsql;
 using Paxtor.Tests.Fences;
 using Paxtor.Tests.PostgreSql;
@@ -110,13 +112,55 @@ public sealed class GuardedStatementTests(PostgreSqlServer server) : IAsyncLifet
     [InlineData("UPDATE bills SET sent = 1 /* /* old */ WHERE token <= @token */")]
     [InlineData(@"UPDATE bills SET sent = length(E'\' @token')")]
     [InlineData("UPDATE bills SET sent = @tokens")]
-    [InlineData($"BEGIN; {Update}; COMMIT")]
-    [InlineData($"{Update}; /* done */ end")]
+    [InlineData($"BEGIN; {Update}")]
+    [InlineData($"BEGIN; {Update}; COMMIT; {Update}; COMMIT")]
+    [InlineData($"{Update}; /* undone */ rollback")]
     public async Task StatementThatCannotBeGuarded_IsNotSent(string sql)
     {
         await using NpgsqlCommand command = new(sql, connection) { Parameters = { new("tokens", 1) } };
         await Assert.ThrowsAsync<ArgumentException>(() => command.ExecuteNonQueryAsync(new Owner(5), Stop));
         Assert.Equal("0 7", await RunAsync("SELECT sum(sent) || ' ' || max(token) FROM bills"));
+    }
+
+    [Theory]
+    [InlineData($"BEGIN; {Update}; COMMIT")]
+    [InlineData($"{Update}; /* done */ end")]
+    [InlineData($"/* ; */ start transaction isolation level serializable; SELECT ';'; {Update}; commit work; -- done")]
+    public async Task StatementThatCommits_IsGuarded(string sql)
+    {
+        const string Row = "SELECT sent || ' ' || token FROM guarded.bills WHERE id = 1";
+        await using NpgsqlCommand command = new(sql, connection);
+        await Assert.ThrowsAsync<StaleTokenException>(() => command.ExecuteNonQueryAsync(new Owner(5), Stop));
+        Assert.Equal("0 7", await server.ExecuteAsync(Row));
+        await (await connection.BeginTransactionAsync(Stop)).DisposeAsync(); // throws if one is still open
+        Assert.Equal(1, await command.ExecuteNonQueryAsync(new Owner(12), Stop));
+        Assert.Equal(("1 12", sql), (await server.ExecuteAsync(Row), command.CommandText));
+    }
+
+    [Fact]
+    public async Task StatementThatCommits_IsOneWarning()
+    {
+        TestLog log = new();
+        PaxtorOptions options = new() { Quorum = { "single" }, Durability = DurabilityMode.Memory };
+        await using PaxtorNode node = await PaxtorNode.StartAsync(options.Patient(), log);
+        await RunAsync("UPDATE bills SET token = 0");
+        await using NpgsqlCommand command = new($"BEGIN; {Update}; COMMIT", connection);
+        for (int i = 0; i < 2; i++)
+        {
+            await using LockHandle held = await node.Locks.AcquireAsync("bill", Wait.Limit);
+            Assert.Equal(1, await command.ExecuteNonQueryAsync(held, Stop));
+        }
+
+        Assert.Equal(1, log.CountOf("GuardAsync"));
+    }
+
+    [Fact]
+    public async Task StreamThatCannotSeek_IsWrittenWhole()
+    {
+        await using NpgsqlCommand command = new($"{Update}; INSERT INTO log (content) VALUES (@content)", connection);
+        command.Parameters.AddWithValue("content", PipeReader.Create(new ReadOnlySequence<byte>([1, 2, 3])).AsStream());
+        await command.ExecuteNonQueryAsync(new Owner(12), Stop);
+        Assert.Equal(new byte[] { 1, 2, 3 }, await RunAsync("SELECT content FROM log"));
     }
 
     [Fact]
