@@ -13,6 +13,8 @@ namespace Paxtor.Names;
 /// <summary>The parts that make up the names of one node.</summary>
 internal sealed class NameService : IClusterNames
 {
+    private readonly OneTimeWarning largeArguments = new();
+
     public NameService(
         ICoordinationStore store,
         SessionManager sessions,
@@ -157,13 +159,22 @@ internal sealed class NameService : IClusterNames
             return ValueTask.FromException<Pid>(new AccessDeniedException(denial));
         try
         {
-            lookup.Arguments = lookup.Spec.Write(Runtime.Serializer);
+            bool mayStayHere =
+                lookup.Spec.Restart == NameRestart.Temporary
+                && Runtime.Declarations.Find(lookup.Spec.Class) is not null;
+            lookup.Arguments = lookup.Spec.Write(Runtime.Serializer, mayStayHere);
         }
         catch (PaxtorException e)
         {
             return ValueTask.FromException<Pid>(e);
         }
 
+        if (lookup.Arguments.Length > MessageLimits.FrameBytes)
+            largeArguments.Log(
+                Log,
+                $"The start arguments of the actor {lookup.Spec} take over 16 MiB, so it can neither start on nor move "
+                    + "to another node. Pass the data in calls, or store it elsewhere and pass its address."
+            );
         ValueTask<Pid> found = lookup.Begin(Runtime.Sweeper, timeout, cancellationToken);
         Runtime.Sweeper.Wake();
         Loop.PostPaced(static s => s.Service.Resolver.Submit(s.Lookup), (Service: this, Lookup: lookup));

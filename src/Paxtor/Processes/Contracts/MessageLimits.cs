@@ -22,6 +22,16 @@ internal static class MessageLimits
     /// <summary>A longer name fits into no value of the store.</summary>
     public const int ReminderNameChars = 1 << 20;
 
+    /// <summary>
+    /// Returns the limit for start arguments that stay on this node. Writing and reading them takes several copies,
+    /// which must fit into the free heap.
+    /// </summary>
+    public static int LocalBytes()
+    {
+        long free = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes - GC.GetTotalMemory(forceFullCollection: false);
+        return (int)Math.Clamp(free / 8, FrameBytes, Array.MaxLength);
+    }
+
     /// <summary>Makes the exception for a message that is over the limit of its writer.</summary>
     /// <param name="what">The message, as the subject of a sentence.</param>
     /// <param name="writer">The writer.</param>

@@ -78,14 +78,16 @@ internal sealed class NamedProcessSpec
     ) => new(key, className, null, arguments, restart, options);
 
     /// <summary>Returns the start arguments, as nodes send them.</summary>
+    /// <param name="serializer">The node's serializer.</param>
+    /// <param name="mayStayHere">Whether this node may start the process itself, so that they need no frame.</param>
     /// <exception cref="LimitReachedException">They are too large, or nested too deeply.</exception>
-    public byte[] Write(IPayloadSerializer serializer)
+    public byte[] Write(IPayloadSerializer serializer, bool mayStayHere = false)
     {
         if (arguments is not null)
             return arguments;
         ProtoWriter writer = FrameWriter.Take();
-        // Also if this node starts the process: the next start may be on any other.
-        writer.LimitBytes = MessageLimits.FrameBytes;
+        writer.LimitBytes =
+            mayStayHere && spec!.Arguments.Count > 0 ? MessageLimits.LocalBytes() : MessageLimits.FrameBytes;
         Exception failure;
         try
         {
@@ -105,7 +107,11 @@ internal sealed class NamedProcessSpec
         // A catch block runs on top of the stack of its exception. System.Text.Json rethrows in one at each level of
         // nested names, which would overflow the stack unless it is unwound in between.
         if (writer.IsOverLimit)
+        {
+            writer.LimitBytes = MessageLimits.FrameBytes; // the one that the error names
             throw MessageLimits.TooLarge($"The request to start actor {Key}, with its arguments,", writer);
+        }
+
         if (failure is LimitReachedException limit)
             throw limit.Copy();
         ExceptionDispatchInfo.Throw(failure);

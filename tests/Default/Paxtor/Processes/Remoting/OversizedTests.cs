@@ -60,7 +60,9 @@ public sealed class OversizedTests
             seen.Add(kind);
             Assert.True(Expected[kind].All(text => parts[2].Contains(text, StringComparison.Ordinal)), line);
             // A buffer that doubles up to the limit of 16 MiB has allocated three times as much at most.
-            Assert.True(kind == "below" || int.Parse(parts[1], CultureInfo.InvariantCulture) <= 56, line);
+            // The limit for the arguments of a name that may start locally is an eighth of the free heap.
+            long most = kind == "name" ? heapMiB / 8 * 3 : 56;
+            Assert.True(kind == "below" || int.Parse(parts[1], CultureInfo.InvariantCulture) <= most, line);
         }
 
         Assert.Equal(Expected.Keys.Order(StringComparer.Ordinal), seen.Order(StringComparer.Ordinal));
