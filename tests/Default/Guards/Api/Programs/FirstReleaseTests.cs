@@ -6,6 +6,9 @@ using Microsoft.Extensions.Options;
 using Paxtor;
 using Paxtor.Foundation.Loop;
 using Paxtor.Pooling.Jobs;
+#pragma warning disable IDE0005 // The line itself must compile.
+using Paxtor.Processes.Contracts;
+#pragma warning restore IDE0005
 using Paxtor.Raft;
 using Paxtor.Testing;
 using Paxtor.Transport;
