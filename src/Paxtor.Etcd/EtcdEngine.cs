@@ -53,6 +53,14 @@ internal sealed class EtcdEngine : StoreEngine
         return SettingOrigin.Of(options.Endpoints, options.EndpointsOrigin);
     }
 
+    internal override IEnumerable<string> ReadTolerated()
+    {
+        EtcdOptions options = read();
+        return EtcdSettings.DescribePaddedPrefix(options) is { } padded
+            ? [.. options.Ignored, padded.Replace(EtcdOptions.SectionName, Setting, StringComparison.Ordinal)]
+            : options.Ignored;
+    }
+
     private EtcdSettings Read(string cluster, TimeSpan requestTimeout, ILogger? logger = null)
     {
         EtcdOptions options = read();
@@ -90,7 +98,11 @@ internal static class EtcdBinding
         binder.BindAll(section.GetSection(nameof(EtcdOptions.Limits)), options.Limits);
         if (binder.Problems.Count > 0)
             throw new PaxtorConfigurationException(string.Join(' ', binder.Problems));
-        options.EndpointsOrigin = LayeredList.Read(section, nameof(EtcdOptions.Endpoints))?.Fill(options.Endpoints);
+        options.Ignored = binder.Ignored;
+        SettingOrigin? origin = LayeredList.Read(section, nameof(EtcdOptions.Endpoints));
+        options.EndpointsOrigin = (origin is { Entries: [], Merged: { } merged } ? merged : origin)?.Fill(
+            options.Endpoints
+        );
         return options;
     }
 }

@@ -31,6 +31,9 @@ public sealed class EtcdOptions
     /// <summary>Where <see cref="Endpoints"/> were read. Null if only code has set them.</summary>
     internal SettingOrigin? EndpointsOrigin { get; set; }
 
+    /// <summary>One message for each key of the section that was skipped.</summary>
+    internal IReadOnlyList<string> Ignored { get; set; } = [];
+
     /// <summary>
     /// Whether endpoints beyond this machine may begin with <c>http://</c>. Then keys and the user's password travel
     /// unencrypted. Default false.
@@ -44,8 +47,9 @@ public sealed class EtcdOptions
     public string? Prefix { get; set; }
 
     /// <summary>
-    /// Whether blanks, quotes and invisible characters around <see cref="Prefix"/> are part of it. Default false: such
-    /// a prefix is refused, because the node would share no locks with nodes that have the plain one.
+    /// Whether blanks, quotes and invisible characters around <see cref="Prefix"/> are intended. Default false: they
+    /// are part of it too, but cause a warning, or an error with <see cref="PaxtorOptions.Strict"/>, because the node
+    /// shares no locks with nodes that have the plain prefix.
     /// </summary>
     public bool ExactPrefix { get; set; }
 

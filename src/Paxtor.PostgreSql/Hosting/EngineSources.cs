@@ -52,6 +52,7 @@ internal sealed class EngineSources(SettingsRead node)
                         " The host, user and password belong in the connection string."
                     )
             );
+        binder.Problems.AddRange(binder.Ignored);
         return binder.Problems.Count == 0
             ? options
             : throw new PaxtorConfigurationException(string.Join(' ', binder.Problems));

@@ -5,7 +5,7 @@ using Paxtor.Node;
 namespace Paxtor.Hosting;
 
 /// <summary>Reads the settings of a node from its configuration section and its connection string.</summary>
-internal sealed class ConfigurationBinding(string name, IConfiguration configuration)
+internal sealed class ConfigurationBinding(string name, IConfiguration configuration, IReadOnlyList<string> sections)
     : IConfigureNamedOptions<PaxtorOptions>
 {
     public void Configure(PaxtorOptions options) => Configure(Options.DefaultName, options);
@@ -19,9 +19,17 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
             options.Cluster = name;
         options.Read.Name = name;
         options.Read.Section = configuration as IConfigurationSection;
+        if (options.Read.Section is { } own && ConfigurationLayer.RootOf(own) is { } root)
+        {
+            string? strict = root[$"{PaxtorOptions.SectionName}:{nameof(options.Strict)}"];
+            if (bool.TryParse(SettingText.Clean(strict), out bool isStrict))
+                options.Strict = isStrict;
+            FindByteOrderMarks(root, own.Path, options.Read);
+        }
+
         try
         {
-            Bind(ConnectionString.Apply(name, configuration, options), options);
+            Bind(ApplyConnectionString(options), options);
         }
         catch (PaxtorConfigurationException e)
         {
@@ -29,13 +37,55 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
         }
     }
 
-    private static void Bind(IConfiguration section, PaxtorOptions options)
+    private IConfiguration ApplyConnectionString(PaxtorOptions options)
     {
-        SettingBinder binder = new();
+        try
+        {
+            return ConnectionString.Apply(name, configuration, options);
+        }
+        catch (PaxtorConfigurationException e)
+        {
+            options.Read.ConnectionError = e.Message;
+            return configuration;
+        }
+    }
+
+    /// <summary>Finds variables that are ignored because their names begin with a file's byte order mark.</summary>
+    private void FindByteOrderMarks(IConfigurationRoot root, string section, SettingsRead read)
+    {
+        string connection = ConnectionString.KeyOf(name);
+        // Without one of these, the node could be a cluster by itself.
+        string[] vital = [$"{section}:Quorum", $"{section}:Found", $"{section}:PostgreSql", connection];
+        foreach (
+            (string marked, string? value) in new[] { section, connection }.SelectMany(p =>
+                root.GetSection("\uFEFF" + p).AsEnumerable()
+            )
+        )
+        {
+            if (value is null)
+                continue;
+            string key = marked[1..];
+            bool isVital =
+                Array.Exists(vital, v => key.StartsWith(v, StringComparison.OrdinalIgnoreCase))
+                && SettingText.Clean(value) != SettingText.Clean(root[key]);
+            (isVital ? read.Problems : read.Tolerated).Add(
+                $"The name of {key} begins with a byte order mark, so .NET ignores it. Save the environment file as "
+                    + "UTF-8 without BOM."
+            );
+        }
+    }
+
+    private void Bind(IConfiguration section, PaxtorOptions options)
+    {
+        SettingBinder binder = new(sections);
         options.Read.Unknown.AddRange(binder.Bind(section, options));
         if (options.Locks is { } locks)
             binder.BindAll(section.GetSection(nameof(options.Locks)), options.Locks = locks with { });
-        binder.BindAll(section.GetSection(nameof(options.Processes)), options.Processes);
+        foreach (
+            IConfigurationSection key in binder.Bind(section.GetSection(nameof(options.Processes)), options.Processes)
+        )
+            binder.Ignored.Add(SettingNames.Unknown(key, SettingBinder.NamesOf<ProcessOptions>()));
+        options.Read.Tolerated.AddRange(binder.Ignored);
         options.Read.Problems.AddRange(binder.Problems);
         SettingOrigin? read = LayeredList.Read(section, nameof(options.Quorum));
         if (read is not null && (read.Entries.Count > 0 || options.Quorum.Count == 0))

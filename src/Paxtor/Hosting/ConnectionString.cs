@@ -36,8 +36,6 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         if (configuration is not IConfigurationSection section || ConfigurationLayer.RootOf(section) is not { } root)
             return configuration;
         string text = SettingText.Clean(root[key]) ?? "";
-        if (text.Length > MaxLength)
-            throw new PaxtorConfigurationException($"{key} has {text.Length} characters; the limit is {MaxLength}.");
         // The application may have a database with the name of its cluster.
         if (!Voters().IsMatch(text) && !Keys().Matches(text).Any(static m => SelectsEngine(m.Groups["key"].Value)))
         {
@@ -48,11 +46,14 @@ internal sealed partial class ConnectionString : ConfigurationProvider
             return configuration;
         }
 
+        if (text.Length > MaxLength)
+            throw new PaxtorConfigurationException($"{key} has {text.Length} characters; the limit is {MaxLength}.");
         ConnectionString layer = new(key);
         bool isEtcd = layer.Fill(layer.Parse(text), section);
+        layer.CheckKeys(section, isEtcd);
         IConfigurationSection merged = new ConfigurationRoot([new Earlier(root), layer]).GetSection(section.Path);
-        options.Read.Connection = key;
         EngineSetting.Select(options, isEtcd ? CreateEtcd(key, merged.GetSection(Etcd)) : null);
+        options.Read.Connection = key;
         return merged;
     }
 
@@ -66,6 +67,23 @@ internal sealed partial class ConnectionString : ConfigurationProvider
             && SettingText.Split(options.Quorum).SequenceEqual(SettingText.Split([.. read.Entries, .. read.Entries]))
         )
             read.Fill(options.Quorum);
+    }
+
+    /// <summary>
+    /// Ignores an unusable string if the section or the code names a cluster: the program may read the string itself.
+    /// Not with <c>single</c>, where a typing error would make each replica a cluster of its own.
+    /// </summary>
+    public static void IgnoreIfUnneeded(PaxtorOptions options)
+    {
+        bool hasCluster = options.Engine is { } engine
+            ? !engine.IsExclusive
+            : QuorumSetting.ListsVoters(options.Quorum);
+        if (options.Strict || !hasCluster || options.Read.ConnectionError is not { } error)
+            return;
+        options.Read.Tolerated.Add(
+            $"{error} The node ignores this connection string. If it is not meant for Paxtor, rename it."
+        );
+        options.Read.ConnectionError = null;
     }
 
     public override string ToString() => source;
@@ -142,6 +160,18 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         foreach ((string name, string value) in settings)
             Set(ConfigurationPath.Combine(section.Path, name), value);
         return isEtcd;
+    }
+
+    private void CheckKeys(IConfigurationSection section, bool isEtcd)
+    {
+        string hint = isEtcd ? $" The settings of etcd are in {section.Path}:{Etcd}." : "";
+        foreach (string key in GetChildKeys([], section.Path))
+        {
+            if (!SettingNames.IsSetting(key) && !key.Equals(Etcd, StringComparison.OrdinalIgnoreCase))
+                throw new PaxtorConfigurationException(
+                    $"{source}: {SettingNames.Unknown(section.GetSection(key), SettingNames.Node, hint)}"
+                );
+        }
     }
 
     /// <summary>The next setting with its semicolon, or a semicolon alone.</summary>

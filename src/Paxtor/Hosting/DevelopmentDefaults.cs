@@ -19,6 +19,8 @@ internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environ
             return;
         ConnectionString.DropRepeatedVoters(options);
         options.IsDevelopment = environment?.IsDevelopment();
+        ConnectionString.IgnoreIfUnneeded(options);
+        MergedVoters.UseIfNeeded(options);
         if (environment?.IsDevelopment() != true)
             return;
         options.Processes.VerifyRoundTrips ??= true;

@@ -14,6 +14,7 @@ internal sealed class LayeredList(string setting)
     /// <summary>The last list. It counts unless there is a <see cref="text"/>.</summary>
     private readonly SortedDictionary<string, string?> items = new(ConfigurationKeyComparer.Instance);
     private string itemsSource = "";
+    private string textSource = "";
     private SettingOrigin? text;
 
     /// <summary>The value after the layers that were applied so far.</summary>
@@ -31,7 +32,34 @@ internal sealed class LayeredList(string setting)
         LayeredList list = new(configuration.GetSection(key).Path);
         foreach (ConfigurationLayer layer in ConfigurationLayer.Read(configuration, key))
             list.Apply(layer);
-        return list.error is null ? list.result : throw new PaxtorConfigurationException(list.error);
+        return list.Settle(configuration.GetSection(key));
+    }
+
+    /// <param name="merged">The setting as .NET reads it, where a text hides all items.</param>
+    private SettingOrigin? Settle(IConfigurationSection merged)
+    {
+        if (error is not null)
+        {
+            // With 'single' beside a list, each of the listed nodes would grant every lock.
+            return QuorumSetting.ListsVoters([merged.Value])
+                ? new SettingOrigin([merged.Value!], textSource) { Tolerated = error }
+                : throw new PaxtorConfigurationException(error);
+        }
+
+        string[] all = SettingText.Split(merged.GetChildren().Select(static item => item.Value));
+        if (
+            result is null
+            || SettingText.Clean(merged.Value) is not null
+            || all.Length <= SettingText.Split(result.Entries).Length
+        )
+            return result;
+        string mix =
+            $"{setting} from {result.Source} is incomplete without the items of earlier sources. Set the whole list in "
+            + $"one place: {Join(all)}.";
+        return result with
+        {
+            Merged = new SettingOrigin(all, $"{result.Source} and earlier sources") { Tolerated = mix },
+        };
     }
 
     private static string Join(IEnumerable<string?> entries) => string.Join(", ", SettingText.Split(entries));
@@ -74,6 +102,7 @@ internal sealed class LayeredList(string setting)
 
     private void ApplyText(string value, string source)
     {
+        textSource = source;
         result = text = new SettingOrigin([value], source);
         error = null;
     }

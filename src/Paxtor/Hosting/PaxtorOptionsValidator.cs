@@ -7,14 +7,9 @@ namespace Paxtor.Hosting;
 /// <summary>Checks the settings of a node as its start does, and finds settings that do not exist.</summary>
 /// <param name="name">The name of the options.</param>
 /// <param name="section">The path of the configuration section.</param>
-/// <param name="configuration">The configuration section. Null when the settings are made by code.</param>
 /// <param name="sections">The sections of all nodes of the application. One can be inside another.</param>
-internal sealed class PaxtorOptionsValidator(
-    string name,
-    string section,
-    IConfiguration? configuration,
-    IReadOnlyList<string> sections
-) : IValidateOptions<PaxtorOptions>
+internal sealed class PaxtorOptionsValidator(string name, string section, IReadOnlyList<string> sections)
+    : IValidateOptions<PaxtorOptions>
 {
     private const string EngineHint =
         " If this section configures an engine, select that engine in code, with the method that its package "
@@ -25,6 +20,8 @@ internal sealed class PaxtorOptionsValidator(
         if (!string.Equals(optionsName, name, StringComparison.Ordinal))
             return ValidateOptionsResult.Skip;
         SettingsRead read = options.Read;
+        if (read.ConnectionError is { } unusable)
+            return ValidateOptionsResult.Fail(unusable);
         // The connection string may select another engine than the one for which the application has settings.
         string?[] known =
         [
@@ -33,10 +30,6 @@ internal sealed class PaxtorOptionsValidator(
             read.Rival?.Setting,
             read.Connection is null ? null : $"{section}:{ConnectionString.Etcd}",
         ];
-        string hint =
-            read.Connection is not null && options.Engine is { } used
-                ? $" The settings of {used.Name} are in {used.Setting}."
-                : "";
         // The engine's own section can be misspelt too.
         IReadOnlyList<string> names = options.Engine is { IsExclusive: true } chosen
             ? [.. SettingNames.Node, ConfigurationPath.GetSectionKey(chosen.Setting)]
@@ -45,9 +38,8 @@ internal sealed class PaxtorOptionsValidator(
         [
             .. read
                 .Unknown.Where(key => !known.Any(other => IsWithin(other, key.Path)))
-                .Select(key => SettingNames.Unknown(key, names, key.Value is null ? EngineHint : hint)),
+                .Select(key => SettingNames.Unknown(key, names, key.Value is null ? EngineHint : "")),
             .. read.Problems,
-            .. FindByteOrderMarks(),
         ];
         try
         {
@@ -58,6 +50,9 @@ internal sealed class PaxtorOptionsValidator(
             problems.Add(InSection(e.Message, section));
         }
 
+        // What is tolerated may be the cause of another error.
+        if (options.Strict || problems.Count > 0)
+            problems.AddRange(read.Tolerated);
         if (problems.Count == 0)
             return ValidateOptionsResult.Success;
         if (read.Connection is { } source)
@@ -81,19 +76,6 @@ internal sealed class PaxtorOptionsValidator(
                 .Replace(PaxtorOptions.SectionName + ":", Named, StringComparison.Ordinal)
                 .Replace(Named, section + ":", StringComparison.Ordinal);
     }
-
-    /// <summary>
-    /// Finds a variable that is ignored because its name begins with the byte order mark of its file.
-    /// </summary>
-    private IEnumerable<string> FindByteOrderMarks() =>
-        configuration is IConfigurationSection own && ConfigurationLayer.RootOf(own) is { } root
-            ? new[] { own.Path, ConnectionString.KeyOf(name) }
-                .SelectMany(path => root.GetSection("\uFEFF" + path).AsEnumerable())
-                .Where(static pair => pair.Value is not null)
-                .Select(static pair =>
-                    $"The name of {pair.Key[1..]} begins with a byte order mark, so .NET ignores it. Save the environment file as UTF-8 without BOM."
-                )
-            : [];
 
     private static bool IsWithin(string? section, string path) =>
         section is not null

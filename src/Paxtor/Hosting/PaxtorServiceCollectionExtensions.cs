@@ -68,7 +68,7 @@ public static class PaxtorServiceCollectionExtensions
                     + "'-', '_' and '.'.",
                 nameof(name)
             );
-        if (SettingNames.IsSetting(name))
+        if (SettingNames.IsReserved(name))
             throw new ArgumentException(
                 $"A cluster cannot be named '{name}', because that is the name of a Paxtor setting. Choose a different "
                     + "name.",
@@ -76,6 +76,9 @@ public static class PaxtorServiceCollectionExtensions
             );
         return Add(services, name, configuration, configure);
     }
+
+    private static string[] SectionsOf(IServiceProvider services) =>
+        [.. services.GetServices<NodeRegistration>().Select(static r => r.Section)];
 
     private static IServiceCollection Add(
         IServiceCollection services,
@@ -85,7 +88,11 @@ public static class PaxtorServiceCollectionExtensions
     )
     {
         if (configuration is not null)
-            services.AddSingleton<IConfigureOptions<PaxtorOptions>>(new ConfigurationBinding(name, configuration));
+            services.AddSingleton<IConfigureOptions<PaxtorOptions>>(s => new ConfigurationBinding(
+                name,
+                configuration,
+                SectionsOf(s)
+            ));
         if (configure is not null)
             services.Configure(name, configure);
         if (services.Any(d => d.IsKeyedService && d.ServiceType == typeof(HostedNode) && Equals(d.ServiceKey, name)))
@@ -104,8 +111,7 @@ public static class PaxtorServiceCollectionExtensions
         services.AddSingleton<IValidateOptions<PaxtorOptions>>(s => new PaxtorOptionsValidator(
             name,
             section,
-            configuration,
-            [.. s.GetServices<NodeRegistration>().Select(static r => r.Section)]
+            SectionsOf(s)
         ));
         services.AddKeyedSingleton(name, (s, _) =>
             new HostedNode(

@@ -11,12 +11,16 @@ namespace Paxtor.Hosting;
 /// Copies settings from a configuration into the properties of options, and lists those that are wrong. .NET's binder
 /// ignores unknown keys, knows no units of time, and does not work in a trimmed program.
 /// </summary>
-internal sealed class SettingBinder
+/// <param name="nodes">The paths of the sections of named nodes, which may have the name of a setting.</param>
+internal sealed class SettingBinder(IEnumerable<string>? nodes = null)
 {
     private const DynamicallyAccessedMemberTypes Properties = DynamicallyAccessedMemberTypes.PublicProperties;
 
     /// <summary>One message for each wrong setting, with its remedy.</summary>
     public List<string> Problems { get; } = [];
+
+    /// <summary>Likewise for each key that is skipped, as .NET's binder skips it.</summary>
+    public List<string> Ignored { get; } = [];
 
     /// <summary>Returns the names of the settings. Some options can only be set by code.</summary>
     public static string[] NamesOf<[DynamicallyAccessedMembers(Properties)] T>() =>
@@ -60,30 +64,48 @@ internal sealed class SettingBinder
     private void Bind(IConfigurationSection setting, object options, PropertyInfo property)
     {
         Type type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
-        string? text = SettingText.Clean(setting.Value);
         IConfigurationSection[] children = [.. setting.GetChildren()];
+        if (nodes?.Contains(setting.Path, StringComparer.OrdinalIgnoreCase) == true)
+        {
+            if (setting.Value is null)
+                return;
+            children = [];
+        }
+
         if (type == typeof(IList<string>))
         {
             if (Array.Find(children, static item => item.GetChildren().Any()) is { } item)
-                Problems.Add($"{item.Path} is set as a section, but each item of {setting.Path} is a single string.");
+                Ignored.Add($"{item.Path} is set as a section, but each item of {setting.Path} is a single string.");
         }
         else if (type != typeof(string) && !type.IsValueType)
         {
-            if (text is not null)
-                Problems.Add(
+            if (SettingText.Clean(setting.Value) is not null)
+                Ignored.Add(
                     $"{setting.Path} is a section, and takes no value. Set its settings, as {setting.Path}:NAME."
                 );
         }
         else if (children is [var first, ..])
         {
             string kind = type == typeof(string) ? "string" : "value";
-            Problems.Add(
+            bool hasValue = setting.Value is not null || property.GetValue(options) is not null;
+            (hasValue ? Ignored : Problems).Add(
                 char.IsAsciiDigit(first.Key.FirstOrDefault())
                     ? $"{setting.Path} is set as a list, but takes a single {kind}."
                     : $"Unknown setting '{first.Path}'. {setting.Path} is no section, and takes a single {kind}."
             );
+            if (setting.Value is not null)
+                SetValue(setting, options, property, type);
         }
-        else if (type == typeof(string))
+        else
+        {
+            SetValue(setting, options, property, type);
+        }
+    }
+
+    private void SetValue(IConfigurationSection setting, object options, PropertyInfo property, Type type)
+    {
+        string? text = SettingText.Clean(setting.Value);
+        if (type == typeof(string))
         {
             // Texts keep their padding until they are checked, as those from code do.
             property.SetValue(options, setting.Value);

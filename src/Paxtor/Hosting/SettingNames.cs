@@ -15,6 +15,15 @@ internal static class SettingNames
         nameof(ProcessOptions.Serializer),
     ];
 
+    /// <summary>The settings of the first release. A later one must not take a name that a node may have.</summary>
+    private static readonly string[] Reserved = (
+        "Name Cluster Listen Advertise Quorum DataDirectory Durability Secret SecretFile CertificateFile "
+        + "CertificateKeyFile AuthorityFile SessionTimeToLive SessionRenewal SessionMargin Heartbeat ElectionTimeout "
+        + "RequestTimeout Locks Processes StopTimeout"
+    ).Split(' ');
+
+    public static bool IsReserved(string name) => Reserved.Contains(name, StringComparer.OrdinalIgnoreCase);
+
     public static bool IsSetting(string name) => Node.Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the error for a key that is no setting.</summary>

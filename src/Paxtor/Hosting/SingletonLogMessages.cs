@@ -152,6 +152,13 @@ internal static partial class SingletonLogMessages
     )]
     public static partial void NeverDue(ILogger log, LockKey key, string service, Schedule schedule);
 
+    [LoggerMessage(
+        720,
+        LogLevel.Warning,
+        "The singleton {Key} cannot run on this node, and is left to others. {Cause}"
+    )]
+    public static partial void LacksServices(ILogger log, LockKey key, string cause);
+
     [LoggerMessage(268, LogLevel.Error, "The singleton {Key} ({Service}) cannot be acquired right now.")]
     public static partial void NotAsked(ILogger log, Exception error, LockKey key, string service);
 }

@@ -48,11 +48,15 @@ internal static class SingletonRules
         }
     }
 
-    /// <summary>Refuses a service that could never be created, which would show only once this node owns it.</summary>
-    public static void CheckServices(SingletonRegistration registration, IServiceProvider services)
+    /// <summary>Returns why this node could never create the service, or null.</summary>
+    /// <exception cref="PaxtorConfigurationException">It could not, and the settings are strict.</exception>
+    public static string? CheckServices(SingletonRegistration registration, IServiceProvider services, bool isStrict)
     {
-        if (ConstructorServices.OfSingleton(registration.Service, services).ToList() is [_, ..] missing)
-            throw new PaxtorConfigurationException(string.Join(Environment.NewLine, missing));
+        if (ConstructorServices.OfSingleton(registration.Service, services).ToList() is not [_, ..] missing)
+            return null;
+        return isStrict
+            ? throw new PaxtorConfigurationException(string.Join(Environment.NewLine, missing))
+            : string.Join(' ', missing);
     }
 
     /// <summary>Refuses two services with the same key, because a key has only one owner.</summary>

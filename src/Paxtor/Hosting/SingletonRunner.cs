@@ -27,6 +27,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     private readonly Lock gate = new();
     private readonly TaskCompletionSource electorEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SingletonElector? elector;
+    private volatile SingletonPhase phaseWithoutElector = SingletonPhase.Waiting;
     private Task? stopping;
 
     public SingletonRunner(SingletonRegistration registration, IServiceProvider services)
@@ -50,15 +51,15 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     public PaxtorNode Node { get; }
 
     /// <summary>The state of the singleton on this node. Thread-safe.</summary>
-    public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(SingletonPhase.Waiting);
+    public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(phaseWithoutElector);
 
     /// <exception cref="PaxtorConfigurationException">
-    /// The same service would also run on every node, or its constructor needs a missing service.
+    /// The same service would also run on every node, or it needs a missing service and the settings are strict.
     /// </exception>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         SingletonRules.CheckNotHosted(registration, services);
-        SingletonRules.CheckServices(registration, services);
+        SingletonRules.CheckServices(registration, services, Node.IsStrict);
         return Task.CompletedTask;
     }
 
@@ -67,7 +68,13 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     {
         // Some hosts do not call StartingAsync.
         SingletonRules.CheckNotHosted(registration, services);
-        SingletonRules.CheckServices(registration, services);
+        if (SingletonRules.CheckServices(registration, services, Node.IsStrict) is { } missing)
+        {
+            phaseWithoutElector = SingletonPhase.LacksServices;
+            SingletonLogMessages.LacksServices(log, registration.Key, missing);
+            return;
+        }
+
         await Node.StartAsync(cancellationToken).ConfigureAwait(false);
         if (registration.State is { } state)
             StateReader.Check(

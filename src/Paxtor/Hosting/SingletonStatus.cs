@@ -24,6 +24,9 @@ internal enum SingletonPhase
 
     /// <summary>The singleton was stopped here.</summary>
     Stopped,
+
+    /// <summary>The node cannot create the service, and does not ask for the ownership.</summary>
+    LacksServices,
 }
 
 /// <summary>The state of a singleton on this node, for health checks.</summary>
@@ -115,6 +118,7 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             SingletonPhase.Scheduled when status.Due is { } due => $"runs here at {due:u}, token {status.Token}",
             SingletonPhase.Scheduled => $"has no further due time, token {status.Token}",
             SingletonPhase.BackingOff => "failed here; pauses",
+            SingletonPhase.LacksServices => "cannot run here: its constructor needs a missing service",
             SingletonPhase.Stopped => "stopped",
             _ => "waits for its turn",
         };

@@ -285,6 +285,9 @@ internal sealed class NameResolver(NameService service)
         );
         if (candidates.Count == 0)
         {
+            // The start fails here, with an error that names the missing service.
+            if (resolution.Tried.Count == 0 && IsDeclaredOnlyWithoutServices(spec.Class))
+                return service.Node;
             if (resolution.Tried.Count == 0)
                 OnNoCandidate(resolution);
             return null;
@@ -312,6 +315,11 @@ internal sealed class NameResolver(NameService service)
                 $"The placement rule of the actor {spec} chose a node that is not one of the candidates."
             );
     }
+
+    private bool IsDeclaredOnlyWithoutServices(string className) =>
+        service.Runtime.Declarations.Find(className) is { LacksServices: true }
+        && service.Members.Find(service.Node) is not null
+        && !service.Members.All.Any(m => m.Declares(className));
 
     /// <summary>Records why no node can be asked. Fails the lookups if all nodes have the wrong version.</summary>
     private void OnNoCandidate(NameResolution resolution)
@@ -351,7 +359,7 @@ internal sealed class NameResolver(NameService service)
             )
             : new ContractException(
                 $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "
-                    + "PaxtorOptions.Processes)."
+                    + "PaxtorOptions.Processes) and has the services that its constructor needs."
             );
     }
 

@@ -96,9 +96,12 @@ internal static partial class NodeStart
         }
     }
 
-    /// <exception cref="PaxtorConfigurationException">An actor's constructor needs a missing service.</exception>
+    /// <summary>Leaves the virtual actors whose constructors need a missing service to other nodes.</summary>
+    /// <exception cref="PaxtorConfigurationException">There are some, and the settings are strict.</exception>
     private static void CheckServices(NodeSettings settings, IServiceProvider? services, ILogger logger)
     {
+        const string Client =
+            "A node that only calls an actor needs AddProcessClient or AddClient instead of its class.";
         List<string> errors = [];
         foreach (
             ProcessDeclaration declared in settings.Declarations.All.OrderBy(static d => d.Name, StringComparer.Ordinal)
@@ -107,25 +110,21 @@ internal static partial class NodeStart
             // Such a node may never host the class.
             bool mayOnlyCall =
                 declared.Names.Placement is not null || settings.Security.Access.Role == AccessRole.Viewer;
-            foreach (string missing in ConstructorServices.OfActor(declared.Info, services))
-            {
-                if (mayOnlyCall)
-                    LogWarning(logger, $"{missing} Until then, the actor cannot run on this node.");
-                else
-                    errors.Add(missing);
-            }
+            string[] missing = [.. ConstructorServices.OfActor(declared.Info, services)];
+            if (missing is [])
+                continue;
+            declared.LacksServices = true;
+            if (settings.IsStrict && !mayOnlyCall)
+                errors.AddRange(missing);
+            else
+                LogWarning(
+                    logger,
+                    $"{string.Join(' ', missing)} Until then, the actor cannot run on this node. {Client}"
+                );
         }
 
         if (errors.Count > 0)
-            throw new PaxtorConfigurationException(
-                string.Join(
-                    Environment.NewLine,
-                    [
-                        .. errors,
-                        "A node that only calls an actor needs AddProcessClient or AddClient instead of its class.",
-                    ]
-                )
-            );
+            throw new PaxtorConfigurationException(string.Join(Environment.NewLine, [.. errors, Client]));
     }
 
     /// <summary>

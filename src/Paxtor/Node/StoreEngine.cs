@@ -39,6 +39,9 @@ public abstract class StoreEngine
     /// <summary>The addresses of the engine's servers and their source, for the log. Null if it has none.</summary>
     internal virtual SettingOrigin? ReadServers() => null;
 
+    /// <summary>Returns the mistakes that are errors only with <see cref="PaxtorOptions.Strict"/>.</summary>
+    internal virtual IEnumerable<string> ReadTolerated() => [];
+
     /// <summary>The setting that names the engine's servers, for advice.</summary>
     internal virtual string ServersSetting => Setting;
 

@@ -25,7 +25,11 @@ internal sealed class SessionFactory(
     private static readonly TimeSpan ForeignValuePause = TimeSpan.FromSeconds(10);
 
     private readonly EventLoop loop = store.Loop;
-    private readonly TimeSpan extension = options.LeaseExtension + options.PauseAllowance;
+
+    /// <summary>The voters grant only operators a lease of over an hour, so the crash delay adds none beyond.</summary>
+    private readonly TimeSpan extension =
+        new TimeSpan(Math.Min(options.LeaseExtension.Ticks, TimeSpan.TicksPerHour - options.TimeToLive.Ticks))
+        + options.PauseAllowance;
     private bool closed;
 
     /// <summary>The store's denial of the last attempt, until the next one begins; otherwise null.</summary>

@@ -87,6 +87,9 @@ internal sealed class NodeSettings
 
     public required Action<Exception>? OnFatal { get; init; }
 
+    /// <summary>See <see cref="PaxtorOptions.Strict"/>.</summary>
+    public bool IsStrict { get; init; }
+
     /// <summary>Whether the program has given the node no logger.</summary>
     public bool HasNoLog { get; set; }
 
@@ -102,7 +105,8 @@ internal sealed class NodeSettings
         ArgumentNullException.ThrowIfNull(options);
         StartWarmUp.Begin(votes: options.Engine is null && options.DataDirectory is not null);
         List<string> warnings = EngineSetting.IgnoredConnection(options) is { } ignored ? [ignored] : [];
-        TimingSetting.Check(options, warnings);
+        List<string> tolerated = [];
+        TimingSetting.Check(options, warnings, tolerated);
         string cluster = SettingText.Clean(options.Cluster) ?? "";
         if (!NodeName.IsValidCluster(cluster))
             throw new PaxtorConfigurationException(
@@ -123,6 +127,12 @@ internal sealed class NodeSettings
         SettingOrigin origin = options.Engine?.ReadServers() ?? SettingOrigin.Of(options.Quorum, options.QuorumOrigin);
         if (origin.Warning is { } mixed)
             warnings.Add(mixed);
+        tolerated.AddRange(options.Engine?.ReadTolerated() ?? []);
+        if (origin.Tolerated is { } ambiguous)
+            tolerated.Add(ambiguous);
+        if (options.Strict && tolerated.Count > 0)
+            throw new PaxtorConfigurationException(string.Join(' ', tolerated));
+        warnings.AddRange(options.Read.Tolerated.Concat(tolerated).Distinct(StringComparer.Ordinal));
         IReadOnlyList<VoterAddress>? named = options.Engine is null ? ReadVoters(origin) : [];
         string? used =
             options.Engine is null && options.Durability == DurabilityMode.Disk
@@ -202,6 +212,7 @@ internal sealed class NodeSettings
             Declarations = ReadProcesses(options),
             CopiesLocalMessages = options.Processes.CopyLocalMessages,
             OnFatal = options.OnFatal,
+            IsStrict = options.Strict,
             Warnings = warnings,
         };
     }

@@ -42,10 +42,13 @@ internal sealed record PauseSetting(string? Reason, TimeSpan Allowance, bool Awa
             : role == AccessRole.Operator ? LongestPause
             // The voters give other roles no lease beyond that.
             : TimeSpan.FromSeconds(
-                Math.Floor(
-                    (
-                        TimingSetting.LargestTimeToLive - options.SessionTimeToLive - options.SessionCrashDelay
-                    ).TotalSeconds
+                Math.Max(
+                    0,
+                    Math.Floor(
+                        (
+                            TimingSetting.LargestTimeToLive - options.SessionTimeToLive - options.SessionCrashDelay
+                        ).TotalSeconds
+                    )
                 )
             );
         return new PauseSetting(reason, allowance, AwaitsOthers: true);

@@ -59,6 +59,13 @@ public sealed class PaxtorOptions
     /// </remarks>
     public IList<string> Quorum { get; } = [];
 
+    /// <summary>
+    /// Whether probable mistakes stop the node's start instead of being logged as warnings: a setting that is ignored
+    /// or ambiguous, and an actor class or singleton whose constructor needs a missing service. Default false; a named
+    /// node takes its default from <c>Paxtor:Strict</c>.
+    /// </summary>
+    public bool Strict { get; set; }
+
     /// <summary>Where <see cref="Quorum"/> was read. Null if only code has set it.</summary>
     internal SettingOrigin? QuorumOrigin { get; set; }
 
@@ -193,11 +200,11 @@ public sealed class PaxtorOptions
     /// How long other nodes wait after a crash of this one, or any other loss of its session, before they take its
     /// locks and names. What it had sent before, such as a statement to a database, may still take effect. Set it to
     /// the longest of these times if a resource does not check fencing tokens. It extends the node's lease, so it also
-    /// holds when the machine dies. With <see cref="SessionTimeToLive"/>, at most an hour. Default 0.
+    /// holds when the machine dies. At most an hour. Default 0.
     /// </summary>
     /// <remarks>
-    /// The lease is extended by whole seconds, rounded up. After a crash that the witness reports, others wait only for
-    /// this delay; after a machine failure or a partition, for up to the TTL plus this delay.
+    /// The lease is extended by whole seconds, rounded up, to at most an hour. After a crash that the witness reports,
+    /// others wait only for this delay; after a machine failure or a partition, for up to the TTL plus this delay.
     /// </remarks>
     public TimeSpan SessionCrashDelay { get; set; }
 

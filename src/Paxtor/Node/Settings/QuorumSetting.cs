@@ -10,6 +10,11 @@ internal static class QuorumSetting
     /// <summary>The most voters. More of them would make every change slower and nothing safer.</summary>
     public const int MaxVoters = 9;
 
+    /// <summary>Whether the entries are neither blank nor <c>single</c>, so that the node joins other nodes.</summary>
+    public static bool ListsVoters(IEnumerable<string?> setting) =>
+        SettingText.Split(setting) is { Length: > 0 } entries
+        && !entries.Contains(PaxtorOptions.SingleQuorum, StringComparer.OrdinalIgnoreCase);
+
     private const string Example = "'n1@n1.example:4700, n2@n2.example:4700, n3@n3.example:4700'";
 
     /// <summary>Reads the voters. Returns null for <see cref="PaxtorOptions.SingleQuorum"/>.</summary>

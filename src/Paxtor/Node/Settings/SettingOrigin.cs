@@ -10,6 +10,12 @@ internal sealed record SettingOrigin(IReadOnlyList<string> Entries, string Sourc
     public const string CommandLine = "the command line";
     public const string Environment = "the environment";
 
+    /// <summary>An ambiguity that is an error only with <see cref="PaxtorOptions.Strict"/>, or null.</summary>
+    public string? Tolerated { get; init; }
+
+    /// <summary>The list as .NET merges it by index, if that is longer. For use where this one cannot work.</summary>
+    public SettingOrigin? Merged { get; init; }
+
     /// <summary>Returns the origin of a list, which code may have changed since it was read.</summary>
     public static SettingOrigin Of(IList<string> list, SettingOrigin? read) =>
         read is not null && list.SequenceEqual(read.Entries) ? read

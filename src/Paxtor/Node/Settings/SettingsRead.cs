@@ -17,6 +17,12 @@ internal sealed class SettingsRead
     /// <summary>The errors, each with its remedy.</summary>
     public List<string> Problems { get; } = [];
 
+    /// <summary>The mistakes that are errors with <see cref="PaxtorOptions.Strict"/>, and otherwise warnings.</summary>
+    public List<string> Tolerated { get; } = [];
+
+    /// <summary>Why a connection string that seems to be meant for the node cannot be used, or null.</summary>
+    public string? ConnectionError { get; set; }
+
     /// <summary>The keys that are no settings. They may be the sections of an engine, or of other nodes.</summary>
     public List<IConfigurationSection> Unknown { get; } = [];
 

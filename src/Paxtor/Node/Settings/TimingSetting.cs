@@ -15,7 +15,7 @@ internal static class TimingSetting
     /// <exception cref="PaxtorConfigurationException">
     /// A time is out of range, or two times contradict each other.
     /// </exception>
-    public static void Check(PaxtorOptions options, List<string> warnings)
+    public static void Check(PaxtorOptions options, List<string> warnings, List<string> tolerated)
     {
         TimeSpan timeToLive = options.SessionTimeToLive;
         TimeSpan margin = options.SessionMargin;
@@ -44,12 +44,17 @@ internal static class TimingSetting
                 + $"{Text((timeToLive - margin) / 2)}, so that one renewal can fail; a third of the TTL is typical"
         );
         Require(
-            options.SessionCrashDelay >= TimeSpan.Zero && options.SessionCrashDelay <= LargestTimeToLive - timeToLive,
+            options.SessionCrashDelay >= TimeSpan.Zero && options.SessionCrashDelay <= LargestTimeToLive,
             "SessionCrashDelay",
             options.SessionCrashDelay,
-            $"it must not be negative, and together with Paxtor:SessionTimeToLive, which is {Text(timeToLive)}, it "
-                + "must not exceed one hour, the maximum TTL of a lease"
+            "it must be between zero and one hour"
         );
+        if (options.SessionCrashDelay > LargestTimeToLive - timeToLive)
+            tolerated.Add(
+                $"Paxtor:SessionCrashDelay, {Text(options.SessionCrashDelay)}, and Paxtor:SessionTimeToLive, "
+                    + $"{Text(timeToLive)}, add up to more than one hour, the maximum TTL of a lease, so other nodes "
+                    + "may take over before the delay has passed. Shorten one of them."
+            );
         Require(
             options.Heartbeat >= TimeSpan.FromMilliseconds(1) && options.Heartbeat <= TimeSpan.FromSeconds(30),
             "Heartbeat",

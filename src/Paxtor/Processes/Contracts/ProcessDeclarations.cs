@@ -268,6 +268,9 @@ internal sealed record ProcessDeclaration(
     /// <summary>Why a start argument cannot be serialized, and must come from the key. Null if all can.</summary>
     public string? Unsendable { get; init; }
 
+    /// <summary>Whether its constructor needs a service that this node lacks. Set before the node joins.</summary>
+    public bool LacksServices { get; set; }
+
     /// <summary>The name of the class between nodes.</summary>
     public string Name => Info.Name;
 

@@ -84,7 +84,9 @@ internal static class ClassId
 {
     /// <summary>Returns the numbers of all classes that can have names on this node.</summary>
     public static ulong[] Of(ProcessDeclarations declarations) =>
-        declarations.HostsNames ? [.. declarations.All.Select(static d => Of(d.Name)).Order()] : [];
+        declarations.HostsNames
+            ? [.. declarations.All.Where(static d => !d.LacksServices).Select(static d => Of(d.Name)).Order()]
+            : [];
 
     public static ulong Of(string name) => Fnv1a.Hash(name);
 }

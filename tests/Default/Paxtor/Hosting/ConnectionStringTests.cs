@@ -77,6 +77,21 @@ public sealed class ConnectionStringTests
     public void Value_IsQuotedAsInAdoNet(string written, string value) =>
         Assert.Equal(value, Read((Key, $"Zone={written};Quorum={Voters}")).Zone);
 
+    [Theory]
+    [InlineData("Quorum=zk1,zk2;Port=2181;Password=hunter2")]
+    [InlineData("etcd=http://localhost:1,Password=hunter2")]
+    [InlineData($"{Voters};hunter2")]
+    public void UnusableString_IsIgnored_OnlyIfOtherSettingsNameTheVoters(string text)
+    {
+        string warning = Assert.Single(Read((Key, text), ("Paxtor:Quorum", Voters)).Warnings);
+        Assert.Matches($"{Key}.*rename it", warning);
+        Assert.DoesNotContain("hunter2", warning, StringComparison.Ordinal);
+        Assert.Throws<OptionsValidationException>(() => Read((Key, text), ("Paxtor:Quorum", "single")));
+        Assert.Throws<OptionsValidationException>(() =>
+            Read((Key, text), ("Paxtor:Quorum", Voters), ("Paxtor:Strict", "true"))
+        );
+    }
+
     [Fact]
     public void SurvivePauses_OfTheSection_Wins() =>
         Assert.Equal(

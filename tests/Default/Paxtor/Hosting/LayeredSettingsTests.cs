@@ -33,6 +33,10 @@ public sealed class LayeredSettingsTests : IDisposable
     [InlineData("['A','B','C']", "=", "A,B,C", "does not clear the list")]
     [InlineData("'single'", "= :0=A :1=B :2=C", "A,B,C", null)]
     [InlineData("['A','B','C']", "=D,E,F :0=D :1=E :2=F", "D,E,F", null)]
+    [InlineData("'A,B,C'", "=D,E,F :0=A", "D,E,F", "both the string")]
+    [InlineData("['A','B','C']", "[]", "A,B,C", "is incomplete")]
+    [InlineData("['A','B','C']", "null", "A,B,C", "is incomplete")]
+    [InlineData("'A,B,C'", ":1=D", "A,B,C", "sets it as a string")]
     public void LaterLayer_Wins_AndWarnsOfASurprise(string earlier, string later, string voters, string? warning)
     {
         PaxtorOptions options = Bind(Layers(earlier, later).Build().GetSection("Paxtor"));
@@ -53,9 +57,33 @@ public sealed class LayeredSettingsTests : IDisposable
     [InlineData("'single'", "=", "comes from the command line")]
     public void Value_ThatIsAmbiguousOrRemoved_IsRefused(string earlier, string later, string message)
     {
-        IConfiguration section = Layers(earlier, later).Build().GetSection("Paxtor");
+        IConfiguration section = Layers(earlier, later)
+            .AddCommandLine(["--Paxtor:Strict=true"])
+            .Build()
+            .GetSection("Paxtor");
         OptionsValidationException error = Assert.Throws<OptionsValidationException>(() => Bind(section));
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'A,B,C'", "=single :0=A :1=B :2=C")]
+    [InlineData("'single'", ":1=A :2=B :3=C")]
+    [InlineData("['single']", "[]")]
+    public void DoubtfulSingle_IsRefused_AlsoWithoutStrict(string earlier, string later) =>
+        Assert.Throws<OptionsValidationException>(() => Bind(Layers(earlier, later).Build().GetSection("Paxtor")));
+
+    [Theory]
+    [InlineData("D")]
+    [InlineData("B")]
+    public void Voter_WhoseFirstItemIsOverridden_KeepsTheOthers(string name)
+    {
+        PaxtorOptions options = Bind(Layers("['A','B','C']", ":0=D").Build().GetSection("Paxtor"), s =>
+            s.Configure<PaxtorOptions>(o =>
+                (o.Name, o.Durability, o.DataDirectory) = ($"{name}@127.0.0.1", DurabilityMode.Disk, root["data"])
+            )
+        );
+        Assert.Equal(Expand("D,B,C"), string.Join(',', options.Quorum));
+        Assert.Contains("is incomplete", Assert.Single(NodeSettings.Read(options).Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -96,7 +124,7 @@ public sealed class LayeredSettingsTests : IDisposable
     public void TextThatIsSetAsAList_IsRefused()
     {
         IConfigurationRoot configuration = Layers("'single'")
-            .AddCommandLine(["--Paxtor:Zone=west"])
+            .AddCommandLine(["--Paxtor:Zone=west", "--Paxtor:Strict=true"])
             .AddCommandLine(["--Paxtor:Zone:0=east"])
             .Build();
         OptionsValidationException error = Assert.Throws<OptionsValidationException>(() =>
@@ -139,7 +167,7 @@ public sealed class LayeredSettingsTests : IDisposable
         );
     }
 
-    private static bool IsAboutQuorum(string warning) => warning.StartsWith("Paxtor:Quorum", StringComparison.Ordinal);
+    private static bool IsAboutQuorum(string warning) => warning.Contains("Paxtor:Quorum", StringComparison.Ordinal);
 
     private string Expand(string text) =>
         string.Concat(text.Select(c => c is >= 'A' and <= 'F' ? $"{c}@127.0.0.1:{ports[c - 'A']}" : $"{c}"));

@@ -33,7 +33,12 @@ public sealed class MissingServiceTests
     [Fact]
     public async Task NodeWithoutServices_DoesNotStart()
     {
-        PaxtorOptions options = new() { Durability = DurabilityMode.Memory, Quorum = { PaxtorOptions.SingleQuorum } };
+        PaxtorOptions options = new()
+        {
+            Strict = true,
+            Durability = DurabilityMode.Memory,
+            Quorum = { PaxtorOptions.SingleQuorum },
+        };
         options.Processes.Add<Needy>();
         PaxtorConfigurationException error = await Assert.ThrowsAsync<PaxtorConfigurationException>(() =>
             PaxtorNode.StartAsync(options)
@@ -75,7 +80,7 @@ public sealed class MissingServiceTests
     private static IHost Build(Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
-        add(builder.AddPaxtor().Services);
+        add(builder.AddPaxtor(static o => o.Strict = true).Services);
         return builder.Build();
     }
 

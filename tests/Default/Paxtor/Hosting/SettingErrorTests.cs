@@ -74,7 +74,9 @@ public sealed class SettingErrorTests
     [InlineData("Locks:StopTimeout", "1s", "Did you mean 'Paxtor:StopTimeout'?")]
     public void WrongSetting_IsNamedWithItsRemedy(string key, string value, string remedy)
     {
-        string message = Assert.Throws<OptionsValidationException>(() => Read(($"Paxtor:{key}", value))).Message;
+        string message = Assert
+            .Throws<OptionsValidationException>(() => Read(("Paxtor:Strict", "true"), ($"Paxtor:{key}", value)))
+            .Message;
         Assert.Contains(key.Split(':')[0], message, StringComparison.Ordinal);
         Assert.Contains(remedy, message, StringComparison.Ordinal);
     }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Paxtor.Etcd.Tests.Servers;
 using Paxtor.Hosting;
@@ -98,7 +99,11 @@ public sealed class ConfigurationTests(OneMember etcd)
     [InlineData("Paxtor:Etdc:Endpoints", "x", "select that engine in code")]
     public async Task WrongSetting_EndsTheStart_AndIsNamedWithTheRemedy(string setting, string value, string remedy)
     {
-        HostApplicationBuilder builder = Builder(("Paxtor:Etcd:Endpoints:0", Nobody), (setting, value));
+        HostApplicationBuilder builder = Builder(
+            ("Paxtor:Etcd:Endpoints:0", Nobody),
+            ("Paxtor:Strict", "true"),
+            (setting, value)
+        );
         builder.AddPaxtor().UsePaxtorEtcd();
         string message = await StartFailsAsync(builder);
         Assert.Contains(setting.Split(':')[1], message, StringComparison.Ordinal);
@@ -126,6 +131,21 @@ public sealed class ConfigurationTests(OneMember etcd)
         builder.Configuration.AddCommandLine([$"--{later}=\"{etcd.Members[0].ClientUrl}\"\r"]);
         builder.AddPaxtor().UsePaxtorEtcd();
         await HoldsAsync(builder, static s => s.GetRequiredService<ILocks>());
+    }
+
+    [Theory]
+    [InlineData("Prefix", "\"app/\" ", "\"app/\" ")]
+    [InlineData("Limits", "default", "orders/")]
+    public async Task PaddedPrefix_OrValueForASection_IsOneWarning(string key, string value, string prefix)
+    {
+        TestLog log = new();
+        HostApplicationBuilder builder = Builder(
+            ("Paxtor:orders:Etcd:Endpoints", etcd.Members[0].ClientUrl),
+            ($"Paxtor:orders:Etcd:{key}", value)
+        );
+        builder.AddPaxtor("orders").UsePaxtorEtcd("orders").Services.AddSingleton<ILoggerFactory>(log);
+        await HoldsAsync(builder, static s => s.GetRequiredKeyedService<ILocks>("orders"), prefix);
+        Assert.Equal(1, log.CountOf($"Paxtor:orders:Etcd:{key} is"));
     }
 
     [Fact]
@@ -200,14 +220,18 @@ public sealed class ConfigurationTests(OneMember etcd)
     }
 
     /// <summary>Checks that a node with the engine chosen in code sees a lock of the host.</summary>
-    private async Task HoldsAsync(HostApplicationBuilder builder, Func<IServiceProvider, ILocks> locks)
+    private async Task HoldsAsync(
+        HostApplicationBuilder builder,
+        Func<IServiceProvider, ILocks> locks,
+        string prefix = "configured/"
+    )
     {
         using IHost host = builder.Build();
         await host.StartAsync();
         await using (LockHandle held = await locks(host.Services).AcquireAsync("configured", Wait.Limit))
         {
             PaxtorOptions options = new PaxtorOptions().Patient();
-            options.UseEtcd(etcd.Options("configured/"));
+            options.UseEtcd(etcd.Options(prefix));
             await using PaxtorNode other = await PaxtorNode.StartAsync(options);
             Assert.Equal(held.Pid, await other.Locks.WhereIsAsync("configured"));
         }
