@@ -49,7 +49,7 @@ internal sealed class ImportFile : IDisposable
     }
 
     /// <summary>Returns the valid records in their order, each with its size.</summary>
-    public IEnumerable<(long Line, StateAddress Address, StateRecord Record, int Bytes)> Read()
+    public IEnumerable<(long Line, StateAddress Address, StateRecord Record, int Bytes, bool IsJson)> Read()
     {
         using BinaryReader reader = new(records, Encoding.UTF8, leaveOpen: true);
         for (long i = 0; i < Count; i++)
@@ -57,7 +57,7 @@ internal sealed class ImportFile : IDisposable
             long line = reader.ReadInt64();
             StateAddress address = new(new LockKey(reader.ReadBytes(reader.ReadInt32())), reader.ReadBoolean());
             byte[] record = reader.ReadBytes(reader.ReadInt32());
-            yield return (line, address, StateRecord.Decode(record), record.Length);
+            yield return (line, address, StateRecord.Decode(record), record.Length, reader.ReadBoolean());
         }
     }
 
@@ -68,8 +68,8 @@ internal sealed class ImportFile : IDisposable
     {
         try
         {
-            (StateAddress address, StateRecord record) = StateLine.Read(value);
-            Write(line, address, record.Encode());
+            (StateAddress address, StateRecord record, bool isJson) = StateLine.Read(value);
+            Write(line, address, record.Encode(), isJson);
         }
         catch (FormatException e)
         {
@@ -83,7 +83,7 @@ internal sealed class ImportFile : IDisposable
         }
     }
 
-    private void Write(long line, StateAddress address, byte[] record)
+    private void Write(long line, StateAddress address, byte[] record, bool isJson)
     {
         if (records.Position + record.Length > MaxBytes)
             throw new InputException($"the records up to line {line} exceed {MaxBytes >> 30} GiB. Split the file.");
@@ -104,6 +104,7 @@ internal sealed class ImportFile : IDisposable
         writer.Write(address.IsSingleton);
         writer.Write(record.Length);
         writer.Write(record);
+        writer.Write(isJson);
         Count++;
     }
 }

@@ -26,8 +26,8 @@ internal static class SingleStateCommands
     private const string SetDescription = """
         Replaces the state of an actor that is not running.
 
-        The last argument is the new state as JSON, or - for standard input. It is not validated against the class: an
-        unknown property makes the next activation fail, and a missing one gets its default value. Reminders are kept. A
+        The last argument is the new state as JSON, or - for standard input. It is not validated against the class: a
+        misspelt property can fail the next activation, and a missing one gets its default value. Reminders are kept. A
         running actor would not see the change, so the command fails unless you pass --stop.
 
         A new key takes the type of the other keys of its class, so 42 is a number if they are numbers. If the type is
@@ -140,6 +140,11 @@ internal static class SingleStateCommands
                     return ExitCodes.Refused;
                 if (present?.Value is { } old && StateJson.Read(old.Span) is null)
                     return NotJson(address);
+                (string? problem, bool isRefused) = StateJson.Check(state.Bytes.Span, present?.Value);
+                if (isRefused)
+                    return Output.Fail(ExitCodes.Refused, $"nothing was stored: {problem}");
+                if (problem is not null)
+                    Output.Warn(problem);
                 return await ChangeAsync(
                         node,
                         address,

@@ -70,7 +70,7 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
         long lastLine = 0;
         try
         {
-            foreach ((long line, StateAddress address, StateRecord record, int bytes) in file.Read())
+            foreach ((long line, StateAddress address, StateRecord record, int bytes, bool isJson) in file.Read())
             {
                 // Two records of one name are saved in their order.
                 while (
@@ -79,7 +79,7 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
                     || running.Any(r => r.Address == address)
                 )
                     await FinishOldestAsync(cancellationToken).ConfigureAwait(false);
-                running.Enqueue((line, address, bytes, SaveAsync(address, record)));
+                running.Enqueue((line, address, bytes, SaveAsync(address, record, isJson)));
                 lastLine = line;
             }
 
@@ -119,13 +119,14 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
     }
 
     /// <summary>Saves a record. Returns the reason if that is not possible.</summary>
-    private async Task<string?> SaveAsync(StateAddress address, StateRecord next)
+    private async Task<string?> SaveAsync(StateAddress address, StateRecord next, bool isJson)
     {
         // The next start moves the state there, and replaces the one that it finds.
         if (next.Value is not null && !replaces && stores.ContainsKey(next.Class))
             return $"{next.Class} keeps its states in a state store. "
                 + $"Pass --replace to overwrite any state that {address.Key} may have there.";
         bool hasOther = false;
+        (string? Problem, bool IsRefused) check = default;
         try
         {
             Pid? owner = await node
@@ -136,7 +137,8 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
                         present is not null
                         && (present with { Token = 0, Number = 0 }).Encode().AsSpan().SequenceEqual(next.Encode());
                     hasOther = present is { IsEmpty: false } && !isSame;
-                    return isSame || (hasOther && !replaces)
+                    check = isJson ? StateJson.Check(next.Value!.Value.Span, present?.Value) : default;
+                    return isSame || check.IsRefused || (hasOther && !replaces)
                         ? present
                         : next with
                         {
@@ -144,6 +146,10 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
                         };
                 })
                 .ConfigureAwait(false);
+            if (check.IsRefused)
+                return check.Problem;
+            if (check.Problem is not null)
+                Output.Warn($"{address.Key}: {check.Problem}");
             return owner is { } pid ? SingleStateCommands.InUse(address, pid)
                 : hasOther && !replaces ? $"{address.Key} has a different state. Pass --replace to overwrite it."
                 : null;

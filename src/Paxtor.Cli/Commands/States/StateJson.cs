@@ -25,6 +25,9 @@ internal sealed class StateJson
     /// <summary>The depth that JSON readers allow by default, less one for the line of an export.</summary>
     private const int UsualDepth = 63;
 
+    /// <summary>The depth that JSON writers allow by default.</summary>
+    private const int GreatestDepth = 1000;
+
     private static readonly JsonReaderOptions Strict = new() { MaxDepth = int.MaxValue };
 
     private StateJson(ReadOnlyMemory<byte> bytes) => Bytes = bytes;
@@ -34,27 +37,22 @@ internal sealed class StateJson
     public bool IsNull => Bytes.Span.SequenceEqual("null"u8);
 
     /// <summary>Whether any program can read it as a property of a line, and older versions can import it.</summary>
-    public bool IsPortable
-    {
-        get
-        {
-            Utf8JsonReader reader = new(Bytes.Span, new JsonReaderOptions { MaxDepth = UsualDepth });
-            try
-            {
-                while (reader.Read())
-                {
-                    // Throws for half of a surrogate pair.
-                    if (reader.ValueIsEscaped)
-                        reader.GetString();
-                }
+    public bool IsPortable => ProblemOf(Bytes.Span, UsualDepth) is null && !IsNull && Utf8.IsValid(Bytes.Span);
 
-                return !IsNull && Utf8.IsValid(Bytes.Span);
-            }
-            catch (Exception e) when (e is JsonException or InvalidOperationException)
-            {
-                return false;
-            }
-        }
+    /// <summary>
+    /// Checks JSON that a user has written. What only a serializer with other options can read never replaces a state
+    /// that the default one reads.
+    /// </summary>
+    /// <returns>A message, or null if all is well; and whether the state must not be stored.</returns>
+    public static (string? Problem, bool IsRefused) Check(ReadOnlySpan<byte> next, ReadOnlyMemory<byte>? present)
+    {
+        if (ProblemOf(next, UsualDepth + 1) is not { } problem)
+            return (null, false);
+        bool isRefused = present is { } old
+            ? ProblemOf(old.Span, UsualDepth + 1) is null
+            : ProblemOf(next, GreatestDepth) is not null;
+        string remedy = isRefused ? " Correct it. For another serializer, import it as base64 in 'bytes'." : "";
+        return ($"the state {problem}, so an actor with the default serializer cannot read it.{remedy}", isRefused);
     }
 
     /// <summary>Reads a stored state. Null when it is not JSON. Its strings may be invalid UTF-8.</summary>
@@ -99,6 +97,25 @@ internal sealed class StateJson
         Utf8JsonReader reader = new(Bytes.Span, Strict);
         reader.Read();
         return Copy(ref reader, indents: true);
+    }
+
+    private static string? ProblemOf(ReadOnlySpan<byte> json, int depth)
+    {
+        Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = depth });
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader.ValueIsEscaped)
+                    reader.GetString();
+            }
+
+            return null;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return e is JsonException ? $"is nested deeper than {depth} levels" : "has half of a surrogate pair";
+        }
     }
 
     /// <summary>Copies the value at which the reader stands, and leaves the reader at its last token.</summary>

@@ -91,8 +91,9 @@ internal sealed record StateLine
         return StateJson.Escape(line);
     }
 
+    /// <returns>Also whether the value comes from <see cref="State"/>, and not from <see cref="Bytes"/>.</returns>
     /// <exception cref="FormatException">The line is malformed.</exception>
-    public static (StateAddress Address, StateRecord Record) Read(ReadOnlySpan<byte> text)
+    public static (StateAddress Address, StateRecord Record, bool IsJson) Read(ReadOnlySpan<byte> text)
     {
         try
         {
@@ -112,7 +113,7 @@ internal sealed record StateLine
                     ? throw new FormatException("two reminders have the same name")
                 : !record.Reminders.IsEmpty && NamedProcessSpecCodec.Read(line.Start).Key != line.Key
                     ? throw new FormatException("'start' belongs to another key")
-                : (new StateAddress(line.Key, line.Singleton), record);
+                : (new StateAddress(line.Key, line.Singleton), record, line.IsJson());
         }
         catch (Exception e) when (e is JsonException or WireFormatException)
         {
@@ -125,11 +126,12 @@ internal sealed record StateLine
     private static StateJson? Shown(ReadOnlySpan<byte> state) =>
         StateJson.Read(state) is { IsPortable: true } json ? json.Visible() : null;
 
+    private bool IsJson() =>
+        State is not null
+        && (Bytes is null || Shown(Bytes)?.Bytes.Span.SequenceEqual(State.Visible().Bytes.Span) != true);
+
     private ReadOnlyMemory<byte>? ToValue() =>
-        Bytes is null ? State?.Bytes
-        : State is null || Shown(Bytes)?.Bytes.Span.SequenceEqual(State.Visible().Bytes.Span) == true
-            ? new ReadOnlyMemory<byte>(Bytes)
-        : State.Bytes;
+        IsJson() || Bytes is null ? State?.Bytes : new ReadOnlyMemory<byte>(Bytes);
 
     private StateRecord ToRecord() =>
         new()

@@ -84,6 +84,40 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task StateThatNoActorCanRead_ReplacesNoGoodOne()
+    {
+        await node.Names.Get<IJar>("ada").AddAsync(5);
+        await EndAsync(node, "ada");
+        (int code, _, string errors) = await RunAsync(["set", "jar.v1", "ada", "-"], Nested(100_000), port);
+        Assert.Equal(65, code);
+        Assert.Contains("nested deeper than 64 levels", errors, StringComparison.Ordinal);
+
+        string[] refused =
+        [
+            Line(Ada, Nested(100_000)),
+            Line(Ada, Nested(65)),
+            Line(Ada, "\"\\ud800\""),
+            Line("1", Nested(1001)),
+        ];
+        // An application can raise the depth.
+        string[] imported = [Line("2", Nested(64)), Line("3", Nested(65)), Line("3", Nested(2000))];
+        (code, string output, errors) = await RunAsync(
+            ["import", "--replace"],
+            string.Concat([.. refused, .. imported]),
+            port
+        );
+        Assert.Equal((65, "Imported: 3. Not imported: 4, see the messages."), (code, output.Trim()));
+        Assert.Contains("line 3 was not imported: the state has half of a surrogate", errors, StringComparison.Ordinal);
+        Assert.Contains("3: the state is nested deeper", errors, StringComparison.Ordinal);
+        Assert.Equal(6, await node.Names.Get<IJar>("ada").AddAsync(1));
+
+        static string Nested(int depth) => new string('[', depth) + new string(']', depth);
+
+        static string Line(string key, string state) =>
+            $"{{\"key\":{JsonSerializer.Serialize(key)},\"state\":{state}}}\n";
+    }
+
+    [Fact]
     public async Task ScheduledSingleton_IsShownWithItsNextRun()
     {
         // It ran on Monday, 5 January 2026, at 7:00 in Berlin.
