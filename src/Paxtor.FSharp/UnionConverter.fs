@@ -67,7 +67,7 @@ type internal UnionConverter<'Union>() =
                     fields[count] <- JsonSerializer.Deserialize(&reader, types[tag][count], options)
                 else
                     let name = $"{cases[tag].Name}[{count}]"
-                    global.Paxtor.Serialization.DroppedProperties.Skip(&reader, typeof<'Union>, name)
+                    global.Paxtor.Serialization.UnreadMembers.Skip(&reader, typeof<'Union>, name)
 
                 count <- count + 1
 

@@ -88,7 +88,13 @@ internal static class PayloadRules
             )
                 return $"{where}: it would be written but not read back; add an init or set accessor, make it a "
                     + "constructor parameter, or mark it with [JsonIgnore]";
-            if (!HasConverter(member) && Walk(inner, where, enter) is { } bad)
+            // The serializer leaves out a computed property that it cannot write.
+            bool isComputed =
+                member is IPropertySymbol { SetMethod: null } getter
+                && !IsParameter(type, member)
+                && !IsAutomatic(getter)
+                && !JsonMembers.Returned(member).Any(JsonMembers.IsHidden);
+            if (!isComputed && !HasConverter(member) && Walk(inner, where, enter) is { } bad)
                 return bad;
         }
 

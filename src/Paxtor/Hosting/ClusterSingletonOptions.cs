@@ -56,8 +56,8 @@ public sealed class ClusterSingletonOptions
     public bool RunAtStart { get; set; }
 
     /// <summary>
-    /// The version of the type in the service's <see cref="DurableState{T}"/>. Raise it when the type gets or
-    /// loses a property. Then nodes with a lower version do not run the service, because they cannot read its state.
+    /// The version of the type in the service's <see cref="DurableState{T}"/>. Raise it to migrate the state or
+    /// to drop a removed property. Then nodes with a lower version do not run the service.
     /// </summary>
     public int StateVersion { get; set; }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 
 namespace Paxtor.Serialization;
 
@@ -10,7 +11,9 @@ internal interface IJsonSerializer : IPayloadSerializer
 
     JsonStateReader States { get; }
 
-    /// <summary>Writes a value without verifying it.</summary>
+    ComputedProperties Computed { get; }
+
+    /// <summary>Writes a value without verifying it, and without the omitted computed properties.</summary>
     /// <returns>Whether it has a part that may not read back: see <see cref="Doubt"/>.</returns>
-    bool Write<T>(IBufferWriter<byte> writer, T value);
+    bool Write<T>(IBufferWriter<byte> writer, T value, ImmutableHashSet<(Type, string)>? omitted = null);
 }

@@ -17,12 +17,12 @@ namespace Paxtor.Serialization;
 internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoResolver
 {
     private static readonly ConcurrentQueue<Lazy<IJsonTypeInfoResolver>> Contexts = [];
-    private static readonly ConcurrentDictionary<Type, Func<JsonSerializerOptions, JsonTypeInfo>> Plain = new();
+    private static readonly ConcurrentDictionary<Type, Func<JsonSerializerOptions, JsonTypeInfo?>> Plain = new();
 
     public static void AddContext(Func<IJsonTypeInfoResolver> context) => Contexts.Enqueue(new(context));
 
     /// <summary>Adds an enum, a nullable value or a collection of .NET.</summary>
-    public static void AddPlain(Type type, Func<JsonSerializerOptions, JsonTypeInfo> make) => Plain[type] = make;
+    public static void AddPlain(Type type, Func<JsonSerializerOptions, JsonTypeInfo?> make) => Plain[type] = make;
 
     /// <summary>Returns the resolver for the options of a serializer.</summary>
     public static IJsonTypeInfoResolver For(JsonSerializerOptions options) =>
@@ -92,8 +92,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
             : type.IsEnum ? []
             : type.GenericTypeArguments;
         return
-            Plain.TryGetValue(type, out Func<JsonSerializerOptions, JsonTypeInfo>? make)
-            && !options.Converters.Any(c => c.CanConvert(type))
+            Plain.TryGetValue(type, out Func<JsonSerializerOptions, JsonTypeInfo?>? make)
             && Array.TrueForAll(parts, p => GetTypeInfo(p, options) is not null)
             ? make(options)
             : null;

@@ -165,7 +165,9 @@ internal static class JsonRestorer
             field is not { Field: { IsPublic: false } target }
             || target.Name.EndsWith("k__BackingField", StringComparison.Ordinal)
             || field.IsConstant()
-            || info.Properties.Any(p => field.IsShownBy(p.AttributeProvider) && IsCarried(info, p))
+            || info.Properties.Any(p =>
+                field.IsShownBy(p.AttributeProvider) && IsCarried(info, p) && !(IsNamesake(property) && IsView(p))
+            )
             || target.IsInitOnly && field.IsComputedBy(info.ConstructorAttributeProvider as ConstructorInfo)
         )
             return null;
@@ -179,6 +181,15 @@ internal static class JsonRestorer
                 owner,
                 value is null || target.FieldType.IsInstanceOfType(value) ? value : collection.Build(value)
             );
+
+        // Lines still restores _lines after another view has been added above it, which stored states lack.
+        bool IsNamesake(JsonPropertyInfo p) =>
+            target
+                .Name.TrimStart('_')
+                .Equals(((MemberInfo)p.AttributeProvider!).Name, StringComparison.OrdinalIgnoreCase);
+
+        static bool IsView(JsonPropertyInfo p) =>
+            p is { AssociatedParameter: null, AttributeProvider: PropertyInfo { SetMethod: null } };
     }
 
     /// <summary>Gives a set or dictionary that was read the comparer of the one that it replaces.</summary>

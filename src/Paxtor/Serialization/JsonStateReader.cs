@@ -10,33 +10,37 @@ namespace Paxtor.Serialization;
 /// <param name="plain">The same without <see cref="JsonRestorer"/>, as earlier releases read states.</param>
 internal sealed class JsonStateReader(JsonSerializerOptions options, JsonSerializerOptions plain)
 {
-    private readonly JsonSerializerOptions strict = new(options)
-    {
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-    };
-    private readonly JsonSerializerOptions collecting = DroppedProperties.Collecting(options);
+    public JsonSerializerOptions Options => options;
 
-    /// <param name="bytes">The state.</param>
-    /// <param name="isStrict">Whether a property that the type does not have is an error.</param>
-    /// <param name="dropped">Receives the name and value of everything that is stored and was not read.</param>
-    public T? Read<T>(ReadOnlySpan<byte> bytes, bool isStrict, List<string> dropped)
+    public JsonSerializerOptions Collecting { get; } = UnreadMembers.Collecting(options);
+
+    public JsonDocumentOptions Syntax =>
+        new()
+        {
+            MaxDepth = options.MaxDepth,
+            AllowTrailingCommas = true,
+            CommentHandling = JsonCommentHandling.Skip,
+        };
+
+    public T? Read<T>(ReadOnlySpan<byte> bytes, UnreadMembers unread)
     {
-        (bool IsRead, T? Value) state = default;
         try
         {
-            if (!isStrict)
-                state = (true, Deserialize<T>(bytes, options));
-            using DroppedProperties collected = new();
-            T? read = Deserialize<T>(bytes, isStrict ? strict : collecting);
-            dropped.AddRange(collected.Describe(options));
-            return isStrict ? read : state.Value;
+            if (options.UnmappedMemberHandling == JsonUnmappedMemberHandling.Disallow)
+                Deserialize<T>(bytes, options);
+            UnreadMembers.CollectIn(unread);
+            return Deserialize<T>(bytes, Collecting);
         }
-        catch (Exception e) when (state.IsRead || e is not (JsonException or OutOfMemoryException))
+        catch (Exception e) when (e is not (JsonException or OutOfMemoryException))
         {
-            // A state must open although a setter, getter or converter throws that plain reading does not call.
-            T? read = state.IsRead ? state.Value : Deserialize<T>(bytes, plain);
-            dropped.Add($"possibly some of {Encoding.UTF8.GetString(bytes)} ({e.Message})");
-            return read;
+            // A state must open although a setter or converter throws that plain reading does not call.
+            unread.Rests.Clear();
+            unread.Dropped.Add($"possibly some of {Encoding.UTF8.GetString(bytes)} ({e.Message})");
+            return Deserialize<T>(bytes, plain);
+        }
+        finally
+        {
+            UnreadMembers.CollectIn(null);
         }
     }
 

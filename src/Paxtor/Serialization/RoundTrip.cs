@@ -16,33 +16,50 @@ internal static class RoundTrip
     /// <param name="writer">Receives the bytes.</param>
     /// <param name="value">The value.</param>
     /// <param name="always">Whether to verify also a value without <see cref="Doubt"/>.</param>
+    /// <param name="warn">Gets each change that loses no data.</param>
     /// <exception cref="ContractException">The value would arrive changed.</exception>
-    public static void WriteMessage<T>(IJsonSerializer json, ProtoWriter writer, T value, bool always)
+    public static void WriteMessage<T>(
+        IJsonSerializer json,
+        ProtoWriter writer,
+        T value,
+        bool always,
+        Action<string>? warn
+    )
     {
         int start = writer.Length;
         if (json.Write(writer, value) || always)
-            VerifyMessage(json, value, writer.Written[start..]);
+            VerifyMessage(json, value, writer.Written[start..], warn);
     }
 
     /// <summary>Returns why a state would not come back as it is; null if it would.</summary>
-    public static string? FindLoss<T>(IPayloadSerializer serializer, T value, ReadOnlySpan<byte> bytes) =>
-        Describe<T>(Find(serializer, value, bytes, isState: true));
+    public static string? FindLoss<T>(
+        IPayloadSerializer serializer,
+        T value,
+        ReadOnlySpan<byte> bytes,
+        Action<string> warn
+    ) => Describe<T>(Find(serializer, value, bytes, isState: true, warn));
 
-    private static void VerifyMessage<T>(IJsonSerializer json, T value, ReadOnlySpan<byte> bytes)
+    private static void VerifyMessage<T>(IJsonSerializer json, T value, ReadOnlySpan<byte> bytes, Action<string>? warn)
     {
-        if (Find(json, value, bytes, isState: false) is not { } first)
+        if (Find(json, value, bytes, isState: false, warn) is not { } first)
             return;
         // Other threads may change an argument meanwhile, such as live counters. A loss is the same each time.
         ProtoWriter again = new(bytes.Length + 16);
         json.Write(again, value);
         if (
-            Find(json, value, again.Written, isState: false) is { } second
+            Find(json, value, again.Written, isState: false, warn) is { } second
             && (second == first || bytes.SequenceEqual(again.Written))
         )
             throw new ContractException($"The value would not arrive as it was sent: {Describe<T>(first)}");
     }
 
-    private static Difference? Find<T>(IPayloadSerializer serializer, T value, ReadOnlySpan<byte> bytes, bool isState)
+    private static Difference? Find<T>(
+        IPayloadSerializer serializer,
+        T value,
+        ReadOnlySpan<byte> bytes,
+        bool isState,
+        Action<string>? warn
+    )
     {
         T? copy;
         try
@@ -56,7 +73,7 @@ internal static class RoundTrip
 
         ValueComparer comparer = (serializer as IJsonSerializer)?.Comparer ?? OfOtherSerializers;
         // The query in an argument may have effects, or run only once. That in a state runs at each use anyway.
-        return comparer.Compare(value, copy, typeof(T), runsQueries: isState);
+        return comparer.Compare(value, copy, typeof(T), runsQueries: isState, warn);
     }
 
     private static string? Describe<T>(Difference? found) =>

@@ -37,12 +37,28 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
     /// <param name="copy">The copy.</param>
     /// <param name="declared">The declared type.</param>
     /// <param name="runsQueries">Whether to enumerate a lazy sequence once more.</param>
-    public Difference? Compare(object? value, object? copy, Type declared, bool runsQueries) =>
-        new Walk(this, runsQueries).Compare(value, copy, declared);
+    /// <param name="warn">If they are equal, gets each way in which the copy will behave differently.</param>
+    public Difference? Compare(object? value, object? copy, Type declared, bool runsQueries, Action<string>? warn)
+    {
+        Walk walk = new(this, runsQueries);
+        Difference? found = walk.Compare(value, copy, declared);
+        if (found is null && warn is not null && walk.Parts.Count > 0)
+            CopiedPart.Report(walk.Parts, declared, warn);
+        return found;
+    }
 
     /// <summary>Returns the default value of a struct.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "No constructor runs, and a value exists.")]
     public static object DefaultOf(Type type) => RuntimeHelpers.GetUninitializedObject(type);
+
+    public static Difference LostComparer(KeyOrder order) =>
+        order.IsDefault
+            ? new("is sorted, but is deserialized in a different order. Declare it as a sorted collection")
+            : new(
+                $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. "
+                    + "Apply it in the constructor, or in the initializer of a property "
+                    + "(with set, not init, for a JsonSerializerContext); or use the default comparer"
+            );
 
     private Shape ShapeOf(Type type) =>
         shapes.TryGetValue(type, out Shape? known) ? known : shapes[type] = new Shape(type, hasConverter(type), isJson);
@@ -51,7 +67,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
     {
         public Shape(Type type, bool hasConverter, bool isJson)
         {
-            bool isLibrary = type.IsEnum || DataField.IsLibrary(type);
+            bool isLibrary = IsLibrary = type.IsEnum || DataField.IsLibrary(type);
             bool hasEquals = ProgramCode.IsUntrimmed
                 ? type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object)
                 : !isLibrary || type.IsValueType || type == typeof(Uri) || type == typeof(Version);
@@ -74,9 +90,14 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             Default = type.IsValueType ? DefaultOf(type) : null;
             for (Type? t = type; t is not null && Kind == Kind.Collection; t = t.BaseType)
                 HasItems |= DataField.IsLibrary(t) && typeof(IEnumerable).IsAssignableFrom(t);
+            IsMutable = CopiedPart.IsMutable(type, Fields);
         }
 
+        public bool IsMutable { get; }
+
         public Kind Kind { get; }
+
+        public bool IsLibrary { get; }
 
         public DataField[] Fields { get; }
 
@@ -108,6 +129,10 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
 
         private Dictionary<object, object>? entered;
         private int depth;
+        private DataField? member;
+
+        /// <summary>The mutable objects, sets and dictionaries that equal their copies, the outer ones first.</summary>
+        public List<CopiedPart> Parts { get; } = [];
 
         public Difference? Compare(object? value, object? copy, Type declared)
         {
@@ -134,13 +159,20 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 entered[value] = copy;
             }
 
+            (int before, DataField? holder) = (Parts.Count, member);
+            if (shape.IsMutable || shape.HasItems && CollectionType.Of(value.GetType()).IsKeyed)
+                Parts.Add(new CopiedPart(value, copy, declared, member, depth, shape.IsMutable));
             depth++;
             Difference? found = CompareParts(value, copy, shape, declared);
-            depth--;
-            if (found is not null)
-                entered?.Remove(value);
+            (depth, member) = (depth - 1, holder);
+            if (found is null)
+                return null;
+            entered?.Remove(value);
+            Forget(before);
             return found;
         }
+
+        private void Forget(int from) => Parts.RemoveRange(from, Parts.Count - from);
 
         /// <summary>Turns memory into an array, and a default <c>ImmutableArray</c> into null.</summary>
         private object? Normal(object? value) =>
@@ -183,6 +215,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             {
                 object? own = field.Field.GetValue(value);
                 object? other = field.Field.GetValue(copy);
+                member = shape.IsLibrary ? member : field;
                 if (Compare(own, other, field.Field.FieldType) is not { } found)
                     continue;
                 if (field.IsVisible || field.Field.IsDefined(typeof(JsonIncludeAttribute)))
@@ -209,17 +242,25 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             bool isUnset = own is null || own.Equals(comparer.ShapeOf(own.GetType()).Default);
             if (isUnset && copy is IJsonOnDeserialized || Normal(other) is null && own is ICollection { Count: 0 })
                 return true;
-            try
+            // A getter may fill a cache, so the field is read again.
+            return field.Readers.Length > 0
+                && field.Readers.All(ReadsAlike)
+                && (isUnset || Compare(own, field.Field.GetValue(copy), field.Field.FieldType) is null);
+
+            bool ReadsAlike(PropertyInfo reader)
             {
-                // A getter may fill a cache, so the field is read again.
-                return field.Readers.Length > 0
-                    && field.Readers.All(p => Compare(p.GetValue(value), p.GetValue(copy), p.PropertyType) is null)
-                    && (isUnset || Compare(own, field.Field.GetValue(copy), field.Field.FieldType) is null);
-            }
-            catch (TargetInvocationException)
-            {
-                // The getter fails on the copy, and the caller reports the field.
-                return false;
+                bool hasValue = false;
+                try
+                {
+                    object? read = reader.GetValue(value);
+                    hasValue = true;
+                    return Compare(read, reader.GetValue(copy), reader.PropertyType) is null;
+                }
+                catch (TargetInvocationException)
+                {
+                    // If the getter fails only on the copy, the caller reports the field.
+                    return !hasValue;
+                }
             }
         }
 
@@ -246,8 +287,10 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 ? known.IsSorted && (isLost || copyOrder is not { IsSorted: true })
                 : !type.IsKeyed && value.GetType().Name != "ConcurrentBag`1";
             Type item = CollectionType.Of(declared).Item ?? type.Item ?? typeof(object);
+            int before = Parts.Count;
             if (CompareInOrder(items, copies, item) is not { } found)
                 return null;
+            Forget(before);
             if (order is { IsSorted: true } sorted && isOrdered)
                 return CompareUnordered(items, copies, item) ?? LostComparer(sorted);
             return isOrdered ? found : CompareUnordered(items, copies, item);
@@ -308,15 +351,6 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 hash = HashCode.Combine(hash, Hash(field.Field.GetValue(value), depth - 1));
             return hash;
         }
-
-        private static Difference LostComparer(KeyOrder order) =>
-            order.IsDefault
-                ? new("is sorted, but is deserialized in a different order. Declare it as a sorted collection")
-                : new(
-                    $"has the comparer {Difference.NameOf(order.Comparer.GetType())}, which is not stored. "
-                        + "Apply it in the constructor, or in the initializer of a property "
-                        + "(with set, not init, for a JsonSerializerContext); or use the default comparer"
-                );
 
         private static bool AreEqual(object value, object copy) =>
             (value, copy) switch

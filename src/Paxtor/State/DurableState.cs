@@ -24,6 +24,9 @@ public sealed class DurableState<T>
     private volatile Saved? saved;
     private int isSaving;
 
+    /// <summary>Those of the stored state. Guarded by <see cref="isSaving"/>.</summary>
+    private StoredExtras? extras;
+
     /// <summary>The reminders of a state that is kept in memory. Null until one is set.</summary>
     private Dictionary<string, Schedule>? schedules;
 
@@ -40,7 +43,7 @@ public sealed class DurableState<T>
         this.owner = owner;
         this.serializer = serializer;
         if (owner.TakeValue() is { } value)
-            saved = new Saved(serializer.Read<T>(owner, value.Span));
+            saved = new Saved(serializer.Read<T>(owner, value.Span, out extras));
     }
 
     /// <summary>
@@ -145,19 +148,23 @@ public sealed class DurableState<T>
         owner?.SetSaving(true);
         try
         {
+            StoredExtras? nextExtras = next is null ? null : extras;
             if (owner is null)
                 RemindInMemory(next, reminder, changes ?? []);
             else if (changes is not null)
                 await owner
-                    .SaveWithRemindersAsync(serializer!.Write(owner, next!.Value), changes)
+                    .SaveWithRemindersAsync(serializer!.Write(owner, next!.Value, ref nextExtras), changes)
                     .ConfigureAwait(OwnContext.IsCurrent);
             else
                 await owner
                     .SaveAsync(
-                        next is null ? (ReadOnlyMemory<byte>?)null : serializer!.Write(owner, next.Value),
+                        next is null
+                            ? (ReadOnlyMemory<byte>?)null
+                            : serializer!.Write(owner, next.Value, ref nextExtras),
                         reminder
                     )
                     .ConfigureAwait(OwnContext.IsCurrent);
+            extras = nextExtras;
             saved = next;
         }
         finally

@@ -22,7 +22,7 @@ internal abstract class StateReader
         ReadOnlySpan<byte> state,
         int version,
         int typeVersion,
-        List<string>? dropped
+        UnreadMembers unread
     );
 
     /// <summary>Checks that a state type and its older ones can be stored.</summary>
@@ -64,28 +64,27 @@ internal sealed class StateReader<T> : StateReader
     /// <param name="serializer">The serializer.</param>
     /// <param name="state">The state as it is stored.</param>
     /// <param name="version">The version with which it was saved.</param>
-    /// <param name="typeVersion">
-    /// The version of the type. A state with the same version may have no property that the type does not know, such as
-    /// one that was renamed. The next save would drop it.
-    /// </param>
-    /// <param name="dropped">Receives the name and value of everything that is stored and was not read.</param>
+    /// <param name="typeVersion">The version of the type. Only a higher one may drop a renamed property.</param>
+    /// <param name="unread">Receives everything that is stored and was not read.</param>
     public static T Read(
         IPayloadSerializer serializer,
         ReadOnlySpan<byte> state,
         int version,
         int typeVersion,
-        List<string>? dropped = null
+        UnreadMembers? unread = null
     )
     {
+        unread ??= new UnreadMembers();
         if (From is not { } from || version > from.LastVersion)
         {
-            T? read = serializer is IJsonSerializer json
-                ? json.States.Read<T>(state, isStrict: version >= typeVersion, dropped ?? [])
-                : serializer.Deserialize<T>(state);
+            JsonStateReader? json = (serializer as IJsonSerializer)?.States;
+            T? read = json is null ? serializer.Deserialize<T>(state) : json.Read<T>(state, unread);
+            if (json is not null)
+                RenamedMembers.Check(json, state, unread, mayDrop: version < typeVersion);
             return read ?? throw new ContractException("The stored state is null.");
         }
 
-        object value = For(from.Type).ReadObject(serializer, state, version, from.LastVersion, dropped);
+        object value = For(from.Type).ReadObject(serializer, state, version, from.LastVersion, unread);
         try
         {
             return (T)FindFrom(typeof(T), from.Type)!.Invoke(null, [value])!;
@@ -105,6 +104,6 @@ internal sealed class StateReader<T> : StateReader
         ReadOnlySpan<byte> state,
         int version,
         int typeVersion,
-        List<string>? dropped
-    ) => Read(serializer, state, version, typeVersion, dropped)!;
+        UnreadMembers unread
+    ) => Read(serializer, state, version, typeVersion, unread)!;
 }

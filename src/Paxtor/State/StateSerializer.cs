@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 using Paxtor.Serialization;
 
@@ -29,6 +31,11 @@ internal sealed partial class StateSerializer(
 
     private const int MaxLoggedChars = 64 << 10;
 
+    /// <summary>Bounds <see cref="warned"/>, since the names of stored members can be data.</summary>
+    private const int MaxWarnings = 1000;
+
+    private readonly ConcurrentDictionary<string, bool> warned = new(StringComparer.Ordinal);
+
     /// <summary>For each type, how many more saves are verified in any case.</summary>
     private readonly ConcurrentDictionary<Type, StrongBox<long>> owed = new();
 
@@ -36,31 +43,49 @@ internal sealed partial class StateSerializer(
     private long usedUntil = long.MinValue;
 
     /// <exception cref="Exception">The serializer cannot read the bytes, or a constructor throws.</exception>
-    public T Read<T>(IStateOwner owner, ReadOnlySpan<byte> bytes)
+    public T Read<T>(IStateOwner owner, ReadOnlySpan<byte> bytes, out StoredExtras? extras)
     {
-        List<string> dropped = [];
-        T value = StateReader<T>.Read(serializer, bytes, owner.Version, owner.ClassVersion, dropped);
-        if (dropped.Count > 0)
-        {
-            string all = string.Join("; ", dropped);
-            LogDropped(log, owner.Key, owner.Version, all.Length > MaxLoggedChars ? all[..MaxLoggedChars] + "…" : all);
-        }
-
+        UnreadMembers unread = new();
+        T value = StateReader<T>.Read(serializer, bytes, owner.Version, owner.ClassVersion, unread);
+        extras = null;
+        if (unread.Rests.Count > 0 && owner.Version >= owner.ClassVersion)
+            extras = Keep(owner, value, bytes, unread);
+        else
+            foreach (UnreadMembers.Rest rest in unread.Rests)
+                unread.Dropped.AddRange(
+                    rest.Unknown.Select(m => UnreadMembers.Describe(rest.Info.Type, m.Key, m.Value))
+                );
+        if (unread.Dropped.Count > 0)
+            LogDropped(log, owner.Key, owner.Version, Join(unread.Dropped));
         return value;
     }
 
+    /// <param name="owner">The owner.</param>
+    /// <param name="value">The next state.</param>
+    /// <param name="extras">Those of the stored state; afterwards, those of the next.</param>
     /// <exception cref="ContractException">The bytes would not read back to an equal value.</exception>
     /// <exception cref="LimitReachedException">The state is too large.</exception>
-    public ReadOnlyMemory<byte> Write<T>(IStateOwner owner, T value)
+    public ReadOnlyMemory<byte> Write<T>(IStateOwner owner, T value, ref StoredExtras? extras)
     {
         ProtoWriter writer = new(256) { LimitBytes = owner.MaxBytes };
-        bool isDoubtful = false;
         try
         {
+            bool isDoubtful = false;
             if (serializer is IJsonSerializer json)
-                isDoubtful = json.Write(writer, value);
+                isDoubtful = json.Write(writer, value, extras?.Omitted ?? json.Computed.In(typeof(T)));
             else
                 serializer.Serialize(writer, value);
+            if (!writer.IsOverLimit)
+                Verify(owner, value, writer, isDoubtful);
+            if (!writer.IsOverLimit && extras?.Kept is { } kept)
+            {
+                List<string> dropped = [];
+                ReadOnlySpan<byte> known = writer.Written;
+                writer = new(known.Length + 256) { LimitBytes = owner.MaxBytes };
+                extras = extras with { Kept = kept.Write(value, known, writer, dropped) };
+                if (dropped.Count > 0)
+                    LogNotKept(log, owner.Key, Join(dropped));
+            }
         }
         catch (Exception) when (writer.IsOverLimit)
         {
@@ -69,12 +94,49 @@ internal sealed partial class StateSerializer(
 
         if (writer.IsOverLimit)
             throw owner.TooLarge($"{writer.NeededBytes:N0}");
+        // The owner keeps the bytes, and System.Text.Json asks for 4 KiB even for a small state.
+        return writer.CapacityBytes > 2L * writer.Length ? writer.Written.ToArray() : writer.WrittenMemory;
+    }
 
+    /// <summary>Logs, once, that a member of a state or message has all its data but will behave differently.</summary>
+    public void Warn(string change)
+    {
+        if (IsNew(change))
+            LogChanged(log, change);
+    }
+
+    private static string Join(List<string> dropped) =>
+        string.Join("; ", dropped) is var all && all.Length > MaxLoggedChars ? all[..MaxLoggedChars] + "…" : all;
+
+    private bool IsNew(string warning) =>
+        !warned.ContainsKey(warning) && warned.Count < MaxWarnings && warned.TryAdd(warning, true);
+
+    private StoredExtras Keep<T>(IStateOwner owner, T value, ReadOnlySpan<byte> bytes, UnreadMembers unread)
+    {
+        IJsonSerializer json = (IJsonSerializer)serializer;
+        KeptMembers? kept = KeptMembers.Of(value, bytes, unread, json.States);
+        ImmutableHashSet<(Type, string)> omitted = json.Computed.In(typeof(T));
+        foreach (UnreadMembers.Rest rest in unread.Rests)
+        {
+            foreach (string name in rest.Values.Keys)
+            {
+                if (rest.FindComputed(name) is { } computed)
+                    omitted = omitted.Remove((rest.Info.Type, computed.Name));
+                else if (IsNew($"{rest.Info.Type}.{name}"))
+                    LogKept(log, owner.Key, VisibleText.Line($"{Difference.NameOf(rest.Info.Type)}.{name}"));
+            }
+        }
+
+        return new StoredExtras(omitted, kept);
+    }
+
+    private void Verify<T>(IStateOwner owner, T value, ProtoWriter writer, bool isDoubtful)
+    {
         StrongBox<long> left = owed.GetOrAdd(typeof(T), static _ => new(FirstSaves));
         bool isOwed = left.Value > 0 && Interlocked.Decrement(ref left.Value) >= 0;
         if (
             (verifies ?? (isOwed || isDoubtful || HasReplacement(writer.Written) || TrySpend(writer.Length)))
-            && RoundTrip.FindLoss(serializer, value, writer.Written) is { } loss
+            && RoundTrip.FindLoss(serializer, value, writer.Written, Warn) is { } loss
         )
         {
             // Or a retry could slip through.
@@ -85,9 +147,6 @@ internal sealed partial class StateSerializer(
                     + $"{loss} The previous state is unchanged."
             );
         }
-
-        // The owner keeps the bytes, and System.Text.Json asks for 4 KiB even for a small state.
-        return writer.CapacityBytes > 2L * writer.Length ? writer.Written.ToArray() : writer.WrittenMemory;
     }
 
     // JSON has U+FFFD for half of a surrogate pair.
@@ -119,4 +178,32 @@ internal sealed partial class StateSerializer(
             + "{Loss}"
     )]
     private static partial void LogRefused(ILogger log, LockKey key, string loss);
+
+    [LoggerMessage(
+        EventId = 372,
+        Level = LogLevel.Warning,
+        Message = "The state of {Key}, and perhaps others, has {Member}, which its type lacks. Saves keep the value, "
+            + "as a rolling update or rollback requires. If the property was renamed, give it its stored name with "
+            + "[JsonPropertyName]. If it is gone for good, raise StateVersion to drop it."
+    )]
+    private static partial void LogKept(ILogger log, LockKey key, string member);
+
+    [LoggerMessage(
+        EventId = 373,
+        Level = LogLevel.Warning,
+        Message = "A save of the state of {Key} replaces objects that have properties of another version, and drops "
+            + "these: {Dropped}. If the objects were only changed, give their type a property Id to recognize them by."
+    )]
+    private static partial void LogNotKept(ILogger log, LockKey key, string dropped);
+
+    [LoggerMessage(EventId = 374, Level = LogLevel.Warning, Message = "Serialization changes a value: {Change}.")]
+    private static partial void LogChanged(ILogger log, string change);
 }
+
+/// <summary>What a stored state has beyond the data of its type, and so the next save must write.</summary>
+/// <param name="Omitted">
+/// The computed properties to leave out. One that is stored is kept up to date, since it may be data to the version
+/// that a rollback returns to.
+/// </param>
+/// <param name="Kept">The members that the type lacks; null for none.</param>
+internal sealed record StoredExtras(ImmutableHashSet<(Type, string)> Omitted, KeptMembers? Kept);

@@ -39,6 +39,7 @@ type Size =
 type Everything =
     { Tags: Set<string>
       Deep: Map<int, Entry list>
+      Counts: Map<Entry, int>
       Size: Size voption
       Outcome: Result<ResizeArray<int>, string>
       Pair: int * struct (string * float)
@@ -112,6 +113,7 @@ type StateTests() =
                 shelf.Keep
                     { Tags = set [ "a"; "B" ]
                       Deep = Map [ 2, [ Paid 1m; Note None ]; 1, [] ]
+                      Counts = Map [ Paid 1m, 2; Note None, 3 ]
                       Size = ValueSome(Large nan)
                       Outcome = Ok(ResizeArray [ 1; 2 ])
                       Pair = 1, struct ("x", 0.5)
@@ -119,6 +121,7 @@ type StateTests() =
                       Query = seq { 1..3 }
                       Twice = Some(Some 1) }
 
+            Assert.Equal(2, kept.Counts[Paid 1m])
             Assert.Equal(6, Seq.sum kept.Query)
             let! error = Assert.ThrowsAsync<CallFaultedException>(fun () -> shelf.Spoil())
             Assert.Contains("Everything.Twice is deserialized as null", error.Message)

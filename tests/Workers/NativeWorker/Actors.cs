@@ -99,6 +99,33 @@ public sealed class NewProfile(DurableState<Profile2> state) : IProfile
     public ValueTask<string> TouchAsync() => new(Checks.Json(state.Value));
 }
 
+[ProcessContract("lines")]
+public interface ILines
+{
+    ValueTask<ImmutableDictionary<Line, long>> RaiseAsync();
+}
+
+[Process("lines")]
+public sealed class NotedLines(DurableState<ImmutableList<NotedLine>> state) : ILines
+{
+    public async ValueTask<ImmutableDictionary<Line, long>> RaiseAsync()
+    {
+        await state.SaveAsync([new("tea", 1, "green")]);
+        return ImmutableDictionary<Line, long>.Empty.Add(new Line("tea"), 1);
+    }
+}
+
+/// <summary>The version that a rollback returns to.</summary>
+[Process("lines")]
+public sealed class Lines(DurableState<ImmutableList<Line>> state) : ILines
+{
+    public async ValueTask<ImmutableDictionary<Line, long>> RaiseAsync()
+    {
+        await state.SaveAsync(state.Value!.ConvertAll(static l => l with { Count = l.Count + 1 }));
+        return state.Value!.ToImmutableDictionary(static l => l, static _ => 1L);
+    }
+}
+
 [ProcessContract]
 public interface ISleeper
 {

@@ -62,6 +62,7 @@ internal static class Checks
             Shelf = (4, "top"),
             Payment = new Card { Number = "42" },
             Key = ("a", 1),
+            Stock = new() { [new Line("tea")] = 3 },
             Flags = new HashSet<int> { 9 },
             Undo = [new Line("first"), new Line("second")],
         };
@@ -100,6 +101,7 @@ internal static class Checks
         while (await cell.GetAsync() != next)
             await Task.Yield();
         Console.WriteLine($"profile {await node.Names.Get<IProfile>("ada").TouchAsync()}");
+        Console.WriteLine($"lines {(await node.Names.Get<ILines>("ada").RaiseAsync()).Single()}");
 
         string host = (await node.Names.LookupAsync<IShop>(key))!.Value.Node;
         ISupervisor tree = node.Processes.Get<ISupervisor>(ProcessRef.Named("tree", host));

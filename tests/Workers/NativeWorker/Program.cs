@@ -24,6 +24,7 @@ else if (role == "host")
     builder.Services.AddProcess<Shop>().AddProcess<Cell<long>>().AddProcess<Sleeper>();
     builder.Services.AddSingleton<IIncomingCallFilter, PeekFilter>();
     _ = isFirst ? builder.Services.AddProcess<OldProfile>() : builder.Services.AddProcess<NewProfile>();
+    _ = isFirst ? builder.Services.AddProcess<NotedLines>() : builder.Services.AddProcess<Lines>();
     builder.Services.AddClusterSingleton<Starts>("starts");
     builder.Services.AddClusterSingleton<Nightly>("nightly", Schedule.Cron("0 2 * * *", "W. Europe Standard Time"));
     builder.Services.AddSupervisor(
@@ -36,6 +37,7 @@ else
     builder
         .Services.AddProcessClient<IShop>("shop")
         .AddProcessClient<ICell<long>>("cell")
+        .AddProcessClient<ILines>("lines")
         .AddProcessClient<IProfile>("profile");
 }
 

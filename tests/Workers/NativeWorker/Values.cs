@@ -12,6 +12,7 @@ namespace NativeWorker;
 )]
 [JsonSerializable(typeof(Entity))]
 [JsonSerializable(typeof(Order))]
+[JsonSerializable(typeof(NotedLine))]
 [JsonSerializable(typeof(Profile0))]
 [JsonSerializable(typeof(Profile1))]
 [JsonSerializable(typeof(Profile2))]
@@ -47,6 +48,10 @@ public sealed record Order(string Text, Size? Size, Basket Basket)
     public ImmutableDictionary<string, decimal> Prices { get; init; } =
         ImmutableDictionary.Create<string, decimal>(StringComparer.OrdinalIgnoreCase);
 
+    public Dictionary<Line, int> Stock { get; init; } = [];
+
+    public int Unknowable => throw new InvalidOperationException(Text);
+
     [JsonIgnore]
     public TimeSpan Age { get; init; }
 }
@@ -55,6 +60,8 @@ public readonly record struct Line(string Item)
 {
     public int Count { get; init; } = 1;
 }
+
+public readonly record struct NotedLine(string Item, int Count, string Note);
 
 [JsonDerivedType(typeof(Card), "card")]
 public abstract record Payment;

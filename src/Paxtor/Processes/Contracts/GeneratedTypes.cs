@@ -92,7 +92,11 @@ public static class GeneratedTypes
     /// <typeparam name="TKey">The keys.</typeparam>
     /// <typeparam name="TValue">The values.</typeparam>
     public static void AddPairs<TKey, TValue>()
-        where TKey : notnull => Instances.Add<CollectionBuilder<TKey, TValue>>();
+        where TKey : notnull
+    {
+        Instances.Add<CollectionBuilder<TKey, TValue>>();
+        Instances.Add<DictionaryKeys.Of<TKey, TValue>>();
+    }
 
     /// <summary>Adds the JSON metadata of a collection, for the case that no context has it.</summary>
     /// <typeparam name="T">The collection.</typeparam>
@@ -100,6 +104,10 @@ public static class GeneratedTypes
     public static void AddJson<T>(Func<JsonSerializerOptions, JsonTypeInfo<T>> make) =>
         JsonMetadata.AddPlain(typeof(T), options =>
         {
+            if (options.Converters.FirstOrDefault(static c => c.CanConvert(typeof(T))) is { } converter)
+                return converter is DictionaryKeys keys
+                    ? JsonMetadataServices.CreateValueInfo<T>(options, keys.CreateConverter(typeof(T), options))
+                    : null;
             JsonTypeInfo<T> info = make(options);
             // As the options say.
             info.NumberHandling = null;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -31,6 +32,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     private readonly JsonWriterOptions writerOptions;
     private readonly Lazy<JsonStateReader> states;
     private readonly ValueComparer comparer;
+    private readonly ComputedProperties computed;
 
     /// <summary>Makes a serializer with the default settings.</summary>
     public JsonPayloadSerializer()
@@ -65,14 +67,20 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
             this.options.Converters.Add(converter);
         IJsonTypeInfoResolver resolver = JsonMetadata.For(options);
         JsonSerializerOptions plain = new(this.options) { TypeInfoResolver = resolver };
+        computed = new ComputedProperties(this.options);
+        DictionaryKeys keys = new(this.options, plain, computed);
+        this.options.Converters.Add(keys);
         // A converter starts a serialization of its own, which would number references anew.
         if (options.ReferenceHandler is null)
             this.options.Converters.Add(new CollectionConverter());
-        this.options.TypeInfoResolver = resolver.WithAddedModifier(JsonRestorer.Modify);
+        this.options.TypeInfoResolver = resolver
+            .WithAddedModifier(keys.Modify)
+            .WithAddedModifier(JsonRestorer.Modify)
+            .WithAddedModifier(computed.Modify);
         this.options.MakeReadOnly();
         comparer = new ValueComparer(type =>
             type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
-            || this.options.Converters.Any(c => c.CanConvert(type))
+            || this.options.Converters.Any(c => c != keys && c.CanConvert(type))
         );
         states = new(() => new JsonStateReader(this.options, plain));
         // The JSON is only read by this class, as UTF-8. It is never part of a page.
@@ -91,7 +99,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     public void Check(Type type)
     {
         ArgumentNullException.ThrowIfNull(type);
-        new JsonTypeCheck(options).Run(type);
+        new JsonTypeCheck(options, computed).Run(type);
     }
 
     /// <inheritdoc/>
@@ -99,7 +107,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     public void Serialize<T>(IBufferWriter<byte> writer, T value)
     {
         ProtoWriter bytes = writer as ProtoWriter ?? new ProtoWriter(256);
-        RoundTrip.WriteMessage(this, bytes, value, always: false);
+        RoundTrip.WriteMessage(this, bytes, value, always: false, warn: null);
         if (bytes != writer)
             writer.Write(bytes.Written);
     }
@@ -111,12 +119,23 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 
     JsonStateReader IJsonSerializer.States => states.Value;
 
-    bool IJsonSerializer.Write<T>(IBufferWriter<byte> writer, T value)
+    ComputedProperties IJsonSerializer.Computed => computed;
+
+    bool IJsonSerializer.Write<T>(IBufferWriter<byte> writer, T value, ImmutableHashSet<(Type, string)>? omitted)
     {
         bool outer = Doubt.IsRaised;
         Doubt.IsRaised = false;
         Utf8JsonWriter json = Take(writer);
-        JsonSerializer.Serialize(json, value, TypeInfo<T>());
+        (omitted, ComputedProperties.Omitted) = (ComputedProperties.Omitted, omitted);
+        try
+        {
+            JsonSerializer.Serialize(json, value, TypeInfo<T>());
+        }
+        finally
+        {
+            ComputedProperties.Omitted = omitted;
+        }
+
         json.Flush();
         // Otherwise the thread would keep the target with its buffer. After an exception the writer is not kept.
         json.Reset(NoTarget);

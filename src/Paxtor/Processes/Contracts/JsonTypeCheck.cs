@@ -13,7 +13,10 @@ namespace Paxtor.Processes;
 /// Checks a type as the serializer sees it. It refuses types on which the serializer would fail, or which it would
 /// write only in part. Each type is checked once, so cycles end.
 /// </summary>
-internal sealed class JsonTypeCheck(JsonSerializerOptions options)
+/// <param name="options">The options of the serializer.</param>
+/// <param name="computed">Learns which computed properties can be written. They never make a type fail.</param>
+/// <param name="computing">The types whose computed properties have led here.</param>
+internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedProperties computed, params Type[] computing)
 {
     private readonly HashSet<Type> seen = [];
 
@@ -27,6 +30,9 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
         Type plain = Nullable.GetUnderlyingType(type) ?? type;
         if (!seen.Add(plain))
             return;
+        // As with Negated => new Money(-Amount).
+        if (computing.Contains(plain))
+            throw new ContractException($"{path}: writing it may never end.");
         if (UnsendableTypes.Reason(plain) is { } reason)
             throw new ContractException($"{path}: {reason}");
         if (OptionOf(plain) is { } value)
@@ -40,6 +46,11 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
         {
             case JsonTypeInfoKind.None when CollectionConverter.Made(info.Converter):
                 foreach (Type inner in plain.GenericTypeArguments)
+                    WalkInner(inner, plain, path);
+                break;
+            case JsonTypeInfoKind.None when DictionaryKeys.Made(info.Converter):
+                MustBeMade(info, path);
+                foreach (Type inner in CollectionType.Of(plain).Item!.GenericTypeArguments)
                     WalkInner(inner, plain, path);
                 break;
             case JsonTypeInfoKind.None:
@@ -137,7 +148,11 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
                 );
             if (isBack)
                 carried++;
-            if (property.CustomConverter is null)
+            if (property.CustomConverter is not null)
+                continue;
+            if (ComputedProperties.Is(info, property))
+                computed.Writable.GetOrAdd((type, property.Name), _ => IsWritable(type, property));
+            else
                 Walk(property.PropertyType, inner);
         }
 
@@ -146,6 +161,19 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options)
                 $"{path}: none of its data would be serialized, because it has no public settable property. Add one, "
                     + "or register a converter for it with the serializer."
             );
+    }
+
+    private bool IsWritable(Type owner, JsonPropertyInfo property)
+    {
+        try
+        {
+            new JsonTypeCheck(options, computed, [.. computing, owner]).Run(property.PropertyType);
+            return true;
+        }
+        catch (ContractException)
+        {
+            return false;
+        }
     }
 
     private static HashSet<JsonPropertyInfo> CheckConstructor(JsonTypeInfo info, Type type, string path)

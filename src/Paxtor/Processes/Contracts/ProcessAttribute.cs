@@ -29,12 +29,12 @@ public sealed class ProcessAttribute(string? name = null) : Attribute
 
     /// <summary>
     /// The version of the class's <see cref="DurableState{T}"/>, from 0. Raise it when an older version of the program
-    /// must not change the state any more, or when states lose a property. Nodes with a smaller version do not start a
-    /// process whose state has a greater one.
+    /// must not change the state any more, or to drop a removed property. Nodes with a smaller version do not start a
+    /// process whose state has a greater one. Adding a property with a default needs no new version.
     /// </summary>
     /// <remarks>
-    /// A stored property that the type lacks fails the activation, unless the class has a higher version than the
-    /// state. Then its name and value are logged. To drop such properties silently, put
+    /// Saves keep a stored property that the type lacks, and one that seems renamed fails the activation. If the class
+    /// has a higher version than the state, both are logged and dropped. To drop such properties silently, put
     /// <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c> on their type.
     /// </remarks>
     public int StateVersion { get; set; }

@@ -79,8 +79,16 @@ internal sealed class ProcessDeclarations
 
     public IEnumerable<ProcessDeclaration> All => byType.Values;
 
+    /// <summary>See <see cref="StateSerializer.Warn"/>. Null until the node has a log.</summary>
+    public Action<string>? Warn { get; private set; }
+
     /// <summary>Makes what writes and reads the states of a node.</summary>
-    public StateSerializer ForStates(TimeProvider time, ILogger log) => new(plainSerializer, verifies, time, log);
+    public StateSerializer ForStates(TimeProvider time, ILogger log)
+    {
+        StateSerializer states = new(plainSerializer, verifies, time, log);
+        Warn = states.Warn;
+        return states;
+    }
 
     /// <summary>
     /// Whether the application declares a class of its own. <see cref="Supervisor"/> is always declared. A node that

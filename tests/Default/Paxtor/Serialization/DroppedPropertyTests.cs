@@ -66,11 +66,7 @@ public sealed partial class DroppedPropertyTests
 
     [Fact]
     public void GetterThatThrows_DoesNotFailTheStart() =>
-        Assert.StartsWith(
-            """possibly some of {"Length":3}""",
-            Dropped<Throwing>("""{"Length":3}"""),
-            StringComparison.Ordinal
-        );
+        Assert.StartsWith("Throwing.Length = 3", Dropped<Throwing>("""{"Length":3}"""), StringComparison.Ordinal);
 
     private static Saves Upgraded(string stored, JsonPayloadSerializer? serializer = null) =>
         new(serializer: serializer) { Stored = stored, ClassVersion = 1 };

@@ -7,6 +7,8 @@ namespace Paxtor.Tests.Serialization;
 
 public sealed record Box<T>(T Value);
 
+public record struct OrderId(int Value);
+
 public sealed record Behind<T>
 {
     private ImmutableList<T> lines = [];

@@ -15,7 +15,8 @@ internal sealed class NativeWorker(params string[] command)
         {"Text":"é<","Size":1,"Basket":{"Lines":[{"Item":"tea","Count":1},{"Item":"jam","Count":2}],"Notes":[],
         "Changes":2,"Last":"jam","Steps":[2,1]},"Weight":"NaN","Shelf":{"Item1":4,"Item2":"top"},
         "Payment":{"$type":"card","Number":"42"},"Key":"(\"a\", 1)","Owner":"","Flags":[9],
-        "Undo":[{"Item":"second","Count":1},{"Item":"first","Count":1}],"Prices":{"tea":1.50}}
+        "Undo":[{"Item":"second","Count":1},{"Item":"first","Count":1}],"Prices":{"tea":1.50},
+        "Stock":{"{\"Item\":\"tea\",\"Count\":1}":3}}
         """.ReplaceLineEndings("");
 
     private static readonly string Built = Path.Combine(
@@ -89,6 +90,7 @@ internal sealed class NativeWorker(params string[] command)
                 refused True
                 cell {release - 1}
                 profile {(isFirst ? OldProfile : NewProfile)}
+                lines [Line {"{"} Item = tea, Count = {release} {"}"}, 1]
                 child Large 7
                 child Small 8
 
@@ -97,6 +99,8 @@ internal sealed class NativeWorker(params string[] command)
             );
             (code, _, errors) = await host.EndAsync();
             Assert.True(code == 0, errors);
+            Assert.Equal(!isFirst, errors.Contains("has Line.Note, which its type lacks", StringComparison.Ordinal));
+            Assert.DoesNotContain("Line.Note =", errors, StringComparison.Ordinal);
             Assert.Equal(!isFirst, errors.Contains("Profile2.Dropped = \"gone\"", StringComparison.Ordinal));
         }
     }

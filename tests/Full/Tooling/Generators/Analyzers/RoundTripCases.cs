@@ -75,6 +75,8 @@ internal static class RoundTripCases
 
     public static readonly string[] Tolerated =
     [
+        // Computed.
+        "record S(int A) { public object X => A; public Func<int> Y => () => A; public S Next => new(A + 1); }",
         // Restored.
         "class S { public int X { get; private set; } public int Y { get; private init; } void F(int i) => X = i; }",
         "class S { int x; public int X { get => x; private init => x = value; } void F(int i) => x = i; }",

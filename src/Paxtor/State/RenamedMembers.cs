@@ -1,0 +1,148 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Paxtor.Serialization;
+using Rest = Paxtor.Serialization.UnreadMembers.Rest;
+
+namespace Paxtor.State;
+
+/// <summary>
+/// Tells a renamed property from one that another version has added. Both leave a stored member unread, but only a
+/// renaming also leaves a property of the same object without its value.
+/// </summary>
+internal static class RenamedMembers
+{
+    /// <summary>Checks a state that has been read, and adds to <see cref="UnreadMembers.Dropped"/>.</summary>
+    /// <param name="json">Its reader.</param>
+    /// <param name="state">The state as it is stored.</param>
+    /// <param name="unread">What has not been read.</param>
+    /// <param name="mayDrop">Whether the type has a higher version than the state.</param>
+    /// <exception cref="JsonException">A property seems to be renamed, and may not be dropped.</exception>
+    public static void Check(JsonStateReader json, ReadOnlySpan<byte> state, UnreadMembers unread, bool mayDrop)
+    {
+        Dictionary<(string, string), Siblings>? siblings = null;
+        foreach (Rest rest in unread.Rests)
+        {
+            foreach ((string name, JsonElement stored) in rest.Values)
+            {
+                JsonPropertyInfo? computed = rest.FindComputed(name);
+                if (computed is null ? mayDrop : !IsLost(stored, computed, rest.Owner, json.Options))
+                    continue;
+                if (siblings is null)
+                {
+                    HashSet<string> names = new(unread.Rests.SelectMany(static r => r.Values.Keys), rest.Names);
+                    FindSiblings(JsonElement.Parse(state, json.Syntax), names, siblings = []);
+                }
+
+                JsonPropertyInfo? heir = siblings.TryGetValue((name, stored.GetRawText()), out Siblings? beside)
+                    ? Missing(rest.Info, beside).FirstOrDefault(p => MayReplace(stored, p, rest.Owner, json.Options))
+                    : null;
+                if (computed is not null && (mayDrop || heir is not null))
+                    unread.Dropped.Add(UnreadMembers.Describe(rest.Info.Type, name, stored));
+                else if (heir is not null)
+                    throw new JsonException(
+                        $"{Difference.NameOf(rest.Info.Type)} has no property '{name}', and the state has no "
+                            + $"'{heir.Name}', so it may have been renamed. If so, put [JsonPropertyName(\"{name}\")] "
+                            + $"on {heir.Name}. If not, declare {name} with [JsonIgnore], which drops its value."
+                    );
+            }
+        }
+    }
+
+    /// <remarks>
+    /// A save puts the members that it keeps first. Such a leftover, as of a deleted property, must not make each later
+    /// addition look like its new name.
+    /// </remarks>
+    private static IEnumerable<JsonPropertyInfo> Missing(JsonTypeInfo info, Siblings stored)
+    {
+        int end = info.Properties.Any(p => stored.Before.Contains(p.Name))
+            ? info.Properties.Count
+            : info.Properties.TakeWhile(p => !stored.All.Contains(p.Name)).Count();
+        return info.Properties.Where((p, i) => !stored.All.Contains(p.Name) && (i < end || LacksDefault(p)));
+    }
+
+    private static bool LacksDefault(JsonPropertyInfo property) =>
+        property.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false };
+
+    /// <summary>For each name and value of the given members, finds the names that are stored beside it.</summary>
+    private static void FindSiblings(
+        JsonElement value,
+        HashSet<string> names,
+        Dictionary<(string, string), Siblings> found
+    )
+    {
+        if (value.ValueKind == JsonValueKind.Array)
+        {
+            foreach (JsonElement item in value.EnumerateArray())
+                FindSiblings(item, names, found);
+        }
+        else if (value.ValueKind == JsonValueKind.Object)
+        {
+            foreach (JsonProperty member in value.EnumerateObject())
+            {
+                FindSiblings(member.Value, names, found);
+                if (!names.Contains(member.Name))
+                    continue;
+                (string, string) key = (member.Name, member.Value.GetRawText());
+                if (!found.TryGetValue(key, out Siblings? beside))
+                    found[key] = beside = new(new(names.Comparer), new(names.Comparer));
+                string[] all = [.. value.EnumerateObject().Select(static m => m.Name)];
+                beside.All.UnionWith(all);
+                beside.Before.UnionWith(all.TakeWhile(n => n != key.Item1));
+            }
+        }
+    }
+
+    /// <summary>Whether a property that the state lacks has no default, or another value of the same kind.</summary>
+    private static bool MayReplace(JsonElement stored, JsonPropertyInfo added, object owner, JsonSerializerOptions json)
+    {
+        if (added.Get is null || added.IsExtensionData)
+            return false;
+        object? now = added.Get(owner);
+        // Every version leaves such a value out, so its absence means nothing.
+        if (
+            !(added.ShouldSerialize?.Invoke(owner, now) ?? !ComputedProperties.IsLeftOut(json, now, added.PropertyType))
+        )
+            return false;
+        if (LacksDefault(added) || added.CustomConverter is not null)
+            return true;
+        JsonTypeInfo type = json.GetTypeInfo(added.PropertyType);
+        try
+        {
+            JsonElement written = JsonSerializer.SerializeToElement(now, type);
+            return !JsonElement.DeepEquals(stored, written)
+                && (stored.ValueKind == written.ValueKind || !Equals(stored.Deserialize(type), now));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The stored value is of another kind, or else the property has no usable default.
+            return e is not JsonException;
+        }
+    }
+
+    /// <summary>
+    /// Whether a computed property has lost its value, as <c>Balance => Saldo</c> after a renaming. Other changes are
+    /// what computed properties are for.
+    /// </summary>
+    private static bool IsLost(JsonElement stored, JsonPropertyInfo computed, object owner, JsonSerializerOptions json)
+    {
+        if (stored.GetRawText() is "null" or "\"\"" or "[]" or "{}")
+            return false;
+        return computed.Get!(owner) switch
+        {
+            null => true,
+            _ when computed.CustomConverter is not null => false,
+            System.Collections.IEnumerable items when !IsDefault(items) => !items.Cast<object>().Any(),
+            System.Collections.IEnumerable => true,
+            var now => IsDefault(now)
+                && !JsonElement.DeepEquals(
+                    stored,
+                    JsonSerializer.SerializeToElement(now, json.GetTypeInfo(computed.PropertyType))
+                ),
+        };
+
+        static bool IsDefault(object value) =>
+            value is ValueType && value.Equals(ValueComparer.DefaultOf(value.GetType()));
+    }
+
+    private sealed record Siblings(HashSet<string> All, HashSet<string> Before);
+}

@@ -1,0 +1,183 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Paxtor.Tests.Serialization;
+
+/// <summary>An old program saves states that have the property N of a newer one.</summary>
+public sealed class KeptMemberTests
+{
+    [Fact]
+    public async Task Member_SurvivesNewObjectsAndRefusedSaves_ButNotADeletion_AndIsLoggedOnce()
+    {
+        Saves saves = new() { Stored = """{"Count":1,"N":{"a":[1.50,null,"é"]}}""" };
+        saves.Start<Checked>();
+        DurableState<Checked> state = saves.Start<Checked>();
+        Assert.Contains("has Checked.N,", Assert.Single(saves.Log.Lines), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<ContractException>(async () => await state.SaveAsync(new(0) { Count = -1 }));
+        await state.SaveAsync(new(2));
+        Assert.Equal("""{"N":{"a":[1.50,null,"é"]},"Count":2}""", saves.Stored);
+        await state.DeleteAsync();
+        await state.SaveAsync(new(3));
+        Assert.Equal("""{"Count":3}""", saves.Stored);
+    }
+
+    [Fact]
+    public async Task EqualItems_KeepTheirOwn()
+    {
+        await BecomesAsync<Line[]>(
+            "[{'S':'a','Q':1,'N':1},{'S':'a','Q':1,'N':2}]",
+            static l => l[1..],
+            "[{'N':2,'S':'a','Q':1}]"
+        );
+        await BecomesAsync<SortedDictionary<string, OrderId>>(
+            "{'c':{'Value':2,'N':3},'b':{'Value':1,'N':2},'a':{'Value':1}}",
+            static d => new(d.ToDictionary(static p => p.Key, static p => new OrderId(p.Value.Value + 1))),
+            "{'a':{'Value':2},'b':{'N':2,'Value':2},'c':{'N':3,'Value':3}}"
+        );
+    }
+
+    [Fact]
+    public async Task MovedObject_TakesItsMembersAlong()
+    {
+        const string Stored = "{'Item1':{'S':'a','Q':1,'N':1},'Item2':[]}";
+        await BecomesAsync<(Line, Line[])>(
+            Stored,
+            static s => (new("b", 1), [s.Item1]),
+            "{'Item1':{'S':'b','Q':1},'Item2':[{'N':1,'S':'a','Q':1}]}"
+        );
+        await BecomesAsync<(Line, Line[])>(
+            Stored,
+            static s => (s.Item1 with { Q = 2 }, [s.Item1]),
+            "{'Item1':{'N':1,'S':'a','Q':2},'Item2':[{'N':1,'S':'a','Q':1}]}"
+        );
+        await BecomesAsync<Line[][]>(
+            "[[{'S':'a','Q':1,'N':1}],[]]",
+            static l =>
+                [
+                    [],
+                    [l[0][0] with { Q = 2 }],
+                ],
+            "[[],[{'N':1,'S':'a','Q':2}]]"
+        );
+    }
+
+    [Fact]
+    public async Task ReplacedItem_InheritsNothing_AndIsLogged()
+    {
+        Saves saves = new() { Stored = """[{"S":"a","Q":1,"N":7}]""" };
+        await saves.Start<Line[]>().SaveAsync([new("b", 1)]);
+        Assert.Equal("""[{"S":"b","Q":1}]""", saves.Stored);
+        Assert.True(saves.Log.Has("drops these: Line.N = 7."));
+    }
+
+    [Fact]
+    public async Task DerivedTypes_Copies_AndOtherOptions_KeepThemToo()
+    {
+        await BecomesAsync<Figure>("{'$type':'c','R':1,'N':1}", static _ => new Circle(2), "{'$type':'c','N':1,'R':2}");
+        await BecomesAsync<Copying>("{'Line':{'S':'a','Q':1,'N':1}}", static c => c, "{'Line':{'N':1,'S':'a','Q':1}}");
+        await BecomesAsync<Line>(
+            "{'Q':1,'Note':'x'}",
+            static l => l,
+            "{'Note':'x','q':1}",
+            new(JsonSerializerDefaults.Web)
+            {
+                DictionaryKeyPolicy = JsonNamingPolicy.CamelCase,
+                DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+            }
+        );
+    }
+
+    [Fact]
+    public async Task NumberedReferences_CannotBeKept_AndFailTheStart()
+    {
+        JsonSerializerOptions options = new() { ReferenceHandler = ReferenceHandler.Preserve };
+        await BecomesAsync<Wallet>(
+            "{'$id':'1','Saldo':1,'N':1}",
+            static w => w,
+            "{'$id':'1','N':1,'Saldo':1}",
+            options
+        );
+        Saves saves = new(serializer: new JsonPayloadSerializer(options))
+        {
+            Stored = """{"$id":"1","Saldo":1,"N":{"$id":"2"}}""",
+        };
+        Assert.Contains("'N'", Assert.Throws<JsonException>(saves.Start<Wallet>).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Renaming_FailsTheStart_OrIsLoggedIfItCannotBeToldFromAnAddition()
+    {
+        Assert.Contains(
+            "'Saldo'",
+            Assert.Throws<JsonException>(Start<Wallet>("{'Balance':1.5}")).Message,
+            StringComparison.Ordinal
+        );
+        Assert.Throws<JsonException>(Start<Line>("{'S':'a','Quantity':'one'}"));
+        Assert.Throws<JsonException>(Start<Listing>("{'Items':[1]}"));
+        Assert.Throws<JsonException>(Start<Listing>("{'Lines':[],'Note':'x'}"));
+        Assert.True(Start<Wallet>("{'Balance':{'Euros':1}}")().Has("Wallet.Balance"));
+        Assert.True(Start<Wallet>("{'Amount':5}")().Has("Wallet.Amount = 5"));
+
+        static Func<TestLog> Start<T>(string stored) =>
+            () =>
+            {
+                Saves saves = new() { Stored = stored.Replace('\'', '"') };
+                saves.Start<T>();
+                return saves.Log;
+            };
+    }
+
+    [Fact]
+    public async Task KeptMembers_CountTowardsTheLimit()
+    {
+        string half = new('x', 9 << 20);
+        Saves saves = new(verifies: false) { Stored = $$"""{"Value":"","N":"{{half}}"}""" };
+        await Assert.ThrowsAsync<LimitReachedException>(async () =>
+            await saves.Start<Box<string>>().SaveAsync(new(half))
+        );
+    }
+
+    private static async Task BecomesAsync<T>(
+        string stored,
+        Func<T, T> change,
+        string expected,
+        JsonSerializerOptions? options = null
+    )
+    {
+        Saves saves = new(serializer: options is null ? null : new JsonPayloadSerializer(options))
+        {
+            Stored = stored.Replace('\'', '"'),
+        };
+        DurableState<T> state = saves.Start<T>();
+        await state.SaveAsync(change(state.Value!));
+        Assert.Equal(expected, saves.Stored.Replace('"', '\''));
+        Assert.Single(saves.Log.Lines);
+    }
+
+    private sealed record Line(string S, int Q);
+
+    private sealed record Listing
+    {
+        public ImmutableList<int> Lines { get; init; } = [];
+
+        public string? Comment { get; init; }
+    }
+
+    private sealed record Wallet
+    {
+        public int Saldo { get; init; }
+
+        public int Amount => Saldo;
+    }
+
+    private sealed class Copying(Line line)
+    {
+        public Line Line { get; } = line with { };
+    }
+
+    [JsonDerivedType(typeof(Circle), "c")]
+    private abstract record Figure;
+
+    private sealed record Circle(int R) : Figure;
+}
