@@ -86,14 +86,12 @@ internal sealed class ComputedProperties(JsonSerializerOptions options)
         }
     }
 
-    /// <remarks>
-    /// The application's converters may read a computed property, as in <c>override string Kind => "circle"</c>, so the
-    /// types that they write keep theirs. So does a further view of a field, which another version may restore it from.
-    /// </remarks>
+    // A converter may read one, as in override string Kind => "circle", so the types that it writes keep theirs.
     private ImmutableHashSet<(Type, string)> Find(Type root)
     {
         (HashSet<Type> seen, HashSet<Type> converted, List<(Type Type, string)> found) = ([], [], []);
         Walk(root);
+        converted.UnionWith([.. converted.SelectMany(c => DataField.Of(c)).Select(static f => f.Field.FieldType)]);
         return [.. found.Where(f => !converted.Any(c => (CollectionType.Of(c).Item ?? c).IsAssignableFrom(f.Type)))];
 
         void Walk(Type? type)
@@ -113,10 +111,7 @@ internal sealed class ComputedProperties(JsonSerializerOptions options)
                     converted.Add(property.PropertyType);
                 else if (!Is(info, property))
                     Walk(property.PropertyType);
-                else if (
-                    !property.AttributeProvider!.IsDefined(typeof(JsonIncludeAttribute), inherit: true)
-                    && !DataField.Of(type).Any(f => f.Views.Length > 1 && f.IsShownBy(property.AttributeProvider))
-                )
+                else if (!property.AttributeProvider!.IsDefined(typeof(JsonIncludeAttribute), inherit: true))
                     found.Add((type, property.Name));
             }
         }

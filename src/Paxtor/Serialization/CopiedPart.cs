@@ -37,8 +37,8 @@ internal sealed record CopiedPart(object Value, object Copy, Type Declared, Data
                 continue;
             reported = part.Depth;
             warn(
-                $"{Name(other)} and {Name(part)} share one mutable {Difference.NameOf(part.Value.GetType())}, which is "
-                    + "deserialized as two. Keep it in one place and refer to it by its key, or make it immutable"
+                $"One mutable {Difference.NameOf(part.Value.GetType())} is in {Name(other)} and again in {Name(part)}, "
+                    + "and is deserialized as two. Keep it in one place and refer to it by key, or make it immutable"
             );
         }
 

@@ -165,9 +165,7 @@ internal static class JsonRestorer
             field is not { Field: { IsPublic: false } target }
             || target.Name.EndsWith("k__BackingField", StringComparison.Ordinal)
             || field.IsConstant()
-            || info.Properties.Any(p =>
-                field.IsShownBy(p.AttributeProvider) && IsCarried(info, p) && !(IsNamesake(property) && IsView(p))
-            )
+            || info.Properties.Any(p => field.IsShownBy(p.AttributeProvider) && IsCarried(info, p) && !IsFurtherView(p))
             || target.IsInitOnly && field.IsComputedBy(info.ConstructorAttributeProvider as ConstructorInfo)
         )
             return null;
@@ -182,14 +180,14 @@ internal static class JsonRestorer
                 value is null || target.FieldType.IsInstanceOfType(value) ? value : collection.Build(value)
             );
 
-        // Lines still restores _lines after another view has been added above it, which stored states lack.
-        bool IsNamesake(JsonPropertyInfo p) =>
-            target
-                .Name.TrimStart('_')
-                .Equals(((MemberInfo)p.AttributeProvider!).Name, StringComparison.OrdinalIgnoreCase);
+        // Each view restores the field, since a state may be older than one of them. But a set loses order.
+        bool IsFurtherView(JsonPropertyInfo first) =>
+            first is { AssociatedParameter: null, AttributeProvider: PropertyInfo { SetMethod: null } }
+            && CollectionType.Of(property.PropertyType).IsKeyed == CollectionType.Of(target.FieldType).IsKeyed
+            && !MethodCode.Of((property.AttributeProvider as PropertyInfo)?.GetMethod).Exists(MakesSet);
 
-        static bool IsView(JsonPropertyInfo p) =>
-            p is { AssociatedParameter: null, AttributeProvider: PropertyInfo { SetMethod: null } };
+        static bool MakesSet(Instruction i) =>
+            i is { Member: MethodInfo { Name: not "AsReadOnly" } call } && CollectionType.Of(call.ReturnType).IsKeyed;
     }
 
     /// <summary>Gives a set or dictionary that was read the comparer of the one that it replaces.</summary>

@@ -32,20 +32,26 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
         ];
         if (read is [])
             return null;
-        List<StateObject> found = Like(read, StateObject.In(state, JsonNode.Parse(stored, null, json.Syntax), json));
+        List<StateObject> found = Like(
+            read,
+            StateObject.In(state, typeof(T), JsonNode.Parse(stored, null, json.Syntax), json)
+        );
         HashSet<(Type, string)> names = [.. read.SelectMany(static o => o.Kept!.Select(m => (o.Info.Type, m.Key)))];
         HashSet<StateObject> left = [.. read];
-        // What is stored at an object's position tells equal structs apart, and finds the copies of a constructor.
-        Match(left, found, o => (new Identity(o.Value), o.Value is ValueType ? Stored(o) : ""));
-        Match(left, found, static o => new Identity(o.Value));
-        Match(left, found, Stored);
+        Match(left, found, static o => new Reference(o.Value));
+        // Structs, and the copies of a constructor. What is stored at their positions tells equal ones apart.
+        foreach (StateObject copied in left)
+            copied.Content = StateObject.In(copied.Value, copied.Info.Type, null, json)[0].Content;
+        Match(left, found, o => (o.Content, Stored(o)));
+        Match(left, found, static o => o.Content);
         // Each save numbers its references anew.
         if (json.Options.ReferenceHandler is { } references && references != ReferenceHandler.IgnoreCycles)
             left.UnionWith(read.Where(static o => o.Kept!.Any(static m => HasReferences(m.Value))));
         if (left.FirstOrDefault() is { } lost)
             throw new JsonException(
                 $"{Difference.NameOf(lost.Info.Type)} has no property '{lost.Kept![0].Key}', and a save could not "
-                    + "write it back, because of a constructor, a converter or a ReferenceHandler."
+                    + "write it back: a set merges its object with another, code changes or removes it while it is "
+                    + "read, or a ReferenceHandler numbers it."
             );
         return Keep(json, found);
 
@@ -67,24 +73,24 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
     public KeptMembers? Write<T>(T state, ReadOnlySpan<byte> bytes, IBufferWriter<byte> target, List<string> dropped)
     {
         JsonNode root = JsonNode.Parse(bytes, null, json.Syntax)!;
-        List<StateObject> next = Like(objects, StateObject.In(state, root, json));
+        List<StateObject> next = Like(objects, StateObject.In(state, typeof(T), root, json));
         next.RemoveAll(static o => o.Json is null);
         HashSet<StateObject> left = [.. objects];
-        // Unchanged objects, wherever they are.
-        Match(left, next, static o => (new Identity(o.Value), o.Place));
-        Match(left, next, static o => (new Identity(o.Value), o.Path));
-        Match(left, next, static o => o.Value is ValueType ? null : new Identity(o.Value), copied: objects);
-        // Changed objects in their place, also if the original has moved on, as to a history. Equal structs come
-        // later: if the counters 1 and 2 become 2 and 3, nothing has moved.
-        Match(left, next, static o => o.Place);
-        Match(left, next, static o => o.IsItem && !o.IsIdentified ? null : (o.Place, o.Label), copied: objects);
-        // Moved structs, and objects that are both moved and changed.
-        Match(left, next, static o => new Identity(o.Value));
-        Match(left, next, static o => o.IsIdentified ? o.Label : null);
+        // Unchanged objects, and those that are changed in place, wherever they are.
+        Match(left, next, static o => (new Reference(o.Value), o.At.Place));
+        Match(left, next, static o => new Reference(o.Value), copied: objects);
+        // Equal copies, then changed ones. A wrong value is worse than a lost one, so only an id proves a move.
+        Match(left, next, static o => (o.Content, o.At.Place));
+        Match(left, next, static o => (o.Content, o.At.Path));
+        Match(left, next, static o => o.At.Place);
+        Match(left, next, static o => o.HasId ? o.At.Keys : null);
+        // The original has moved on, as to a history.
+        Match(left, next, static o => o.HasId && !o.At.IsItem ? o.At.Place : null, copied: objects);
 
         // Without a new object of its type, one that is left has just been removed.
-        HashSet<Type> added = [.. next.Where(static o => o.Kept is null).Select(static o => o.Info.Type)];
-        foreach (StateObject gone in left.Where(o => added.Contains(o.Info.Type)))
+        List<StateObject> added = next.FindAll(static o => o.Kept is null);
+        HashSet<ulong> refilled = [.. added.Where(static o => !o.At.IsItem).Select(static o => o.At.Place)];
+        foreach (StateObject gone in Like(added, objects).Where(o => left.Contains(o) || refilled.Contains(o.At.Place)))
             dropped.AddRange(gone.Kept!.Select(m => UnreadMembers.Describe(gone.Info.Type, m.Key, m.Value)));
         foreach (StateObject one in next)
         {
@@ -127,9 +133,9 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
         }
     }
 
-    private static List<StateObject> Like(List<StateObject> earlier, List<StateObject> all)
+    private static List<StateObject> Like(List<StateObject> samples, List<StateObject> all)
     {
-        HashSet<Type> types = [.. earlier.Select(static o => o.Info.Type)];
+        HashSet<Type> types = [.. samples.Select(static o => o.Info.Type)];
         return all.FindAll(o => types.Contains(o.Info.Type));
     }
 
@@ -146,12 +152,11 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
     private static bool HasReferences(JsonElement value) =>
         value.GetRawText().Contains("{\"$", StringComparison.Ordinal);
 
-    /// <summary>Compares classes by reference, and structs by value.</summary>
-    private sealed record Identity(object Value)
+    /// <summary>Compares by reference, so a boxed struct equals no other.</summary>
+    private readonly record struct Reference(object Value)
     {
-        public bool Equals(Identity? other) => Value is ValueType ? Value.Equals(other?.Value) : Value == other?.Value;
+        public bool Equals(Reference other) => Value == other.Value;
 
-        public override int GetHashCode() =>
-            Value is ValueType ? Value.GetHashCode() : RuntimeHelpers.GetHashCode(Value);
+        public override int GetHashCode() => RuntimeHelpers.GetHashCode(Value);
     }
 }

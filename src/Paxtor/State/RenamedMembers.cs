@@ -25,7 +25,8 @@ internal static class RenamedMembers
             foreach ((string name, JsonElement stored) in rest.Values)
             {
                 JsonPropertyInfo? computed = rest.FindComputed(name);
-                if (computed is null ? mayDrop : !IsLost(stored, computed, rest.Owner, json.Options))
+                JsonElement? now = computed is null ? null : ValueOf(computed, rest.Owner, json.Options);
+                if (computed is null ? mayDrop : now is not { } known || JsonElement.DeepEquals(stored, known))
                     continue;
                 if (siblings is null)
                 {
@@ -36,7 +37,8 @@ internal static class RenamedMembers
                 JsonPropertyInfo? heir = siblings.TryGetValue((name, stored.GetRawText()), out Siblings? beside)
                     ? Missing(rest.Info, beside).FirstOrDefault(p => MayReplace(stored, p, rest.Owner, json.Options))
                     : null;
-                if (computed is not null && (mayDrop || heir is not null))
+                // As with Balance => Saldo. It is no error, since a computed property may also depend on the time.
+                if (now is { } changed && (heir is not null || mayDrop && IsEmpty(changed) && !IsEmpty(stored)))
                     unread.Dropped.Add(UnreadMembers.Describe(rest.Info.Type, name, stored));
                 else if (heir is not null)
                     throw new JsonException(
@@ -92,25 +94,29 @@ internal static class RenamedMembers
         }
     }
 
-    /// <summary>Whether a property that the state lacks has no default, or another value of the same kind.</summary>
+    /// <summary>Whether a property that the state lacks has no default, or could take the stored value.</summary>
     private static bool MayReplace(JsonElement stored, JsonPropertyInfo added, object owner, JsonSerializerOptions json)
     {
         if (added.Get is null || added.IsExtensionData)
             return false;
-        object? now = added.Get(owner);
-        // Every version leaves such a value out, so its absence means nothing.
-        if (
-            !(added.ShouldSerialize?.Invoke(owner, now) ?? !ComputedProperties.IsLeftOut(json, now, added.PropertyType))
-        )
-            return false;
-        if (LacksDefault(added) || added.CustomConverter is not null)
-            return true;
-        JsonTypeInfo type = json.GetTypeInfo(added.PropertyType);
         try
         {
-            JsonElement written = JsonSerializer.SerializeToElement(now, type);
-            return !JsonElement.DeepEquals(stored, written)
-                && (stored.ValueKind == written.ValueKind || !Equals(stored.Deserialize(type), now));
+            object? now = added.Get(owner);
+            // Every version leaves such a value out, so its absence means nothing.
+            if (
+                !(
+                    added.ShouldSerialize?.Invoke(owner, now)
+                    ?? !ComputedProperties.IsLeftOut(json, now, added.PropertyType)
+                )
+            )
+                return false;
+            if (LacksDefault(added) || ValueOf(added, owner, json) is not { } written)
+                return true;
+            // An unset value that stays unset.
+            if (stored.ValueKind == written.ValueKind)
+                return stored.ValueKind is not (JsonValueKind.Null or JsonValueKind.False);
+            stored.Deserialize(json.GetTypeInfo(added.PropertyType));
+            return true;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -119,30 +125,24 @@ internal static class RenamedMembers
         }
     }
 
-    /// <summary>
-    /// Whether a computed property has lost its value, as <c>Balance => Saldo</c> after a renaming. Other changes are
-    /// what computed properties are for.
-    /// </summary>
-    private static bool IsLost(JsonElement stored, JsonPropertyInfo computed, object owner, JsonSerializerOptions json)
+    /// <summary>Returns a property as JSON. Null if it has its own converter, or cannot be written.</summary>
+    private static JsonElement? ValueOf(JsonPropertyInfo property, object owner, JsonSerializerOptions json)
     {
-        if (stored.GetRawText() is "null" or "\"\"" or "[]" or "{}")
-            return false;
-        return computed.Get!(owner) switch
+        try
         {
-            null => true,
-            _ when computed.CustomConverter is not null => false,
-            System.Collections.IEnumerable items when !IsDefault(items) => !items.Cast<object>().Any(),
-            System.Collections.IEnumerable => true,
-            var now => IsDefault(now)
-                && !JsonElement.DeepEquals(
-                    stored,
-                    JsonSerializer.SerializeToElement(now, json.GetTypeInfo(computed.PropertyType))
-                ),
-        };
-
-        static bool IsDefault(object value) =>
-            value is ValueType && value.Equals(ValueComparer.DefaultOf(value.GetType()));
+            return property.CustomConverter is null
+                ? JsonSerializer.SerializeToElement(property.Get!(owner), json.GetTypeInfo(property.PropertyType))
+                : null;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The state must open all the same. A save reports it, if it writes the property.
+            return null;
+        }
     }
+
+    private static bool IsEmpty(JsonElement value) =>
+        value.GetRawText() is "null" or "\"\"" or "[]" or "{}" or "0" or "false";
 
     private sealed record Siblings(HashSet<string> All, HashSet<string> Before);
 }

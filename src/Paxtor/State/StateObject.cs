@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -6,31 +7,25 @@ using Paxtor.Serialization;
 
 namespace Paxtor.State;
 
-/// <summary>An object in a state, with what lets the next state's version of it be recognized.</summary>
+/// <summary>An object in a state, with the hashes by which its version in the next state is recognized.</summary>
 /// <param name="info">Its type.</param>
 /// <param name="value">The object, or a boxed struct.</param>
 internal sealed class StateObject(JsonTypeInfo info, object value)
 {
     /// <summary>Random, so that no key of a dictionary can imitate it. It is never stored.</summary>
-    private static readonly string Tag = RandomNumberGenerator.GetHexString(16);
+    private static readonly byte[] Tag = RandomNumberGenerator.GetItems("abcdefghijklmnop"u8, 16);
 
     public JsonTypeInfo Info => info;
 
     public object Value => value;
 
-    /// <summary>Its id, or else the member that is most like one. Empty for the state itself.</summary>
-    public string Label { get; private init; } = "";
+    public Location At { get; private init; }
 
-    /// <summary>Whether the label identifies it: an id, or that of no other item in its list.</summary>
-    public bool IsIdentified { get; private init; }
+    /// <summary>Whether it has an id of its own, or is the state itself.</summary>
+    public bool HasId { get; private init; }
 
-    public bool IsItem { get; private init; }
-
-    /// <summary>The way to it through names, keys and the labels of items, which survives sorting a list.</summary>
-    public string Path { get; private init; } = "";
-
-    /// <summary>The path, with the index of each item whose label is not unique.</summary>
-    public string Place { get; private init; } = "";
+    /// <summary>Of the members that its type knows.</summary>
+    public ulong Content { get; set; }
 
     /// <summary>The object at its position in the JSON that was passed to <see cref="In"/>.</summary>
     public JsonObject? Json { get; set; }
@@ -38,16 +33,15 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
     /// <summary>Its stored members that its type lacks. Null until it is matched.</summary>
     public KeyValuePair<string, JsonElement>[]? Kept { get; set; }
 
-    /// <summary>Lists the objects of a state by writing it, so that converters hide none.</summary>
-    public static List<StateObject> In<T>(T state, JsonNode? stored, JsonStateReader json)
+    /// <summary>Lists the objects of a value, outer ones first, by writing it, so that converters hide none.</summary>
+    public static List<StateObject> In(object? state, Type type, JsonNode? stored, JsonStateReader json)
     {
-        UnreadMembers written = new() { Tag = Tag };
+        UnreadMembers written = new() { Tag = System.Text.Encoding.ASCII.GetString(Tag) };
         List<StateObject> all = [];
         UnreadMembers.CollectIn(written);
         try
         {
-            byte[] tagged = JsonSerializer.SerializeToUtf8Bytes(state, json.Collecting.GetTypeInfo(typeof(T)));
-            Walk(JsonElement.Parse(tagged, json.Syntax), stored, "", "", isUnique: null);
+            Walk(JsonSerializer.SerializeToElement(state, json.Collecting.GetTypeInfo(type)), stored, default);
             return all;
         }
         finally
@@ -55,71 +49,123 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
             UnreadMembers.CollectIn(null);
         }
 
-        // isUnique is null for what is no item of a list.
-        void Walk(JsonElement node, JsonNode? twin, string path, string place, bool? isUnique)
+        void Walk(JsonElement node, JsonNode? twin, Location at)
         {
-            if (node.ValueKind == JsonValueKind.Array)
+            if (node.ValueKind == JsonValueKind.Array && node.EnumerateArray().Any(HasParts))
             {
-                JsonElement[] items = [.. node.EnumerateArray()];
-                if (!items.Any(HasParts))
-                    return;
-                string[] labels = [.. items.Select(static i => LabelOf(i).Text)];
-                Dictionary<string, int> counts = new(labels.CountBy(static l => l));
-                for (int i = 0; i < items.Length; i++)
+                (JsonElement Node, ulong Label)[] items =
+                [
+                    .. node.EnumerateArray().Select(i => (i, IdOf(i, RestOf(i)?.Info.Type) ?? LabelOf(i))),
+                ];
+                Dictionary<ulong, int> counts = new(items.CountBy(static i => i.Label));
+                foreach ((int i, (JsonElement item, ulong label)) in items.Index())
                 {
-                    (string step, bool isOnly) = ($"[{labels[i]}]", counts[labels[i]] == 1 && labels[i].Length > 0);
-                    JsonNode? item = (twin as JsonArray)?.ElementAtOrDefault(i);
-                    Walk(items[i], item, path + step, isOnly ? place + step : $"{place}{step}{i}", isOnly);
+                    Location next = at.Then(label, isKey: true);
+                    if (counts[label] > 1 || label == 0)
+                        next = next with { Place = Mix(Mix(next.Place, (ulong)i), (ulong)items.Length) };
+                    Walk(item, (twin as JsonArray)?.ElementAtOrDefault(i), next with { IsItem = true });
                 }
             }
 
             if (node.ValueKind != JsonValueKind.Object)
                 return;
-            if (node.TryGetProperty(Tag, out JsonElement index))
+            UnreadMembers.Rest? rest = RestOf(node);
+            if (rest is not null)
             {
-                (string label, bool isId) = path.Length == 0 ? ("", false) : LabelOf(node);
-                if (isId && isUnique is null)
-                    (path, place) = ($"{path}[{label}]", $"{place}[{label}]");
-                UnreadMembers.Rest rest = written.Rests[index.GetInt32()];
+                ulong? id = IdOf(node, rest.Info.Type);
+                bool isRoot = at == default;
+                if (!isRoot && !at.IsItem && (id ?? HashOf(MembersOf(node).Take(1).Where(IsKey))) is > 0 and var key)
+                    at = at.Then(key, isKey: true);
                 all.Add(
                     new StateObject(rest.Info, rest.Owner)
                     {
-                        Label = label,
-                        IsIdentified = isUnique ?? isId,
-                        IsItem = isUnique is not null,
-                        Path = path,
-                        Place = place,
+                        At = at,
+                        HasId = isRoot || id is not null,
+                        Content = HashOf(node),
                         Json = twin as JsonObject,
                     }
                 );
             }
 
             foreach (JsonProperty member in node.EnumerateObject().Where(static m => HasParts(m.Value)))
-            {
-                string step = $"/{member.Name.Length}:{member.Name}";
-                Walk(member.Value, (twin as JsonObject)?[member.Name], path + step, place + step, isUnique: null);
-            }
+                Walk(member.Value, (twin as JsonObject)?[member.Name], at.Then(NameOf(member), isKey: rest is null));
         }
+
+        UnreadMembers.Rest? RestOf(JsonElement node) =>
+            node.ValueKind == JsonValueKind.Object && node.TryGetProperty(Tag, out JsonElement index)
+                ? written.Rests[index.GetInt32()]
+                : null;
     }
+
+    /// <summary>Hashes <c>Id</c>, or the <c>OrderId</c> of an <c>Order</c>. Null if there is neither.</summary>
+    private static ulong? IdOf(JsonElement value, Type? type)
+    {
+        string own = $"{type?.Name}Id";
+        return MembersOf(value)
+            .Where(m =>
+                m.Name.Replace("_", "", StringComparison.Ordinal) is var name
+                && (name is "Id" or "id" or "ID" || name.Equals(own, StringComparison.OrdinalIgnoreCase))
+            )
+            .Select(static m => (ulong?)HashOf(m.Value))
+            .FirstOrDefault();
+    }
+
+    /// <summary>Hashes the keys and the first text of an item, or else its first member. 0 if it has none.</summary>
+    private static ulong LabelOf(JsonElement item)
+    {
+        JsonProperty[] members = [.. MembersOf(item)];
+        int text = Array.FindIndex(members, static m => m.Value.ValueKind == JsonValueKind.String);
+        return HashOf(members.Where((m, i) => i == text || IsKey(m))) is > 0 and var label ? label
+            : members is not [{ Value: var first }, ..] ? 0
+            : HasParts(first) ? LabelOf(first)
+            : HashOf(first);
+    }
+
+    private static bool IsKey(JsonProperty member) =>
+        member.Name is [.., 'I', 'd' or 'D'] or [.., '_', 'i', 'd'] or "Key" or "key";
 
     private static bool HasParts(JsonElement value) => value.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
 
-    /// <summary>Takes <c>Id</c>, or else the first member that is text or named like a key, or else the first.</summary>
-    private static (string Text, bool IsId) LabelOf(JsonElement value)
-    {
-        if (value.ValueKind != JsonValueKind.Object)
-            return (HasParts(value) ? "" : value.GetRawText(), false);
-        JsonProperty[] members =
-        [
-            .. value.EnumerateObject().Where(static m => m.Name is not ['$', ..] && m.Name != Tag),
-        ];
-        int id = Array.FindIndex(members, static m => m.Name.Equals("Id", StringComparison.OrdinalIgnoreCase));
-        int best = id >= 0 ? id : Array.FindIndex(members, IsLikeKey);
-        return members is [] ? ("", false) : (LabelOf(members[Math.Max(best, 0)].Value).Text, id >= 0);
+    private static IEnumerable<JsonProperty> MembersOf(JsonElement value) =>
+        value.ValueKind != JsonValueKind.Object
+            ? []
+            : value
+                .EnumerateObject()
+                .Where(static m => !m.NameEquals(Tag) && !m.NameEquals("$id"u8) && !m.NameEquals("$type"u8));
 
-        static bool IsLikeKey(JsonProperty member) =>
-            member.Value.ValueKind == JsonValueKind.String
-            || member.Name.EndsWith("Id", StringComparison.Ordinal)
-            || member.Name.ToUpperInvariant() is "KEY" or "NUMBER" or [.., '_', 'I', 'D'];
+    private static ulong HashOf(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Object => HashOf(MembersOf(value)),
+            JsonValueKind.Array => value.EnumerateArray().Aggregate(1UL, static (hash, i) => Mix(hash, HashOf(i))),
+            _ => HashOf(JsonMarshal.GetRawUtf8Value(value)),
+        };
+
+    private static ulong HashOf(IEnumerable<JsonProperty> members) =>
+        members.Aggregate(0UL, static (hash, m) => Mix(Mix(hash, NameOf(m)), HashOf(m.Value)));
+
+    private static ulong NameOf(JsonProperty member) => HashOf(JsonMarshal.GetRawUtf8PropertyName(member));
+
+    private static ulong HashOf(ReadOnlySpan<byte> text)
+    {
+        ulong hash = 2;
+        foreach (byte next in text)
+            hash = Mix(hash, next);
+        return hash;
+    }
+
+    // HashCode has 32 bits, which would collide among the items of a large state.
+    private static ulong Mix(ulong hash, ulong next) =>
+        Math.BigMul(hash ^ 0x9E3779B97F4A7C15, next ^ 0xD1B54A32D192ED03, out ulong low) ^ low;
+
+    /// <summary>Hashes of the way to an object.</summary>
+    /// <param name="Keys">Of dictionary keys, ids and the labels of items. It survives a move to another list.</param>
+    /// <param name="Path">Also of the properties. It survives sorting a list.</param>
+    /// <param name="Place">Also of index and count, for each item whose label is not unique.</param>
+    /// <param name="IsItem">Whether the last step is into a list.</param>
+    public readonly record struct Location(ulong Keys, ulong Path, ulong Place, bool IsItem)
+    {
+        public Location Then(ulong step, bool isKey) =>
+            new(isKey ? Mix(Keys, step) : Keys, Mix(Path, step), Mix(Place, step), IsItem: false);
     }
 }

@@ -150,7 +150,10 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
                 carried++;
             if (property.CustomConverter is not null)
                 continue;
-            if (ComputedProperties.Is(info, property))
+            if (
+                ComputedProperties.Is(info, property)
+                && !property.AttributeProvider!.IsDefined(typeof(JsonIncludeAttribute), inherit: true)
+            )
                 computed.Writable.GetOrAdd((type, property.Name), _ => IsWritable(type, property));
             else
                 Walk(property.PropertyType, inner);

@@ -27,10 +27,10 @@ public sealed class ChangedBehaviourTests
     {
         (Item a, Item b) = (new(), new());
         await WarnsAsync(
-            "Store.All and Store.Index share one mutable Item",
+            "One mutable Item is in Store.All and again in Store.Index",
             new Store([a, b], new() { [1] = a, [2] = b })
         );
-        await WarnsAsync("share one mutable List", (a.Tags, a.Tags));
+        await WarnsAsync("One mutable List", (a.Tags, a.Tags));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -66,13 +67,38 @@ public sealed class ComputedPropertyTests
         await saves.SaveAsync(new Aggregate<int>().Add(1));
         await saves.SaveAsync(saves.Start<TwoViews>().Value!);
         DurableState<Aggregate<int>> old = saves.Start<Aggregate<int>>();
-        await old.SaveAsync(old.Value!.Add(2));
-        Assert.Equal([1, 2], saves.Start<TwoViews>().Value!.Lines);
+        await old.SaveAsync(old.Value!.Add(0));
+        Assert.Equal([1, 0], (await saves.SaveAsync(saves.Start<TwoViews>().Value!)).Lines);
     }
 
     [Fact]
     public async Task HelperThatThrowsForAnUnsetField_FailsNoVerification() =>
         Assert.Empty((await new Saves().SaveAsync(new Tagged())).Tags);
+
+    [Fact]
+    public async Task StoredHelper_OfAStructWhoseDefaultIsUnusable_OrOfItsOwnType_Opens()
+    {
+        Saves.Json.Check(typeof(Priced));
+        const string Stored = """{"Count":1,"Total":{"Currency":"1"},"None":null}""";
+        Saves saves = new() { Stored = Stored };
+        await saves.Start<Priced>().SaveAsync(new(1));
+        Assert.Equal(Stored, saves.Stored);
+    }
+
+    private record struct Money(string Currency)
+    {
+        public readonly bool Equals(Money other) => Currency.Length == other.Currency.Length;
+
+        public override readonly int GetHashCode() => Currency.Length;
+    }
+
+    private sealed record Priced(int Count)
+    {
+        public Money Total => new($"{Count}");
+
+        [JsonInclude]
+        public Priced? None => Count < 0 ? this : null;
+    }
 
     private sealed record Plain(int Count);
 
@@ -97,11 +123,13 @@ public sealed class ComputedPropertyTests
 
     private sealed class TwoViews
     {
-        private readonly List<int> lines = [];
+        private readonly List<int> all = [];
 
-        public int[] Snapshot => lines.ToArray();
+        public int[] Snapshot => all.ToArray();
 
-        public IReadOnlyCollection<int> Lines => lines;
+        public IReadOnlyCollection<int> Lines => all;
+
+        public IEnumerable<int> Sorted => all.ToImmutableSortedSet();
     }
 
     private sealed class Tagged

@@ -40,35 +40,42 @@ public sealed class KeptMemberTests
     [Fact]
     public async Task MovedObject_TakesItsMembersAlong()
     {
-        const string Stored = "{'Item1':{'S':'a','Q':1,'N':1},'Item2':[]}";
-        await BecomesAsync<(Line, Line[])>(
+        const string Stored = "{'Item1':{'S':'a','JobId':1,'N':1},'Item2':[]}";
+        const string History = "'Item2':[{'N':1,'S':'a','JobId':1}]}";
+        await BecomesAsync<(Job, Job[])>(
+            Stored,
+            static s => (new("a", 2), [s.Item1]),
+            "{'Item1':{'S':'a','JobId':2}," + History
+        );
+        await BecomesAsync<(Job, Job[])>(
             Stored,
             static s => (new("b", 1), [s.Item1]),
-            "{'Item1':{'S':'b','Q':1},'Item2':[{'N':1,'S':'a','Q':1}]}"
+            "{'Item1':{'N':1,'S':'b','JobId':1}," + History
         );
-        await BecomesAsync<(Line, Line[])>(
-            Stored,
-            static s => (s.Item1 with { Q = 2 }, [s.Item1]),
-            "{'Item1':{'N':1,'S':'a','Q':2},'Item2':[{'N':1,'S':'a','Q':1}]}"
-        );
-        await BecomesAsync<Line[][]>(
-            "[[{'S':'a','Q':1,'N':1}],[]]",
-            static l =>
-                [
-                    [],
-                    [l[0][0] with { Q = 2 }],
-                ],
-            "[[],[{'N':1,'S':'a','Q':2}]]"
+        await BecomesAsync<(Job?, Job[])>(Stored, static _ => (null, [new("a", 1)]), "{'Item1':null," + History);
+        await BecomesAsync<Line[]>(
+            "[{'S':'a','Q':1,'N':1},{'S':'a','Q':2,'N':2}]",
+            static l => [l[1] with { }],
+            "[{'N':2,'S':'a','Q':2}]"
         );
     }
 
     [Fact]
-    public async Task ReplacedItem_InheritsNothing_AndIsLogged()
+    public async Task ReplacedObject_InheritsNothing_AndIsLogged()
     {
-        Saves saves = new() { Stored = """[{"S":"a","Q":1,"N":7}]""" };
-        await saves.Start<Line[]>().SaveAsync([new("b", 1)]);
-        Assert.Equal("""[{"S":"b","Q":1}]""", saves.Stored);
-        Assert.True(saves.Log.Has("drops these: Line.N = 7."));
+        await DropsAsync<Line[]>("[{'S':'a','Q':1,'N':7}]", [new("b", 1)]);
+        await DropsAsync<Job[]>("[{'S':'a','JobId':1,'N':7}]", [new("a", 2)]);
+        await DropsAsync<Part[]>("[{'CartId':1,'S':'a','N':7}]", [new(1, "b")]);
+        await DropsAsync<Box<Part>>("{'Value':{'CartId':1,'S':'a','N':7}}", new(new(2, "a")));
+        await DropsAsync<Dictionary<int, Job[]>>("{'1':[{'S':'a','JobId':1,'N':7}]}", new() { [2] = [new("a", 1)] });
+
+        static async Task DropsAsync<T>(string stored, T next)
+        {
+            Saves saves = new() { Stored = stored.Replace('\'', '"') };
+            await saves.Start<T>().SaveAsync(next);
+            Assert.Equal(JsonSerializer.Serialize(next), saves.Stored);
+            Assert.True(saves.Log.Has(".N = 7."));
+        }
     }
 
     [Fact]
@@ -113,6 +120,7 @@ public sealed class KeptMemberTests
             Assert.Throws<JsonException>(Start<Wallet>("{'Balance':1.5}")).Message,
             StringComparison.Ordinal
         );
+        Assert.Throws<JsonException>(Start<Wallet>("{'Balance':10}"));
         Assert.Throws<JsonException>(Start<Line>("{'S':'a','Quantity':'one'}"));
         Assert.Throws<JsonException>(Start<Listing>("{'Items':[1]}"));
         Assert.Throws<JsonException>(Start<Listing>("{'Lines':[],'Note':'x'}"));
@@ -157,6 +165,10 @@ public sealed class KeptMemberTests
 
     private sealed record Line(string S, int Q);
 
+    private sealed record Job(string S, int JobId);
+
+    private sealed record Part(int CartId, string S);
+
     private sealed record Listing
     {
         public ImmutableList<int> Lines { get; init; } = [];
@@ -166,7 +178,7 @@ public sealed class KeptMemberTests
 
     private sealed record Wallet
     {
-        public int Saldo { get; init; }
+        public int Saldo { get; init; } = 10;
 
         public int Amount => Saldo;
     }
