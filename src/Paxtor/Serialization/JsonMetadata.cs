@@ -92,8 +92,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
             : type.IsEnum ? []
             : type.GenericTypeArguments;
         return
-            Plain.TryGetValue(type, out Func<JsonSerializerOptions, JsonTypeInfo?>? make)
-            && Array.TrueForAll(parts, p => GetTypeInfo(p, options) is not null)
+            Plain.TryGetValue(type, out var make) && Array.TrueForAll(parts, p => GetTypeInfo(p, options) is not null)
             ? make(options)
             : null;
     }

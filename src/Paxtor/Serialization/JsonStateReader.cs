@@ -28,7 +28,7 @@ internal sealed class JsonStateReader(JsonSerializerOptions options, JsonSeriali
         {
             if (options.UnmappedMemberHandling == JsonUnmappedMemberHandling.Disallow)
                 Deserialize<T>(bytes, options);
-            UnreadMembers.CollectIn(unread);
+            UnreadMembers.Current = unread;
             return Deserialize<T>(bytes, Collecting);
         }
         catch (Exception e) when (e is not (JsonException or OutOfMemoryException))
@@ -40,7 +40,7 @@ internal sealed class JsonStateReader(JsonSerializerOptions options, JsonSeriali
         }
         finally
         {
-            UnreadMembers.CollectIn(null);
+            UnreadMembers.Current = null;
         }
     }
 

@@ -7,59 +7,43 @@ namespace Paxtor.Serialization;
 /// No list of lossy types is complete, so the value is deserialized and compared. That is too slow for every message,
 /// so by default only those that <c>Doubt</c> has marked are verified.
 /// </remarks>
-internal static class RoundTrip
+/// <param name="serializer">The serializer.</param>
+/// <param name="warn">Gets each change that loses no data.</param>
+internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>? warn)
 {
     private static readonly ValueComparer OfOtherSerializers = new(static _ => false, isJson: false);
 
     /// <summary>Writes an argument or result, and verifies it.</summary>
-    /// <param name="json">The serializer.</param>
+    /// <param name="json">The same serializer.</param>
     /// <param name="writer">Receives the bytes.</param>
     /// <param name="value">The value.</param>
     /// <param name="always">Whether to verify also a value without <see cref="Doubt"/>.</param>
-    /// <param name="warn">Gets each change that loses no data.</param>
     /// <exception cref="ContractException">The value would arrive changed.</exception>
-    public static void WriteMessage<T>(
-        IJsonSerializer json,
-        ProtoWriter writer,
-        T value,
-        bool always,
-        Action<string>? warn
-    )
+    public void WriteMessage<T>(IJsonSerializer json, ProtoWriter writer, T value, bool always)
     {
         int start = writer.Length;
         if (json.Write(writer, value) || always)
-            VerifyMessage(json, value, writer.Written[start..], warn);
+            VerifyMessage(json, value, writer.Written[start..]);
     }
 
     /// <summary>Returns why a state would not come back as it is; null if it would.</summary>
-    public static string? FindLoss<T>(
-        IPayloadSerializer serializer,
-        T value,
-        ReadOnlySpan<byte> bytes,
-        Action<string> warn
-    ) => Describe<T>(Find(serializer, value, bytes, isState: true, warn));
+    public string? FindLoss<T>(T value, ReadOnlySpan<byte> bytes) => Describe<T>(Find(value, bytes, isState: true));
 
-    private static void VerifyMessage<T>(IJsonSerializer json, T value, ReadOnlySpan<byte> bytes, Action<string>? warn)
+    private void VerifyMessage<T>(IJsonSerializer json, T value, ReadOnlySpan<byte> bytes)
     {
-        if (Find(json, value, bytes, isState: false, warn) is not { } first)
+        if (Find(value, bytes, isState: false) is not { } first)
             return;
         // Other threads may change an argument meanwhile, such as live counters. A loss is the same each time.
         ProtoWriter again = new(bytes.Length + 16);
         json.Write(again, value);
         if (
-            Find(json, value, again.Written, isState: false, warn) is { } second
+            Find(value, again.Written, isState: false) is { } second
             && (second == first || bytes.SequenceEqual(again.Written))
         )
             throw new ContractException($"The value would not arrive as it was sent: {Describe<T>(first)}");
     }
 
-    private static Difference? Find<T>(
-        IPayloadSerializer serializer,
-        T value,
-        ReadOnlySpan<byte> bytes,
-        bool isState,
-        Action<string>? warn
-    )
+    private Difference? Find<T>(T value, ReadOnlySpan<byte> bytes, bool isState)
     {
         T? copy;
         try

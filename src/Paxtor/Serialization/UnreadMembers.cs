@@ -10,8 +10,9 @@ namespace Paxtor.Serialization;
 /// </summary>
 internal sealed class UnreadMembers
 {
-    [ThreadStatic]
-    private static UnreadMembers? current;
+    /// <summary>What collects on this thread.</summary>
+    [field: ThreadStatic]
+    public static UnreadMembers? Current { get; set; }
 
     /// <summary>The objects whose extension data the serializer has asked for, in that order.</summary>
     public List<Rest> Rests { get; } = [];
@@ -36,17 +37,14 @@ internal sealed class UnreadMembers
     /// <summary>Skips a value that a converter has no place for.</summary>
     public static void Skip(ref Utf8JsonReader reader, Type type, string name)
     {
-        if (current is null)
+        if (Current is null)
             reader.Skip();
         else
-            current.Dropped.Add(Describe(type, name, JsonElement.ParseValue(ref reader)));
+            Current.Dropped.Add(Describe(type, name, JsonElement.ParseValue(ref reader)));
     }
 
     public static string Describe(Type type, string name, JsonElement value) =>
         $"{Difference.NameOf(type)}.{name} = {value.GetRawText()}";
-
-    /// <summary>Sets what collects on this thread.</summary>
-    public static void CollectIn(UnreadMembers? members) => current = members;
 
     private static void AddRest(JsonTypeInfo info)
     {
@@ -71,7 +69,7 @@ internal sealed class UnreadMembers
                 PropertyName = "<rest>",
                 JsonPropertyName = "<rest>",
                 // A converter may keep these options, and use them for other values.
-                Getter = owner => current?.Add(info, owner, computed) ?? [],
+                Getter = owner => Current?.Add(info, owner, computed) ?? [],
                 Setter = static (_, _) => { },
             }
         );

@@ -38,7 +38,7 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
     {
         UnreadMembers written = new() { Tag = System.Text.Encoding.ASCII.GetString(Tag) };
         List<StateObject> all = [];
-        UnreadMembers.CollectIn(written);
+        UnreadMembers.Current = written;
         try
         {
             Walk(JsonSerializer.SerializeToElement(state, json.Collecting.GetTypeInfo(type)), stored, default);
@@ -46,7 +46,7 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
         }
         finally
         {
-            UnreadMembers.CollectIn(null);
+            UnreadMembers.Current = null;
         }
 
         void Walk(JsonElement node, JsonNode? twin, Location at)

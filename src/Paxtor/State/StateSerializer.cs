@@ -136,7 +136,7 @@ internal sealed partial class StateSerializer(
         bool isOwed = left.Value > 0 && Interlocked.Decrement(ref left.Value) >= 0;
         if (
             (verifies ?? (isOwed || isDoubtful || HasReplacement(writer.Written) || TrySpend(writer.Length)))
-            && RoundTrip.FindLoss(serializer, value, writer.Written, Warn) is { } loss
+            && new RoundTrip(serializer, Warn).FindLoss(value, writer.Written) is { } loss
         )
         {
             // Or a retry could slip through.

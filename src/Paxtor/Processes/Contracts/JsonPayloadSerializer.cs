@@ -107,7 +107,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     public void Serialize<T>(IBufferWriter<byte> writer, T value)
     {
         ProtoWriter bytes = writer as ProtoWriter ?? new ProtoWriter(256);
-        RoundTrip.WriteMessage(this, bytes, value, always: false, warn: null);
+        new RoundTrip(this, warn: null).WriteMessage(this, bytes, value, always: false);
         if (bytes != writer)
             writer.Write(bytes.Written);
     }

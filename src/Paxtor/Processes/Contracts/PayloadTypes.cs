@@ -107,7 +107,7 @@ internal sealed class DeclaringSerializer(
         else if (verifies == false)
             json.Write(bytes, value);
         else
-            RoundTrip.WriteMessage(json, bytes, value, always: verifies == true, Declarations.Warn);
+            new RoundTrip(json, Declarations.Warn).WriteMessage(json, bytes, value, always: verifies == true);
     }
 
     public T? Deserialize<T>(ReadOnlySpan<byte> bytes) => serializer.Deserialize<T>(bytes);
