@@ -53,13 +53,7 @@ internal sealed class EtcdEngine : StoreEngine
         return SettingOrigin.Of(options.Endpoints, options.EndpointsOrigin);
     }
 
-    internal override IEnumerable<string> ReadTolerated()
-    {
-        EtcdOptions options = read();
-        return EtcdSettings.DescribePaddedPrefix(options) is { } padded
-            ? [.. options.Ignored, padded.Replace(EtcdOptions.SectionName, Setting, StringComparison.Ordinal)]
-            : options.Ignored;
-    }
+    internal override IEnumerable<string> ReadTolerated() => read().Ignored;
 
     private EtcdSettings Read(string cluster, TimeSpan requestTimeout, ILogger? logger = null)
     {

@@ -47,9 +47,8 @@ public sealed class EtcdOptions
     public string? Prefix { get; set; }
 
     /// <summary>
-    /// Whether blanks, quotes and invisible characters around <see cref="Prefix"/> are intended. Default false: they
-    /// are part of it too, but cause a warning, or an error with <see cref="PaxtorOptions.Strict"/>, because the node
-    /// shares no locks with nodes that have the plain prefix.
+    /// Whether blanks, quotes and invisible characters around <see cref="Prefix"/> are part of it. Default false: such
+    /// a prefix is refused, because the node would share no locks with nodes that have the plain one.
     /// </summary>
     public bool ExactPrefix { get; set; }
 

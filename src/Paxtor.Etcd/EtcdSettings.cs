@@ -65,7 +65,7 @@ internal sealed class EtcdSettings
         return new EtcdSettings
         {
             Endpoints = endpoints,
-            Prefix = Encoding.UTF8.GetBytes(options.Prefix ?? cluster + "/"),
+            Prefix = Encoding.UTF8.GetBytes(ReadPrefix(options) ?? cluster + "/"),
             User = ReadUser(options, logger),
             Tls = tls ? new EtcdTls(options, logger) : null,
             Limits = options.Limits,
@@ -99,14 +99,15 @@ internal sealed class EtcdSettings
     /// Padding cannot simply be removed: earlier versions take it as part of the prefix, so their keys and their
     /// running nodes would be left behind.
     /// </summary>
-    public static string? DescribePaddedPrefix(EtcdOptions options) =>
+    private static string? ReadPrefix(EtcdOptions options) =>
         options.Prefix is { Length: > 0 } prefix && !options.ExactPrefix && SettingText.Clean(prefix) != prefix
-            ? $"Paxtor:Etcd:Prefix is '{SettingText.Show(prefix)}', with whitespace, quotes or invisible characters "
-                + "around it, so this node shares no locks with nodes that use "
-                + $"'{SettingText.Clean(prefix)}'. If the cluster already stores its keys under exactly this "
-                + "prefix, set Paxtor:Etcd:ExactPrefix=true (paxtor: PAXTOR_ETCD_EXACT_PREFIX=true). Otherwise remove "
-                + "those characters."
-            : null;
+            ? throw new PaxtorConfigurationException(
+                $"Paxtor:Etcd:Prefix is '{SettingText.Show(prefix)}', with whitespace, quotes or invisible characters "
+                    + "around it, so this node would share no locks with nodes that use "
+                    + $"'{SettingText.Clean(prefix)}'. Remove them. If the cluster already stores its keys under "
+                    + "exactly this prefix, set Paxtor:Etcd:ExactPrefix=true (paxtor: PAXTOR_ETCD_EXACT_PREFIX=true)."
+            )
+            : options.Prefix;
 
     private static EtcdUser? ReadUser(EtcdOptions options, ILogger logger)
     {

@@ -99,11 +99,7 @@ public sealed class ConfigurationTests(OneMember etcd)
     [InlineData("Paxtor:Etdc:Endpoints", "x", "select that engine in code")]
     public async Task WrongSetting_EndsTheStart_AndIsNamedWithTheRemedy(string setting, string value, string remedy)
     {
-        HostApplicationBuilder builder = Builder(
-            ("Paxtor:Etcd:Endpoints:0", Nobody),
-            ("Paxtor:Strict", "true"),
-            (setting, value)
-        );
+        HostApplicationBuilder builder = Builder(("Paxtor:Etcd:Endpoints:0", Nobody), (setting, value));
         builder.AddPaxtor().UsePaxtorEtcd();
         string message = await StartFailsAsync(builder);
         Assert.Contains(setting.Split(':')[1], message, StringComparison.Ordinal);
@@ -133,19 +129,17 @@ public sealed class ConfigurationTests(OneMember etcd)
         await HoldsAsync(builder, static s => s.GetRequiredService<ILocks>());
     }
 
-    [Theory]
-    [InlineData("Prefix", "\"app/\" ", "\"app/\" ")]
-    [InlineData("Limits", "default", "orders/")]
-    public async Task PaddedPrefix_OrValueForASection_IsOneWarning(string key, string value, string prefix)
+    [Fact]
+    public async Task ValueForASection_IsOneWarning()
     {
         TestLog log = new();
         HostApplicationBuilder builder = Builder(
             ("Paxtor:orders:Etcd:Endpoints", etcd.Members[0].ClientUrl),
-            ($"Paxtor:orders:Etcd:{key}", value)
+            ("Paxtor:orders:Etcd:Limits", "default")
         );
         builder.AddPaxtor("orders").UsePaxtorEtcd("orders").Services.AddSingleton<ILoggerFactory>(log);
-        await HoldsAsync(builder, static s => s.GetRequiredKeyedService<ILocks>("orders"), prefix);
-        Assert.Equal(1, log.CountOf($"Paxtor:orders:Etcd:{key} is"));
+        await HoldsAsync(builder, static s => s.GetRequiredKeyedService<ILocks>("orders"), "orders/");
+        Assert.Equal(1, log.CountOf("Paxtor:orders:Etcd:Limits is"));
     }
 
     [Fact]
