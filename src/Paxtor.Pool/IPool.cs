@@ -9,7 +9,7 @@ namespace Paxtor;
 /// <c>JobContext.Service&lt;T&gt;()</c> or a variable of an interface type: both stand for a service of the worker.
 /// Static fields are not sent, and each worker has its own.</para>
 /// <para>A job runs in a read-only copy of the culture, and in the UI culture, of the code that starts it. A member
-/// that does not have them refuses the job, with a <see cref="JobCodeException"/>.</para>
+/// that does not have them keeps only the formats of numbers, short dates and times.</para>
 /// <para>Output of a job's child processes and of native code is forwarded like its console output, unless jobs with
 /// different outputs are running on that worker. Then it goes to <c>~/.paxtor.worker.out.HOST</c> there, like all
 /// that is printed outside jobs. Further workers on a host add <c>.2</c> and so on to that name.</para>

@@ -99,7 +99,8 @@ public sealed class PoolOptions
 
     /// <summary>
     /// The directory on the master in which jobs may read, write and delete files (<see cref="JobContext.Files"/>).
-    /// Every member of the pool can do so. Null, the default, shares no files.
+    /// Every member of the pool can do so. Null, the default, shares no files. Only if all workers are on this machine,
+    /// and neither <see cref="Host"/> nor <see cref="Node"/> is set, it shares the working directory, with a warning.
     /// </summary>
     public string? FilesDirectory { get; set; }
 
@@ -111,7 +112,8 @@ public sealed class PoolOptions
     /// <summary>
     /// Whether the master's own node runs jobs: those that its own program starts, and for other members methods that
     /// are marked with <see cref="PoolJobAttribute"/>. A job that ends its process then ends this program. Null, the
-    /// default, only if the pool starts without workers.
+    /// default, only if the pool starts without workers; otherwise it runs only the single jobs that its own program
+    /// pins to it with <see cref="JobOptions.Node"/>, with a warning.
     /// </summary>
     public bool? MasterTakesJobs { get; set; }
 

@@ -24,7 +24,7 @@ namespace Paxtor;
 /// watchdog next checks.</para>
 /// </remarks>
 [DebuggerDisplay("{Name}: {Report}")]
-public sealed class WorkerPool : JobPool, IAsyncDisposable
+public sealed partial class WorkerPool : JobPool, IAsyncDisposable
 {
     /// <summary>The last pool of each name whose master is this process.</summary>
     private static readonly ConcurrentDictionary<string, WorkerPool> Masters = new(StringComparer.Ordinal);
@@ -65,8 +65,7 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
     /// <exception cref="PoolException">
     /// Nothing was started. A setting is wrong, or the hosts file does not exist or cannot be read. Or this program has
     /// no files to send to workers, because it is published as a single file or compiled ahead of time. Or workers
-    /// would run on this machine, and this user has no home directory. Or only they could run jobs, and this machine
-    /// runs Windows or has no <c>sh</c>.
+    /// would run on this machine, and this user has no home directory.
     /// </exception>
     public static async Task<WorkerPool> StartAsync(
         PoolOptions? options = null,
@@ -83,9 +82,9 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
         IReadOnlyList<PoolHost> hosts = options.Hosts is { } set
             ? HostList.Check(set)
             : HostsFile.Read(options.HostsFile);
-        // A node of the application's cluster may be attached in place of a worker, or the master may run the jobs.
-        if (options is { Node: null, MasterTakesJobs: not true } && WorkerPlatform.ProblemOfAll(hosts) is { } problem)
-            throw new PoolException(problem);
+        ILogger log = (loggerFactory ??= NullLoggerFactory.Instance).CreateLogger("Paxtor.Pool");
+        if (NearbyProgram.FindRemoteShell(options.RemoteShell) is { } nearby)
+            LogNearbyShell(log, options.RemoteShell, nearby);
         // Without a home directory, .NET has no place for certificates either, and its error would be less clear.
         if (hosts.Any(static h => h.IsHere))
             _ = UserHome.Directory();
@@ -94,7 +93,7 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
         if (!PoolMaster.IsForThisMachine(options, here))
             TlsWarmUp.Begin();
         PoolMaster started = await PoolMaster
-            .StartAsync(options, hosts, here, loggerFactory ?? NullLoggerFactory.Instance, cancellationToken)
+            .StartAsync(options, hosts, here, loggerFactory, cancellationToken)
             .ConfigureAwait(false);
         using CancellationTokenSource cancelStarts = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task starting = Task.CompletedTask;
@@ -103,7 +102,12 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
             // The workers load their program now, and join when the rest of the pool is ready.
             WorkerStarts begun = started.StartWorkers(hosts, cancelStarts.Token);
             starting = begun.All;
-            started.Node.Services.Add(new FileRoot(options.FilesDirectory, options.FileBytesMax));
+            // Workers on this machine can open the master's files anyway.
+            started.Node.Services.Add(
+                options.FilesDirectory is null && PoolMaster.IsForThisMachine(options, here) && Directory.Exists(".")
+                    ? new FileRoot(".", options.FileBytesMax, () => LogDefaultFiles(log))
+                    : new FileRoot(options.FilesDirectory, options.FileBytesMax)
+            );
             WorkerPool made = new(started, begun);
             await made.BeginAsync(output: options.Output, cancellationToken: cancellationToken).ConfigureAwait(false);
             await started.OpenAsync(made, cancellationToken).ConfigureAwait(false);
@@ -200,6 +204,21 @@ public sealed class WorkerPool : JobPool, IAsyncDisposable
         await pool.Stopped.ConfigureAwait(false);
         Masters.TryRemove(new(pool.Name, pool));
     }
+
+    [LoggerMessage(
+        EventId = 527,
+        Level = LogLevel.Warning,
+        Message = "The remote shell '{Program}' is not in PATH; using {File}. Set PoolOptions.RemoteShell to its path."
+    )]
+    private static partial void LogNearbyShell(ILogger log, string program, string file);
+
+    [LoggerMessage(
+        EventId = 528,
+        Level = LogLevel.Warning,
+        Message = "A job uses JobContext.Files, and gets the master's working directory only because the pool is "
+            + "confined to this machine. Set PoolOptions.FilesDirectory."
+    )]
+    private static partial void LogDefaultFiles(ILogger log);
 }
 
 /// <summary>Checks the settings of a pool.</summary>

@@ -96,7 +96,6 @@ internal static class PoolStartCommand
         CancellationToken cancellationToken
     )
     {
-        // WorkerPool would throw, which means an invalid configuration here.
         if (cluster is null && WorkerPlatform.ProblemOfAll(options.Hosts ?? []) is { } problem)
             return Output.Fail(ExitCodes.Failed, problem);
         PoolSocket socket = PoolSocket.Of(options.Name);

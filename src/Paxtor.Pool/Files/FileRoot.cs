@@ -8,11 +8,14 @@ internal sealed class FileRoot
 {
     private readonly string? root;
     private readonly string realRoot = "";
+    private Action? onFirstUse;
 
     /// <param name="directory">The directory. Null if the master shares no files.</param>
     /// <param name="fileBytesMax">The maximum length of a file that a job writes, in bytes.</param>
-    public FileRoot(string? directory, long fileBytesMax)
+    /// <param name="onFirstUse">Called when a job first names a path.</param>
+    public FileRoot(string? directory, long fileBytesMax, Action? onFirstUse = null)
     {
+        this.onFirstUse = onFirstUse;
         FileBytesMax = fileBytesMax;
         if (directory is null)
             return;
@@ -27,6 +30,7 @@ internal sealed class FileRoot
     public string Resolve(string path)
     {
         ArgumentNullException.ThrowIfNull(path);
+        Interlocked.Exchange(ref onFirstUse, null)?.Invoke();
         if (root is null)
             throw new UnauthorizedAccessException(
                 $"Access to '{path}' is denied: the master shares no files with jobs. Set PoolOptions.FilesDirectory "

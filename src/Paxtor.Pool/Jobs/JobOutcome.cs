@@ -43,6 +43,9 @@ internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
     /// <summary>Whether the job was given up, and may still run. Then another start must wait for its end.</summary>
     public bool MayRun { get; init; }
 
+    /// <summary>See <see cref="Cultures.IsImitated"/>.</summary>
+    public bool LackedCulture { get; init; }
+
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
         writer.Write(1, Number);
@@ -66,6 +69,8 @@ internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
             writer.Write(40, Exception);
         if (IsInPieces)
             writer.Write(30, true);
+        if (LackedCulture)
+            writer.Write(41, true);
     }
 
     static JobOutcome IBuiltInPayload<JobOutcome>.Read(PayloadReader reader)
@@ -83,6 +88,7 @@ internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
         TimeSpan timeout = default;
         ReadOnlyMemory<byte> exception = default;
         bool isInPieces = false;
+        bool lackedCulture = false;
         while (reader.Next(out int field))
         {
             switch (field)
@@ -126,6 +132,9 @@ internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
                 case 30:
                     isInPieces = reader.Read<bool>();
                     break;
+                case 41:
+                    lackedCulture = reader.Read<bool>();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -147,6 +156,7 @@ internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
             Timeout = timeout,
             Exception = exception,
             IsInPieces = isInPieces,
+            LackedCulture = lackedCulture,
         };
     }
 }

@@ -34,6 +34,9 @@ internal sealed record PoolLimits
     /// <summary>See <see cref="PoolOptions.MasterTakesJobs"/>.</summary>
     public bool MasterTakesJobs { get; init; } = true;
 
+    /// <summary>Whether the master runs jobs that it pins to itself. Only the first master knows it.</summary>
+    public bool MasterTakesOwnJobs { get; init; }
+
     /// <summary>See <see cref="PoolOptions.ReportInterval"/>.</summary>
     public TimeSpan ReportInterval { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -70,6 +73,7 @@ internal sealed record PoolLimits
         new()
         {
             MasterTakesJobs = options.MasterTakesJobs ?? hosts.Count == 0,
+            MasterTakesOwnJobs = options.MasterTakesJobs is null,
             ReportInterval = options.ReportInterval,
             MasterGrace = options.MasterGrace,
             StartTimeout = options.StartTimeout,

@@ -13,6 +13,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 {
     private readonly Lock gate = new();
     private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
+    private readonly string remoteShell = NearbyProgram.FindRemoteShell(options.RemoteShell) ?? options.RemoteShell;
     private readonly Dictionary<(string Host, RemoteShell? Shell), Task> sending = [];
 
     /// <summary>The first shell of each start that is under way.</summary>
@@ -212,7 +213,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         );
     }
 
-    private RemoteShell ShellOf(PoolHost host) => host.Shell ?? new(options.RemoteShell, options.RemoteShellArguments);
+    private RemoteShell ShellOf(PoolHost host) => host.Shell ?? new(remoteShell, options.RemoteShellArguments);
 
     /// <summary>Sends the worker its settings.</summary>
     /// <returns>The first message of the shell, if it came before the worker had joined.</returns>

@@ -54,7 +54,7 @@ internal static class CultureFormat
     /// <summary>Creates read-only cultures from a description.</summary>
     /// <param name="bytes">The description.</param>
     /// <param name="node">The name of this member, for the error.</param>
-    /// <exception cref="JobCodeException">This process does not have one of the cultures.</exception>
+    /// <exception cref="JobCodeException">A customized format is invalid here.</exception>
     /// <exception cref="WireFormatException">The description is malformed.</exception>
     public static Cultures Read(ReadOnlySpan<byte> bytes, string node)
     {
@@ -77,16 +77,20 @@ internal static class CultureFormat
         if (IsInvariantMode && hasData)
             (name, language) = (IsEnglish(name) ? "" : name, IsEnglish(language) ? "" : language);
         // Without ICU, a culture of any name may be created, and silently behaves like the invariant one.
-        if (name.Length > 0 && hasData && IsInvariantMode)
-            throw Missing(name, node);
+        CultureInfo? formats = name.Length > 0 && hasData && IsInvariantMode ? null : Create(name);
+        CultureInfo? resources = language.Length == 0 ? CultureInfo.InvariantCulture : Create(language);
+        // The invariant culture has only the Gregorian calendar.
+        if (formats is null)
+            texts.Remove(CultureSetting.Calendar.Field);
         return new Cultures(
             name.Length == 0 && texts.Count == 0
                 ? CultureInfo.InvariantCulture
-                : Customize(Create(name) ?? throw Missing(name, node), texts, hasData, node),
-            language.Length == 0
-                ? CultureInfo.InvariantCulture
-                : CultureInfo.ReadOnly(Create(language) ?? throw Missing(language, node))
-        );
+                : Customize(formats ?? new CultureInfo(""), texts, hasData, node),
+            CultureInfo.ReadOnly(resources ?? CultureInfo.InvariantCulture)
+        )
+        {
+            IsImitated = formats is null || resources is null,
+        };
     }
 
     private static bool IsEnglish(string name) => name == "en" || name.StartsWith("en-", StringComparison.Ordinal);
@@ -145,16 +149,4 @@ internal static class CultureFormat
             return null;
         }
     }
-
-    private static JobCodeException Missing(string name, string node) =>
-        new(
-            $"{node} does not have the caller's culture '{name}'"
-                + (
-                    IsInvariantMode
-                        ? ", because it runs without ICU. Install ICU there, and turn off InvariantGlobalization and "
-                            + "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"
-                        : ". Install the caller's version of ICU there"
-                )
-                + ". Or set the caller's CultureInfo.CurrentCulture and CurrentUICulture to InvariantCulture."
-        );
 }

@@ -42,6 +42,9 @@ internal sealed class JobCulture
     /// <summary>The description, in <see cref="CultureFormat"/>.</summary>
     public byte[] Bytes { get; }
 
+    /// <summary>See <see cref="Cultures.IsImitated"/>. False before <see cref="Check"/>.</summary>
+    public bool IsImitated => loaded?.IsImitated == true;
+
     /// <summary>Returns the culture with a description. Only <see cref="Check"/> reads the description.</summary>
     /// <exception cref="WireFormatException">The description is too long.</exception>
     public static JobCulture Of(byte[] bytes)
@@ -56,7 +59,7 @@ internal sealed class JobCulture
 
     /// <summary>Creates the cultures in this process. Call it before the other methods.</summary>
     /// <param name="node">The name of this member, for the error.</param>
-    /// <exception cref="JobCodeException">Code would not behave here as it does in its caller's culture.</exception>
+    /// <exception cref="JobCodeException">A customized format is invalid here.</exception>
     /// <exception cref="WireFormatException">The description is malformed.</exception>
     public void Check(string node) => loaded ??= CultureFormat.Read(Bytes, node);
 
@@ -75,6 +78,9 @@ internal sealed class JobCulture
 /// <param name="Language">See <see cref="CultureInfo.CurrentUICulture"/>.</param>
 internal sealed record Cultures(CultureInfo Formats, CultureInfo Language)
 {
+    /// <summary>Whether this process lacks one of them, so that the invariant culture stands in.</summary>
+    public bool IsImitated { get; init; }
+
     /// <summary>Sets them for the calling code, and for all that it awaits or starts.</summary>
     public void Enter()
     {

@@ -42,6 +42,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     private readonly CopiedArguments copied;
     private readonly ITimer giveBack;
     private long lastNumber;
+    private bool hasWarnedOfCulture;
 
     /// <param name="localMember">The member.</param>
     /// <param name="balancer">Chooses members.</param>
@@ -340,6 +341,8 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         {
             if (outcome.Load is { } load)
                 balancer.Report(memberJobs.Node, load);
+            if (outcome.LackedCulture && !Interlocked.Exchange(ref hasWarnedOfCulture, true))
+                LogLackedCulture(log, memberJobs.Node);
             job.End(outcome);
         }
     }
@@ -602,4 +605,13 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             Culture = job.Culture,
         };
     }
+
+    [LoggerMessage(
+        EventId = 553,
+        Level = LogLevel.Warning,
+        Message = "{Node} lacks the caller's culture. Jobs there get its formats of numbers, short dates and times, "
+            + "but the invariant culture's calendar, names, casing, sorting and resources. Install ICU there and turn "
+            + "off InvariantGlobalization, or start jobs in CultureInfo.InvariantCulture."
+    )]
+    private static partial void LogLackedCulture(ILogger log, string node);
 }

@@ -70,6 +70,7 @@ internal sealed class JobRun(
                     ? default
                     : ExceptionCodec.Write(error!, fault, runner.PayloadSerializer),
             Reason = kind == JobOutcomeKind.ExitRequested ? JobRunner.ReasonOf(process) : null,
+            LackedCulture = request.Culture?.IsImitated == true,
             Ran = begun == 0 ? default : process.Time.GetElapsedTime(begun),
         };
     }

@@ -25,6 +25,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private readonly WorkerServices services;
     private readonly ILogger log;
     private readonly JobEndings endings;
+    private bool hasWarnedOfPin;
 
     /// <param name="localMember">The member.</param>
     /// <param name="code">Finds the code of jobs.</param>
@@ -423,19 +424,22 @@ internal sealed partial class JobRunner : IAsyncDisposable
 
     /// <summary>Finds the method of a job.</summary>
     /// <exception cref="JobCodeException">
-    /// The code or the job's culture is missing, or this member does not run it for the sender.
+    /// The code is missing, the job's culture is invalid, or this member does not run it for the sender.
     /// </exception>
     private JobMethod MethodOf(JobRequest request)
     {
         if (request.Method is { } known)
             return known;
-        if (!localMember.Limits.TakesJobs(localMember.Role))
+        bool takesJobs = localMember.Limits.TakesJobs(localMember.Role);
+        if (!takesJobs && !(request.IsOwn && localMember is { Role: PoolRole.Master, Limits.MasterTakesOwnJobs: true }))
             throw new JobCodeException(
                 localMember.Role == PoolRole.Standby
                     ? $"{localMember.Node.Name} does not accept jobs, because it is a standby that takes "
                         + "over if the master is lost."
                     : $"The master {localMember.Node.Name} does not accept jobs (PoolOptions.MasterTakesJobs)."
             );
+        if (!takesJobs && !Interlocked.Exchange(ref hasWarnedOfPin, true))
+            LogPinned(log, localMember.Node.Name);
         JobMethod method = methods.Find(request.Call.Span, code);
         request.Culture?.Check(localMember.Node.Name);
         return request.IsOwn || method.IsMarked || localMember.Role.RunsAnyJob() ? method : throw method.NotMarked();
@@ -493,6 +497,14 @@ internal sealed partial class JobRunner : IAsyncDisposable
                 Cancel(from, number, $"{origin}, which was waiting for its result, is gone: {reason}");
         }
     }
+
+    [LoggerMessage(
+        EventId = 552,
+        Level = LogLevel.Warning,
+        Message = "A job runs on the master {Node} because JobOptions.Node names it. Set PoolOptions.MasterTakesJobs "
+            + "to true if jobs may run there, or to false to refuse them."
+    )]
+    private static partial void LogPinned(ILogger log, string node);
 
     [LoggerMessage(
         EventId = 550,

@@ -40,17 +40,11 @@ public sealed class CultureTests
     }
 
     [Fact]
-    public async Task MemberWithoutIcu_RefusesAJobThatNeedsIt_AndRunsOneOfAnOlderMember()
+    public async Task MemberWithoutIcu_ImitatesEnglish_AndRunsAJobOfAnOlderMember()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         JobDispatcher jobs = network.Dispatchers[0];
         CapturedJob job = JobCapture.Capture(() => Parse("1,5"), jobs.Serializer);
-        ProtoWriter german = new();
-        german.String(1, "de-DE");
-        JobCodeException error = await Assert.ThrowsAsync<JobCodeException>(() =>
-            jobs.RunAsync(job with { Culture = JobCulture.Of(german.Written.ToArray()) }, null, default)
-        );
-        Assert.Contains("culture 'de-DE', because it runs without ICU", error.Message, StringComparison.Ordinal);
         Assert.Equal(15.0, await jobs.RunAsync(job with { Culture = null! }, null, default));
 
         ProtoWriter english = new();
@@ -62,6 +56,36 @@ public sealed class CultureTests
             1.5,
             await jobs.RunAsync(job with { Culture = JobCulture.Of(english.Written.ToArray()) }, null, default)
         );
+    }
+
+    [Theory]
+    [InlineData("de-DE", "", "")]
+    [InlineData("en-US", "de-DE", "")]
+    [InlineData("th-TH", "th-TH", nameof(ThaiBuddhistCalendar))]
+    public async Task MemberWithoutIcu_ImitatesAnyCulture_AndTheCallerIsWarnedOnce(
+        string name,
+        string language,
+        string calendar
+    )
+    {
+        TestLog log = new();
+        await using WorkerPool pool = await WorkerPool.StartAsync(
+            new PoolOptions { Name = "culture", Hosts = [new PoolHost("localhost")] },
+            log
+        );
+        ProtoWriter culture = new();
+        culture.String(1, name);
+        culture.String(2, language);
+        culture.String(4, calendar);
+        culture.String(5, ",");
+        culture.String(6, ".");
+        CapturedJob job = JobCapture.Capture(() => Parse("1,5"), pool.Jobs.Serializer) with
+        {
+            Culture = JobCulture.Of(culture.Written.ToArray()),
+        };
+        Assert.Equal(1.5, await pool.Jobs.RunAsync(job, null, default));
+        Assert.Equal(1.5, await pool.Jobs.RunAsync(job, null, default));
+        Assert.Equal(1, log.CountOf("Install ICU"));
     }
 
     [Fact]

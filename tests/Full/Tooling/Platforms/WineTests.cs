@@ -34,7 +34,7 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
     {
         (_, string text) = await Platform.RunAsync(Here, "Checks", "pool");
 
-        Assert.StartsWith("PoolException: No worker can run on this machine", text, StringComparison.Ordinal);
+        Assert.StartsWith("No worker can run on this machine", text, StringComparison.Ordinal);
         Assert.Contains("Windows Subsystem for Linux", text, StringComparison.Ordinal);
     }
 

@@ -13,8 +13,8 @@ public sealed class WithoutShellTests : IDisposable
 
     [Theory]
     [InlineData(1, "started by sh, which is not in PATH", "pool", "start", "--host", "localhost")]
-    // This one hears it from WorkerPool.
-    [InlineData(78, "started by sh, which is not in PATH", "pool", "run", "--host", "localhost", "true")]
+    // This one hears it from the report of a WorkerPool that has started.
+    [InlineData(78, "localhost was skipped: No worker can run", "pool", "run", "--host", "localhost", "true")]
     [InlineData(127, "needs the shell sh", "pool", "run", "-S", ":", "echo a")]
     public async Task Pool_SaysSoAtOnce_WithTheRemedy(int expected, string cause, params string[] arguments)
     {

@@ -20,16 +20,8 @@ switch (args)
 
         break;
     case ["pool"]:
-        try
-        {
-            await using WorkerPool pool = await WorkerPool.StartAsync(new() { Hosts = [new PoolHost("localhost")] });
-            Console.WriteLine($"{pool.Report}");
-        }
-        catch (PoolException e)
-        {
-            Console.WriteLine($"{nameof(PoolException)}: {e.Message}");
-        }
-
+        await using (WorkerPool pool = await WorkerPool.StartAsync(new() { Hosts = [new PoolHost("localhost")] }))
+            Console.WriteLine(pool.Report.Failures is [var failure] ? failure.Reason : $"{pool.Report}");
         break;
     default:
         throw new ArgumentException($"There is no check '{string.Join(' ', args)}'.");
