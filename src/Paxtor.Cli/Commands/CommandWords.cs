@@ -17,7 +17,6 @@ internal static partial class CommandWords
     /// </summary>
     /// <param name="root">All commands.</param>
     /// <param name="args">The command line.</param>
-    /// <exception cref="FormatException">The variable PARALLEL has options that cannot be used.</exception>
     public static string[] Separate(RootCommand root, string[] args)
     {
         if (args is not ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
@@ -27,12 +26,31 @@ internal static partial class CommandWords
             .Subcommands.Single(c => c.Name == args[1]);
         List<(Option Option, string? Value)> given = [];
         Queue<string> defaults = new(command.Name == PoolMapCommand.Name ? DefaultOptions() : []);
-        Queue<string> words = new(args[2..]);
+        string[] alone = Separate(command, args, []);
+        if (defaults.Count == 0)
+            return alone;
+        string problem;
         if ((Read(command, defaults, given) ?? defaults.FirstOrDefault()) is { } wrong)
-            throw new FormatException(
-                "In the variable PARALLEL: "
-                    + (wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.")
-            );
+        {
+            problem = wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.";
+        }
+        else
+        {
+            string[] both = Separate(command, args, given);
+            ParserConfiguration parser = new() { ResponseFileTokenReplacer = null };
+            if (root.Parse(both, parser).Errors is not [var error, ..] || root.Parse(alone, parser).Errors.Count > 0)
+                return both;
+            problem = error.Message;
+        }
+
+        // It may be meant for GNU parallel itself, or for make.
+        Output.Warn($"ignoring the variable PARALLEL; unset it for paxtor. {problem}");
+        return alone;
+    }
+
+    private static string[] Separate(Command command, string[] args, List<(Option Option, string? Value)> given)
+    {
+        Queue<string> words = new(args[2..]);
         string? unknown = Read(command, words, given);
         if (unknown is not null)
             return unknown is "-h" or "-?" or "--help" ? [.. args[..2], unknown] : [.. args[..2], "--", unknown];
@@ -100,6 +118,8 @@ internal static partial class CommandWords
                     option,
                     !takesRest ? null
                         : word[(at + 1)..] is ['=', _, ..] value ? value[1..]
+                        // For the others, a colon may begin the value: -S:,host or -C:+
+                        : word[at..] is ['j' or 'P' or 'n' or 'N' or 'a' or 'f', ':', _, ..] ? word[(at + 2)..]
                         : word[(at + 1)..]
                 );
                 at = takesRest ? word.Length : at;

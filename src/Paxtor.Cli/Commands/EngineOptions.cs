@@ -85,11 +85,16 @@ internal sealed class EngineOptions
     }
 
     /// <summary>Adds the options to a command.</summary>
-    public void AddTo(Command command)
+    public void AddTo(Command command, bool withPostgres = true)
     {
-        foreach (Option option in (Option[])[engine, .. OfEtcd, .. postgres.All])
+        foreach (Option option in (Option[])[engine, .. OfEtcd, .. withPostgres ? postgres.All : []])
             command.Options.Add(option);
     }
+
+    /// <summary>Whether only the environment chooses etcd, and the command line says nothing of an engine.</summary>
+    public bool IsEtcdByVariable(ParseResult result) =>
+        Variable == Etcd
+        && !OfEtcd.Concat(postgres.All).Append(engine).Any(o => result.GetResult(o) is { Implicit: false });
 
     /// <summary>Sets the engine that the command line or the environment chooses.</summary>
     /// <param name="result">The command line.</param>
@@ -99,7 +104,18 @@ internal sealed class EngineOptions
     {
         string name = Canonical(result.GetValue(engine) ?? Variable) ?? "quorum";
         if (name is not ("quorum" or Etcd or Postgres))
-            throw new PaxtorConfigurationException($"PAXTOR_ENGINE is '{name}'; expected quorum, etcd or postgres.");
+        {
+            string problem = $"PAXTOR_ENGINE is '{name}'; expected quorum, etcd or postgres.";
+            // With the settings of two engines, a guess could take a lock in the wrong cluster.
+            if (
+                options.Quorum.Count == 0
+                || (Variables.Read("PAXTOR_ETCD_ENDPOINTS") ?? Variables.Read(PostgresOptions.ConnectionVariable))
+                    is not null
+            )
+                throw new PaxtorConfigurationException(problem);
+            Output.Warn($"{problem} Using quorum.");
+        }
+
         foreach (Option option in name == Postgres ? OfEtcd : postgres.All)
         {
             if (result.GetResult(option) is { Implicit: false })
@@ -127,8 +143,7 @@ internal sealed class EngineOptions
 
         EtcdOptions etcd = new()
         {
-            AllowPlainHttp =
-                result.GetValue(allowPlainHttp) || Variables.ReadSwitch("PAXTOR_ETCD_ALLOW_PLAIN_HTTP") == true,
+            AllowPlainHttp = result.GetValue(allowPlainHttp) || AllowsPlainHttp(),
             ExactPrefix = Variables.ReadSwitch("PAXTOR_ETCD_EXACT_PREFIX") == true,
             Prefix = result.GetValue(prefix) ?? Variables.ReadExact("PAXTOR_ETCD_PREFIX"),
             UserName = result.GetValue(user) ?? Variables.Read("PAXTOR_ETCD_USER"),
@@ -141,5 +156,18 @@ internal sealed class EngineOptions
             etcd.Password = Variables.ReadExact(Credentials.EtcdPassword);
         etcd.EndpointsOrigin = Variables.ReadList(result, endpoints, "PAXTOR_ETCD_ENDPOINTS")?.Fill(etcd.Endpoints);
         options.UseEtcd(etcd);
+    }
+
+    private static bool AllowsPlainHttp()
+    {
+        try
+        {
+            return Variables.ReadSwitch("PAXTOR_ETCD_ALLOW_PLAIN_HTTP") == true;
+        }
+        catch (PaxtorConfigurationException e)
+        {
+            Output.Warn($"{e.Message} Using false.");
+            return false;
+        }
     }
 }

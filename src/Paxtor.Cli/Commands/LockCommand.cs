@@ -162,7 +162,7 @@ internal static class LockCommand
                     return await RunAsync(
                             node,
                             parsed.GetRequiredValue(key),
-                            parsed.GetRequiredValue(command),
+                            NamedProgram.Locate(parsed.GetRequiredValue(command)),
                             options,
                             parsed.GetValue(conflict) ?? ExitCodes.Busy,
                             logging,
@@ -237,7 +237,7 @@ internal static class LockCommand
             }
             catch (QuorumUnavailableException e)
             {
-                return Output.Fail(ExitCodes.NoQuorum, e.Message);
+                return Output.Fail(ExitCodes.NoQuorum, $"{e.Message} To wait for a quorum, use --no-quorum retry.");
             }
             catch (ArgumentException e)
             {

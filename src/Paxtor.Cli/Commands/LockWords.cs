@@ -8,8 +8,8 @@ namespace Paxtor.Cli.Commands;
 
 /// <summary>
 /// Reads the command line of <c>paxtor lock</c>, in its own form or in that of flock(1), and rewrites it as
-/// <c>lock OPTIONS -- KEY COMMAND</c>, which the parser cannot misread. A line that has two readings is refused: the
-/// command would run under the wrong key, and so exclude nobody.
+/// <c>lock OPTIONS -- KEY COMMAND</c>, which the parser cannot misread. A line that has two readings is left to
+/// <see cref="LooseLockWords"/>, or refused: the command could run under the wrong key, and so exclude nobody.
 /// </summary>
 internal sealed class LockWords
 {
@@ -38,6 +38,7 @@ internal sealed class LockWords
     private string? line;
     private bool isFlock;
     private bool wantsHelp;
+    private bool mayListEndpoints;
 
     /// <summary>A word that was read as the value of <c>-n</c>, but may be the key.</summary>
     private string? doubtful;
@@ -51,8 +52,24 @@ internal sealed class LockWords
     /// <param name="raw">The same with its original bytes, for the command.</param>
     /// <exception cref="FormatException">The line is wrong or ambiguous.</exception>
     /// <exception cref="FileNotFoundException">The line has <c>-c</c>, and there is no shell.</exception>
-    public static string[] Rewrite(RootCommand root, string[] args, string[] raw) =>
-        new LockWords(root.Subcommands.Single(static c => c.Name == LockCommand.Name), args, raw).Rewrite();
+    public static string[] Rewrite(RootCommand root, string[] args, string[] raw)
+    {
+        LockWords reader = new(root.Subcommands.Single(static c => c.Name == LockCommand.Name), args, raw);
+        try
+        {
+            return reader.Rewrite();
+        }
+        catch (FormatException)
+        {
+            if (LooseLockWords.Rewrite(reader.words, reader.raw, reader.IsOption) is { } loose)
+                return loose;
+            throw;
+        }
+    }
+
+    /// <summary>A separate value that begins with <c>@</c> would be read as a response file.</summary>
+    public static string[] WordsOf(string name, string value) =>
+        value is ['@', ..] ? [$"{name}={value}"] : [name, value];
 
     private string[] Rewrite()
     {
@@ -75,6 +92,8 @@ internal sealed class LockWords
             );
         if (!isSeparated)
             CheckCommand(key);
+        if (mayListEndpoints && at < words.Length && !NamedProgram.Exists(words[at]))
+            throw new FormatException($"there is no program '{words[at]}'. Separate the --endpoints by commas.");
         if (isFlock && last.ContainsKey(LockCommand.NoWait))
             last.Remove(LockCommand.Timeout);
         foreach ((string name, string value) in last)
@@ -101,11 +120,15 @@ internal sealed class LockWords
             throw Unknown(given);
         if (isFlock)
             return;
+        bool hasCluster =
+            options.Exists(static o => o is "--quorum" or "--engine")
+            || (Variables.Read("PAXTOR_QUORUM") ?? EngineOptions.Variable) is not null;
         for (int i = at; i < words.Length && words[i] != "--"; i++)
         {
             string name = words[i].Split('=')[0];
-            bool isOwn = name is ['-', '-', ..]
-                ? Find(name) is not null && !LockCommand.IsOfFlock(name) && name != "--key"
+            bool isOwn =
+                name is ['-', '-', ..] ? Find(name) is not null && !LockCommand.IsOfFlock(name) && name != "--key"
+                : !hasCluster ? name is ['-', 'q', ..]
                 // Without its voters, the lock would be taken in another cluster.
                 : name == "-q"
                     && words.ElementAtOrDefault(i + 1) is { } voters
@@ -146,6 +169,7 @@ internal sealed class LockWords
     private void Insert(string file)
     {
         string[] more;
+        bool isScript;
         try
         {
             if (++files > MaxFiles || new FileInfo(file).Length > MaxFileBytes)
@@ -156,6 +180,7 @@ internal sealed class LockWords
                     .Where(static l => !l.TrimStart().StartsWith('#'))
                     .SelectMany(CommandLineParser.SplitCommandLine),
             ];
+            isScript = !OperatingSystem.IsWindows() && File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -163,12 +188,21 @@ internal sealed class LockWords
         }
 
         // As in `paxtor lock @daily ./daily`, where the script's first word would become the key.
-        if (key is null && more is [not ['-', ..], ..])
+        bool givesKey = key is null && more is [not ['-', ..], ..];
+        if (!(givesKey && isScript))
+        {
+            at--;
+            (words, raw) = (
+                [.. words[..at], .. more, .. words[(at + 1)..]],
+                [.. raw[..at], .. more, .. raw[(at + 1)..]]
+            );
+        }
+
+        if (givesKey)
             throw new FormatException(
                 $"'@{file}' may be the key or a response file. "
                     + $"Write --key=@{file}, or begin that file with an option, such as --key."
             );
-        (words, raw) = ([.. words[..at], .. more, .. words[at..]], [.. raw[..at], .. more, .. raw[at..]]);
     }
 
     private bool TryReadLong(string word)
@@ -245,6 +279,9 @@ internal sealed class LockWords
         string value = start is null && !takesNext ? "true" : words[at - 1][(start ?? 0)..];
         if (isSwitch && !bool.TryParse(value, out _))
             throw new FormatException($"{name} takes no value, but has '{value}'.");
+        mayListEndpoints |=
+            option.AllowMultipleArgumentsPerToken
+            && words.ElementAtOrDefault(at)?.Contains("://", StringComparison.Ordinal) == true;
         switch (option.Name)
         {
             case LockCommand.Key:
@@ -266,9 +303,7 @@ internal sealed class LockWords
         }
     }
 
-    /// <summary>A separate value that begins with <c>@</c> would be read as a response file.</summary>
-    private void Add(string name, string value) =>
-        options.AddRange(value is ['@', ..] ? [$"{name}={value}"] : [name, value]);
+    private void Add(string name, string value) => options.AddRange(WordsOf(name, value));
 
     private bool Skip(string word)
     {
@@ -294,9 +329,29 @@ internal sealed class LockWords
         return !isRandom && $"{FlockLetters}thq".Contains(letter);
     }
 
+    /// <summary>
+    /// Whether a word in the key's place is meant as an option or a response file. As the key, it would exclude nobody,
+    /// and <c>-u backup</c> would run the real key as a program.
+    /// </summary>
+    /// <param name="word">The word.</param>
+    /// <param name="isAlone">Whether <c>--</c> precedes the next argument.</param>
+    private bool IsOption(string word, bool isAlone) =>
+        word is ['@', ..]
+        || UnknownOptions.IsMistyped(word, command)
+        || (
+            !isAlone
+            && word is ['-', var letter, ..]
+            && (InsteadOf(word) is not null || FlockLetters.Contains(letter) || words.AsSpan().Contains("--"))
+        );
+
     private static void Refuse(string name)
     {
-        string? instead = name switch
+        if (InsteadOf(name) is { } instead)
+            throw new FormatException($"flock's option '{name}' is not supported: {instead}");
+    }
+
+    private static string? InsteadOf(string name) =>
+        name switch
         {
             "-u" or "--unlock" => "the lock ends with the command. To force a release: paxtor locks release KEY",
             "-F" or "--no-fork" => "paxtor must keep running to hold the lock. It relays signals to the command.",
@@ -304,9 +359,6 @@ internal sealed class LockWords
             "--verbose" => "use --log Information.",
             _ => null,
         };
-        if (instead is not null)
-            throw new FormatException($"flock's option '{name}' is not supported: {instead}");
-    }
 
     private static FormatException Unknown(string word) =>
         new($"unknown option '{word}'. See paxtor lock --help. If it is the key, write --key={word}.");

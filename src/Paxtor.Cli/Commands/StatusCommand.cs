@@ -50,7 +50,12 @@ internal static class StatusCommand
                 CommandErrors.RunAsync(async () =>
                 {
                     PaxtorOptions options = cluster.Read(parsed);
-                    engine.Apply(parsed, options);
+                    if (options.Quorum.Count > 0 && engine.IsEtcdByVariable(parsed))
+                        Output.Warn(
+                            "PAXTOR_ENGINE is 'etcd', but voters are given; asking those. Add --engine quorum."
+                        );
+                    else
+                        engine.Apply(parsed, options);
                     using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
                     PaxtorNode node = await PaxtorNode
                         .StartAsync(options, logging, cancellationToken)

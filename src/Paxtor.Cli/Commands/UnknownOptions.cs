@@ -10,7 +10,22 @@ namespace Paxtor.Cli.Commands;
 /// </summary>
 internal static class UnknownOptions
 {
-    /// <summary>Returns an error if a positional argument before <c>--</c> looks like an option.</summary>
+    /// <summary>The commands whose released versions take any word as a key, a file or a name.</summary>
+    private static readonly string[] TakeAnyWord =
+    [
+        "locks",
+        "names",
+        "whereis",
+        "state",
+        "pool",
+        "backup",
+        "restore",
+        "secret",
+    ];
+
+    /// <summary>
+    /// Returns an error if a positional argument before <c>--</c> looks like an option. Only warns if it may be data.
+    /// </summary>
     public static string? Check(ParseResult parsed)
     {
         // Help and completion accept any command line.
@@ -27,12 +42,31 @@ internal static class UnknownOptions
         [
             .. parsed.Tokens.TakeWhile(static t => t.Type != TokenType.DoubleDash).Where(positional.Contains),
         ];
-        Token? unknown = words.FirstOrDefault(t => LooksLikeOption(t.Value, parsed.CommandResult.Command));
-        if (unknown is null)
+        Command last = parsed.CommandResult.Command;
+        Token[] odd = Array.FindAll(words, t => LooksLikeOption(t.Value, last));
+        if (odd.Length == 0)
             return null;
         string name = string.Join(' ', path.Skip(1).Select(static c => c.Command.Name));
-        return $"unknown option '{unknown.Value}'. See paxtor {name} --help. If it is an argument, put it after '--'.";
+        string remedy = $"See paxtor {name} --help. If it is an argument, put it after '--'.";
+        // A parent's argument is ignored, so `paxtor locks --dry-run release KEY` would release.
+        bool mayBeData =
+            parsed.Errors.Count == 0
+            && TakeAnyWord.Contains(path[1].Command.Name)
+            && !path.SkipLast(1).Any(static c => c.Children.Any(static r => r is ArgumentResult { Tokens.Count: > 0 }));
+        if (Array.Find(odd, t => !mayBeData || IsMistyped(t.Value, last)) is { } unknown)
+            return $"unknown option '{unknown.Value}'. {remedy}";
+        Output.Warn($"'{Passwords.Hide(odd[0].Value)}' is not an option, and is taken as an argument. {remedy}");
+        return null;
     }
+
+    /// <summary>Whether a word is a long option of the command, but for its dashes, its case or a slip.</summary>
+    public static bool IsMistyped(string word, Command command) =>
+        word is ['-', ..]
+        && GnuOptions.WithoutDashes(word.Split('=')[0]) is var given
+        && command
+            .Options.SelectMany(static o => o.Aliases.Append(o.Name))
+            .Append("--help")
+            .Any(name => name.Length > 2 && Spelling.IsTypo(given, GnuOptions.WithoutDashes(name)));
 
     /// <summary>The words after the name of a program are that program's: <c>paxtor lock k ls --all</c>.</summary>
     private static IEnumerable<Token> OwnWords(ArgumentResult result) =>

@@ -32,9 +32,7 @@ internal sealed class KeySearch
     /// </summary>
     public LockKey Meant => Converted ?? Given;
 
-    /// <summary>
-    /// Whether the user probably meant another key, so that a state must not be created for this one.
-    /// </summary>
+    /// <summary>Whether the user probably meant another key.</summary>
     public bool IsDoubtful { get; private set; }
 
     /// <summary>Whether a similar key is in use.</summary>

@@ -60,7 +60,8 @@ internal static class Spelling
         return known.Split('.').Contains(given) || given.Order().SequenceEqual(known.Order());
     }
 
-    private static bool IsTypo(string a, string b)
+    /// <summary>Whether two words are equal but for a slip or two, the fewer the shorter they are.</summary>
+    public static bool IsTypo(string a, string b)
     {
         int most =
             a.Length < 4 ? 0

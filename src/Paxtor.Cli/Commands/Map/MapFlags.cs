@@ -182,7 +182,7 @@ internal sealed class MapFlags
 
     private void Check(CommandResult parsed)
     {
-        if (!Has(Log) && (Has(Resume) || Has(ResumeFailed)))
+        if (!Has(Log) && (parsed.GetValue(Resume) || parsed.GetValue(ResumeFailed)))
             parsed.AddError("--resume requires the job log of the first run: --joblog FILE.");
         if (parsed.GetResult(Retries)?.Tokens is [{ Value: ['0'] or ['-', ..] }])
             parsed.AddError("--retries must be at least 1. To retry without end, give a large number.");

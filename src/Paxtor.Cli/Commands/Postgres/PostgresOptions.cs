@@ -13,7 +13,7 @@ internal sealed class PostgresOptions
     public const string SchemaDescription =
         "The PostgreSQL schema of Paxtor's tables. Environment: " + SchemaVariable + ". Default: paxtor.";
 
-    private const string ConnectionVariable = "PAXTOR_POSTGRES_CONNECTION_STRING";
+    public const string ConnectionVariable = "PAXTOR_POSTGRES_CONNECTION_STRING";
 
     private readonly Option<string?> connectionString = new("--connection-string")
     {

@@ -31,11 +31,11 @@ internal static class SingleStateCommands
         running actor would not see the change, so the command fails unless you pass --stop.
 
         A new key takes the type of the other keys of its class, so 42 is a number if they are numbers. If the type is
-        ambiguous, or a similar key exists, specify the key with --value.
+        ambiguous, or a similar key exists, the words stay strings, with a warning. --value gives an exact key.
 
-        Exit codes: 0 replaced; 64 usage error, or an ambiguous key; 65 the state was rejected, for example because it
-        is too large or not valid Unicode; 69 no quorum; 75 the actor is running; 77 access denied for this credential;
-        78 invalid configuration.
+        Exit codes: 0 replaced; 64 usage error; 65 the state was rejected, for example because it is too large or not
+        valid Unicode; 69 no quorum; 75 the actor is running; 77 access denied for this credential; 78 invalid
+        configuration.
 
         Examples:
           paxtor state set cart.v1 ada '{"Items":{"apple":3}}'
@@ -127,13 +127,11 @@ internal static class SingleStateCommands
                 KeySearch search = target.Search;
                 bool isNew = !search.Exists && search.Meant == search.Given;
                 if (isNew && search.IsDoubtful && !target.IsExact)
-                    return Output.Fail(
-                        ExitCodes.Usage,
-                        $"nothing was stored, because {search.Given} would be a new "
-                            + $"key.{search.Hint}{Environment.NewLine}To create the new key, "
-                            + $"use {KeyArgument.Exactly(search.Given)}"
+                    Output.Warn(
+                        $"{search.Given} is a new key; if you mean it, use {KeyArgument.Exactly(search.Given)}."
+                            + search.Hint
                     );
-                if (isNew && (target.IsExact ? search.HasSimilar : search.Hint.Length > 0))
+                else if (isNew && (target.IsExact ? search.HasSimilar : search.Hint.Length > 0))
                     Output.Warn($"{search.Given} is a new key.{search.Hint}");
                 StateAddress address = target.Take();
                 if (await FindAsync(node, address).ConfigureAwait(false) is not (true, var present))

@@ -199,7 +199,8 @@ internal sealed class CommandGuard : IDisposable
                         break;
                     case GuardMessageKind.Leftovers:
                         Say(
-                            $"'{program}' has exited; terminating the processes that it left running ({message.First})"
+                            $"'{program}' has exited; terminating the processes that it left running "
+                                + $"({message.First}). Start a daemon through a service manager."
                         );
                         break;
                     case GuardMessageKind.Unkillable:

@@ -124,9 +124,9 @@ public sealed class KeySearchTests : IAsyncLifetime
         await cluster.ExpectAsync(0, "paxtor state set cart 42 '[1]'", "using (\"cart\", 42)");
         await cluster.ExpectAsync(66, "paxtor state delete cart 42", "Use --value '(\"cart\", 42)'");
         await cluster.ExpectAsync(0, "paxtor state set --value '(\"cart\", \"7\")' '[2]'", "is a new key");
-        await cluster.ExpectAsync(64, "paxtor state set cart 43 '[3]'", "nothing was stored");
+        await cluster.ExpectAsync(0, "paxtor state set cart 43 '[3]'", "is a new key", "Did you mean (\"cart\", 43)");
         Assert.Equal(
-            ["(\"cart\", 7)", "(\"cart\", 42)", "(\"cart\", \"7\")"],
+            ["(\"cart\", 7)", "(\"cart\", 42)", "(\"cart\", \"7\")", "(\"cart\", \"43\")"],
             (await cluster.Node.Admin.States.ListAsync().ToListAsync()).Select(static s => s.Address.Key.ToString())
         );
     }

@@ -84,6 +84,37 @@ public sealed class LockWordsTests
     public void Line_IsRefused(string line, string reason) =>
         Assert.Contains(reason, Assert.Throws<FormatException>(() => Read(line)).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("-t 30 -- k echo --no-wait @a", "k timeout=30: echo --no-wait @a")]
+    [InlineData("--no-wait -- k echo -- a", "k no-wait: echo -- a")]
+    [InlineData("-- lock echo", "lock: echo")]
+    [InlineData("-- '' echo", ": echo")]
+    [InlineData("'' echo", ": echo")]
+    [InlineData("-x -- echo", "-x: echo")]
+    [InlineData("-c --no-wait -- echo", "-c no-wait: echo")]
+    [InlineData("-a echo b", "-a: echo b")]
+    [InlineData("-n a@b k echo", "k name=a@b: echo")]
+    [InlineData("-n a@b -- k echo", "k name=a@b: echo")]
+    [InlineData("k echo a --no-wait -l", "k no-wait: echo a -l")]
+    [InlineData("k echo -t5 --cluster=c -- --cluster", "k timeout=5 cluster=c: echo --cluster")]
+    [InlineData("k echo --connection-string x", "k: echo --connection-string x")]
+    [InlineData("k --endpoints http://a http://b -- echo", "k: echo")]
+    [InlineData("--endpoints http://a http://b --engine etcd k -- echo", "k: echo")]
+    public void LineOfAnEarlierRelease_IsRead_IfItsProgramExists(string line, string meaning) =>
+        Assert.Equal(meaning, Read(line));
+
+    [Theory]
+    [InlineData("--nonblock -- echo")]
+    [InlineData("--nowait -- echo")]
+    [InlineData("--odd env -- echo")]
+    [InlineData("-u echo")]
+    [InlineData("-x echo")]
+    [InlineData("--verbose env echo")]
+    [InlineData("-n -- env echo")]
+    [InlineData("-w 5 -- env echo")]
+    [InlineData("--key= echo")]
+    public void Option_NeverBecomesTheKey(string line) => Assert.Throws<FormatException>(() => Read(line));
+
     [Fact]
     public void ResponseFile_StandsForItsWords_AndIsNeverTheKey()
     {

@@ -157,7 +157,6 @@ public sealed class MapLinesTests : IDisposable
     [InlineData("p --shell nosuch 'touch ran;' ::: a", 78, "Choose another with --shell", "")]
     [InlineData("p 'touch ran {}/{}' ::: a ::: ", 0, "a source of inputs is empty", "")]
     [InlineData("p echo ::: $'a\\nb'", 0, "stays one input", "a\nb\n")]
-    [InlineData("PARALLEL=--shuf p touch ran ::: a", 64, "the variable PARALLEL", "")]
     [InlineData("p -u --tag touch ran ::: a", 64, "Use --line-buffer", "")]
     [InlineData("p --block 1M touch ran ::: a", 64, "--block requires --pipe", "")]
     [InlineData("echo | p --pipe-part -a - touch ran", 78, "needs a regular file", "")]

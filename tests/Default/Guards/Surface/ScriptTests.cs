@@ -45,7 +45,7 @@ public sealed class ScriptTests
     }
 
     [Fact]
-    public void UnknownOption_IsNoArgumentOfAnyCommand()
+    public void MistypedOption_IsNoArgumentOfAnyCommand()
     {
         string[] names =
         [
@@ -54,8 +54,8 @@ public sealed class ScriptTests
         Assert.Contains("pool start", names);
         Assert.All(names, name =>
         {
-            ParseResult parsed = Parse($"{name} --typo word");
-            Assert.Contains("'--typo'", UnknownOptions.Check(parsed) ?? string.Join('\n', parsed.Errors));
+            ParseResult parsed = Parse($"{name} --hlep word");
+            Assert.Contains("'--hlep'", UnknownOptions.Check(parsed) ?? string.Join('\n', parsed.Errors));
         });
     }
 
@@ -63,12 +63,10 @@ public sealed class ScriptTests
     [InlineData("pool start --no-master-job", "--no-master-job")]
     [InlineData("pool start -no-master-jobs", "-no-master-jobs")]
     [InlineData("pool start --hots=a", "--hots=a")]
-    [InlineData("pool start -j4", "-j4")]
     [InlineData("locks -json", "-json")]
     [InlineData("locks ---json", "---json")]
-    [InlineData("locks -x", "-x")]
     [InlineData("locks --typo release key", "--typo")]
-    [InlineData("whereis cart.v1 ada --typo", "--typo")]
+    [InlineData("whereis cart.v1 ada --vaule", "--vaule")]
     [InlineData("state delete key --stpo", "--stpo")]
     [InlineData("quorum set n1 n2 --froce", "--froce")]
     [InlineData("lock --nowait key -- true", "--nowait")]
@@ -85,6 +83,8 @@ public sealed class ScriptTests
     [InlineData("locks --Zk3_x9")]
     [InlineData("locks -- --key")]
     [InlineData("locks -1")]
+    [InlineData("locks -x")]
+    [InlineData("whereis cart.v1 --odd")]
     [InlineData("locks --prefix --key")]
     [InlineData("state set key -")]
     [InlineData("state set key -1.5e3")]

@@ -1,0 +1,65 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Paxtor.Cli.Running;
+using Paxtor.Foundation.Text;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary>
+/// Reads a line that <see cref="LockWords"/> refuses by the grammar of the first releases: options stand anywhere
+/// before <c>--</c>, flock's do not exist, and the first other word is the key.
+/// </summary>
+internal static class LooseLockWords
+{
+    /// <summary>Returns the line as <c>lock OPTIONS -- KEY COMMAND</c>, and warns. Null if it cannot work.</summary>
+    /// <param name="words">The command line, with its response files expanded.</param>
+    /// <param name="raw">The same with its original bytes.</param>
+    /// <param name="isOption">Whether a word in the key's place, alone before <c>--</c> or not, is no key.</param>
+    public static string[]? Rewrite(string[] words, string[] raw, Func<string, bool, bool> isOption)
+    {
+        Argument<string[]> rest = new("words");
+        Command command = new(LockCommand.Name)
+        {
+            rest,
+            new Option<bool>(LockCommand.NoWait),
+            new Option<string>(LockCommand.Timeout, "-t"),
+            new Option<string>("--no-quorum"),
+            new Option<string>("--log"),
+        };
+        new ClusterOptions().AddTo(command);
+        new EngineOptions().AddTo(command, withPostgres: false);
+        RootCommand root = [command];
+        ParserConfiguration parser = new() { ResponseFileTokenReplacer = null };
+        ParseResult parsed = root.Parse(words, parser);
+        // An error, or a request for help, is an action.
+        if (parsed.Action is not null || parsed.GetValue(rest) is not [var key, var program, ..])
+            return null;
+        Token[] early = [.. parsed.Tokens.TakeWhile(static t => t.Type != TokenType.DoubleDash)];
+        int before = early.Intersect(parsed.GetResult(rest)!.Tokens, ReferenceEqualityComparer.Instance).Count();
+        if (!NamedProgram.Exists(program) || (before > 0 && isOption(key, before == 1)))
+            return null;
+        OptionResult[] options =
+        [
+            .. parsed.CommandResult.Children.OfType<OptionResult>().Where(static o => !o.Implicit),
+        ];
+        string taken = string.Concat(options.Select(static o => $"{o.Option.Name}{(o.Tokens.Count > 0 ? " …" : "")} "));
+        Output.Warn(
+            $"taking '{VisibleText.Line(Passwords.Hide(key))}' as the key, and '{VisibleText.Line(program)}' as the "
+                + $"command. To leave no doubt, write: paxtor lock {taken}"
+                + (key is ['-', ..] ? "--key=KEY -- COMMAND" : "KEY -- COMMAND")
+                + (key is "" ? ", with a key that is not empty" : "")
+        );
+        return
+        [
+            LockCommand.Name,
+            .. options.SelectMany(static o =>
+                o.Tokens.Select(static t => t.Value)
+                    .DefaultIfEmpty("true")
+                    .SelectMany(v => LockWords.WordsOf(o.Option.Name, v))
+            ),
+            "--",
+            key,
+            .. root.Parse(raw, parser).GetRequiredValue(rest)[1..],
+        ];
+    }
+}
