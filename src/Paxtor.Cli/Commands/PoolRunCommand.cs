@@ -16,8 +16,8 @@ internal static class PoolRunCommand
     private const string Description = """
         Runs one command on the least loaded host in a hosts file, or locally if there is no such file.
 
-        A single argument that contains spaces is run by your shell, or that of PARALLEL_SHELL, which other hosts
-        must have: paxtor pool run 'make && make test'.
+        A single argument that contains spaces is run by your shell, or that of PARALLEL_SHELL:
+        paxtor pool run 'make && make test'.
 
         Exit codes: the command's own (128 + n if it was killed by signal n); 64 usage error; 78 invalid configuration,
         or no usable host; 126 the command cannot be executed; 127 the command was not found.
@@ -47,16 +47,24 @@ internal static class PoolRunCommand
                         hosts.RefuseStandardInput(parsed);
                     Dictionary<string, string> variables =
                         isRemote && OperatingSystem.IsLinux() ? CallerShell.Variables(CallerShell.IsFunction) : [];
-                    string[] program = ProgramOf(parsed.GetRequiredValue(words), isRemote);
+                    (string[] program, ShellUse shell) = ProgramOf(parsed.GetRequiredValue(words), isRemote);
                     if (!isRemote && program is ["sh", "-c", ..] && ProgramPath.Find("sh") is null)
                         return Output.Fail(ExitCodes.NotFound, CommandPlatform.NoShell("A command line", "sh"));
                     if (!isRemote)
+                    {
+                        program =
+                            shell == ShellUse.None ? NamedProgram.Locate(program)
+                            : OperatingSystem.IsLinux()
+                                ? ShellStart.Apply(program, new ShellProbe(variables), cancellationToken)
+                            : program;
                         return await LocalCommand.RunAsync(program, variables, cancellationToken).ConfigureAwait(false);
+                    }
+
                     PoolOptions options = new() { Name = Name };
                     hosts.Apply(parsed, options);
                     byte[]? bytes = parsed.GetValue(input) ? ReadInput() : null;
                     return await RemoteCommand
-                        .RunAsync(options, program, variables, bytes, cancellationToken)
+                        .RunAsync(options, program, shell, variables, bytes, cancellationToken)
                         .ConfigureAwait(false);
                 })
         );
@@ -66,16 +74,21 @@ internal static class PoolRunCommand
     /// <summary>
     /// Puts the caller's shell before a command line, and bash before a function that it has exported.
     /// </summary>
-    private static string[] ProgramOf(string[] given, bool isRemote)
+    private static (string[] Words, ShellUse Shell) ProgramOf(string[] given, bool isRemote)
     {
         if (given is not [var line] || !line.Contains(' ', StringComparison.Ordinal))
-            return IsFunction(given[0]) ? ["bash", "-c", "\"$@\"", "bash", .. given] : given;
+            return IsFunction(given[0])
+                ? (["bash", "-c", "\"$@\"", "bash", .. given], ShellUse.Required)
+                : (given, ShellUse.None);
         string shell = OperatingSystem.IsLinux() ? CallerShell.Find() : "sh";
+        ShellUse use = CallerShell.Chosen is null ? ShellUse.Preferred : ShellUse.Required;
+        if (use == ShellUse.Preferred && CallerShell.YieldsToSh(shell, line))
+            shell = "sh";
         if (!isRemote)
-            return [shell, "-c", line];
+            return ([shell, "-c", line], use);
         // Another host may have the shell in another directory, and does not need it for a program with arguments.
         bool isProgram = ShellWords.Split(line) is [var name, ..] && !ShellWords.IsBuiltIn(name) && !IsFunction(name);
-        return [isProgram ? "sh" : Path.GetFileName(shell), "-c", line];
+        return ([isProgram ? "sh" : Path.GetFileName(shell), "-c", line], use);
 
         static bool IsFunction(string name) =>
             Environment.GetEnvironmentVariable(CallerShell.VariableOf(name)) is not null;

@@ -13,6 +13,9 @@ internal sealed record CommandMapOptions
 {
     public required CommandTemplate Command { get; init; }
 
+    /// <summary>The command for hosts that lack the shell. Null if sh must not stand in for it.</summary>
+    public CommandTemplate? CommandForSh { get; init; }
+
     public required CommandInputs Inputs { get; init; }
 
     /// <summary>The number of inputs, if a placeholder needs it.</summary>

@@ -23,7 +23,7 @@ internal sealed class CommandSource(CommandMapOptions options)
         foreach (CommandInput input in options.Inputs.Take(enough))
         {
             Filling filling = new(input.Values, ++number, options.Total);
-            (string text, string? refusal) = Fill(filling);
+            (string text, string? refusal) = Fill(options.Command, filling);
             if (IsCompleted(text, filling, input.Length))
             {
                 Interlocked.Increment(ref skipped);
@@ -32,6 +32,7 @@ internal sealed class CommandSource(CommandMapOptions options)
 
             ShellCommand command = new(number - skipped - 1, number, text)
             {
+                TextForSh = options.CommandForSh is { } sh && Fill(sh, filling) is (var forSh, null) ? forSh : null,
                 Tag = options.Results is null ? options.Tag?.Fill(filling) : null,
                 Data = input.Data,
                 Part = input.Part,
@@ -40,16 +41,16 @@ internal sealed class CommandSource(CommandMapOptions options)
         }
     }
 
-    private (string Text, string? Refusal) Fill(Filling filling)
+    private static (string Text, string? Refusal) Fill(CommandTemplate command, Filling filling)
     {
         try
         {
-            return (options.Command.Fill(filling), null);
+            return (command.Fill(filling), null);
         }
         catch (CommandRefusedException e)
         {
             // It is only shown and logged. As a comment, it runs nothing where someone pastes it.
-            return ("# " + CompletedCommands.OneLine(options.Command.FillAsGnuParallel(filling)), e.Message);
+            return ("# " + CompletedCommands.OneLine(command.FillAsGnuParallel(filling)), e.Message);
         }
     }
 

@@ -42,6 +42,16 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
         }
     }
 
+    /// <summary>The length of its file.</summary>
+    public long Length
+    {
+        get
+        {
+            using SafeFileHandle file = new(Number, ownsHandle: false);
+            return RandomAccess.GetLength(file);
+        }
+    }
+
     /// <summary>Opens a file, a pipe or a device for reading.</summary>
     /// <param name="path">The path, as <see cref="OsText"/>.</param>
     /// <exception cref="IOException">It cannot be opened.</exception>

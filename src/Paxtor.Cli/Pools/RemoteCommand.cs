@@ -7,12 +7,23 @@ using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 
+/// <summary>Whether paxtor has put <c>SHELL -c</c> before the words of a command.</summary>
+internal enum ShellUse
+{
+    None,
+
+    /// <summary>On a host without that shell, sh runs the command.</summary>
+    Preferred,
+    Required,
+}
+
 /// <summary>Runs one command on the least loaded host, and shows at once what it prints.</summary>
 internal static class RemoteCommand
 {
     /// <summary>Starts a pool, runs the command, and stops the pool.</summary>
     /// <param name="options">The pool.</param>
     /// <param name="program">The program and its arguments.</param>
+    /// <param name="shell">Whether the program is a shell for the user's line.</param>
     /// <param name="variables">More variables for it.</param>
     /// <param name="input">The standard input of the command. Null for none.</param>
     /// <param name="cancellationToken">Ends the command.</param>
@@ -21,6 +32,7 @@ internal static class RemoteCommand
     public static async Task<int> RunAsync(
         PoolOptions options,
         string[] program,
+        ShellUse shell,
         IReadOnlyDictionary<string, string> variables,
         byte[]? input,
         CancellationToken cancellationToken
@@ -39,7 +51,7 @@ internal static class RemoteCommand
             try
             {
                 return await pool.RunAsync(
-                        () => RunProgramAsync(words, settings, input, directory, CancellationToken.None),
+                        () => RunProgramAsync(words, shell, settings, input, directory, CancellationToken.None),
                         new JobOptions { Output = output, Error = errors },
                         unread.Token
                     )
@@ -61,6 +73,7 @@ internal static class RemoteCommand
     /// <summary>Runs a program on a worker. This is a job.</summary>
     public static async Task<int> RunProgramAsync(
         byte[][] program,
+        ShellUse shell,
         byte[][] variables,
         byte[]? input,
         string directory,
@@ -70,6 +83,18 @@ internal static class RemoteCommand
         if (!OperatingSystem.IsLinux())
             return GuardedCommand.CannotRun(OsText.Decode(program[0]), 0, "commands require a Linux host");
         string[] words = [.. program.Select(static word => OsText.Decode(word))];
+        Dictionary<string, string> more = variables
+            .Select(static variable => OsText.Decode(variable).Split('=', 2))
+            .ToDictionary(static pair => pair[0], static pair => pair[1], StringComparer.Ordinal);
+        string? here = DirectoryHere(directory) is { Length: > 0 } found ? found : null;
+        if (shell == ShellUse.Preferred && CallerShell.IsMissing(words[0]))
+        {
+            Output.Warn(CallerShell.Lacking(Environment.MachineName, words[0]));
+            words[0] = "sh";
+        }
+
+        if (shell != ShellUse.None)
+            words = ShellStart.Apply(words, new ShellProbe(more, here), cancellationToken);
         using AnonymousPipeServerStream inputPipe = new(PipeDirection.Out);
         using AnonymousPipeServerStream output = new(PipeDirection.In);
         using AnonymousPipeServerStream errors = new(PipeDirection.In);
@@ -79,14 +104,12 @@ internal static class RemoteCommand
         {
             id = new UserProgram(words)
             {
-                Variables = variables
-                    .Select(static variable => OsText.Decode(variable).Split('=', 2))
-                    .ToDictionary(static pair => pair[0], static pair => pair[1], StringComparer.Ordinal),
+                Variables = more,
                 Descriptors =
                 [
                     .. pipes.Select(static (pipe, i) => ((int)pipe.ClientSafePipeHandle.DangerousGetHandle(), i)),
                 ],
-                Directory = DirectoryHere(directory) is { Length: > 0 } here ? here : null,
+                Directory = here,
                 LeadsSession = true,
             }.Start();
         }

@@ -9,6 +9,9 @@ internal sealed record ShellCommand(int Place, int Number, string Text)
     /// <summary>The environment variable with the number of the slot, from 1.</summary>
     public const string SlotVariable = "PAXTOR_SLOT";
 
+    /// <summary>Its text with values quoted for sh, for a host without the shell. Null if sh must not run it.</summary>
+    public string? TextForSh { get; init; }
+
     /// <summary>Stands before each line of its output. Null for nothing.</summary>
     public string? Tag { get; init; }
 
@@ -73,6 +76,9 @@ internal sealed record CommandEnd(int Code, bool TimedOut, DateTimeOffset Starte
 
     /// <summary>The number of bytes in the files that it made.</summary>
     public long Received { get; init; }
+
+    /// <summary>Whether sh ran it, because the host lacks the shell.</summary>
+    public bool LackedShell { get; init; }
 
     public bool IsGood => Code == 0 && !TimedOut;
 }

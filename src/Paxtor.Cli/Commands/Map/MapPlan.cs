@@ -38,6 +38,14 @@ internal sealed class MapPlan : IDisposable
         (PoolOptions? pool, int slots) = Hosts();
         string shell = parsed.GetValue(flags.Shell) ?? CallerShell.Find();
         MapInputs inputs = new(flags, parsed, ShellWords.DialectOf(shell) ?? Dialect.Posix);
+        CommandTemplate command = inputs.Command;
+        bool mayUseSh = (parsed.GetValue(flags.Shell) ?? CallerShell.Chosen) is null;
+        if (
+            mayUseSh
+            && !parsed.GetValue(flags.Quote)
+            && CallerShell.YieldsToSh(shell, ByteText.ToOs(command.Template.Text.Replace(ShellLexer.Hole, 'x')))
+        )
+            (shell, command) = ("sh", command.ForSh());
         PlaceholderSyntax syntax = inputs.Syntax;
         HaltRule? halt = HaltRule.Parse(parsed.GetValue(flags.Halt) ?? "never");
         Template? tag =
@@ -68,7 +76,8 @@ internal sealed class MapPlan : IDisposable
         CommandInputs opened = inputs.Open(slots, pool is not null, counts);
         return new CommandMapOptions
         {
-            Command = inputs.Command,
+            Command = command,
+            CommandForSh = mayUseSh && pool is not null ? command.ForSh() : null,
             Inputs = opened,
             Total = counts ? opened.Count!.Value : 0,
             Settings = settings,

@@ -12,6 +12,7 @@ internal sealed class RemoteMap(CommandMap map, CommandMapOptions options, PoolO
     public const int MaxBlockBytes = 256 << 20;
 
     private readonly string directory = Environment.CurrentDirectory;
+    private bool hasWarned;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -111,6 +112,9 @@ internal sealed class RemoteMap(CommandMap map, CommandMapOptions options, PoolO
                 end = end with { Code = ExitCodes.Fatal };
             }
 
+            if (end.LackedShell && !hasWarned)
+                Commands.Output.Warn(CallerShell.Lacking(HostOf(one.Node!), options.Settings.Shell));
+            hasWarned |= end.LackedShell;
             map.Take(running.Output, end with { Host = one.Node is { } node ? HostOf(node) : CommandEnd.Here });
         }
     }

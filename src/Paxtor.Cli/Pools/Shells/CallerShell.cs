@@ -1,3 +1,4 @@
+using Paxtor.Cli.Commands;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 
@@ -7,6 +8,9 @@ namespace Paxtor.Cli.Pools;
 internal static class CallerShell
 {
     private const int MaxAncestors = 64;
+
+    /// <summary>The shell that the environment names, or null. Only another one may be replaced by sh.</summary>
+    public static string? Chosen => Commands.Variables.ReadExact("PARALLEL_SHELL");
 
     /// <summary>Whether a variable is a function that bash has exported.</summary>
     public static bool IsFunction(string name) => name.StartsWith("BASH_FUNC_", StringComparison.Ordinal);
@@ -32,7 +36,7 @@ internal static class CallerShell
     /// </summary>
     public static string Find()
     {
-        if (Environment.GetEnvironmentVariable("PARALLEL_SHELL") is { Length: > 0 } chosen)
+        if (Chosen is { } chosen)
             return chosen;
         int id = ProcessStat.IsOfThisNamespace ? Environment.ProcessId : 0;
         for (int i = 0; i < MaxAncestors && id > 0 && ProcessStat.Read(id) is { } stat; i++)
@@ -48,6 +52,34 @@ internal static class CallerShell
             ? login
             : "sh";
     }
+
+    /// <summary>Whether a line is a syntax error in fish but not in sh, which then runs it. Warns if so.</summary>
+    public static bool YieldsToSh(string shell, string line)
+    {
+        // For an error, fish -n may still exit with 0.
+        if (
+            ShellWords.DialectOf(shell) != Dialect.Fish
+            || !Objects(shell, line)
+            || Objects(shell, "")
+            || Objects("sh", line)
+        )
+            return false;
+        Output.Warn("fish cannot parse the command, so sh runs it. Set PARALLEL_SHELL=sh to choose that.");
+        return true;
+
+        static bool Objects(string shell, string line) =>
+            new ShellProbe(new Dictionary<string, string>(StringComparer.Ordinal))
+                .Run([shell, "-n", "-c", " " + line], CancellationToken.None)
+                .Prints;
+    }
+
+    /// <summary>Whether this host lacks the shell of another, which it may have in another directory.</summary>
+    public static bool IsMissing(string shell) =>
+        !(Path.IsPathRooted(shell) && File.Exists(shell)) && ProgramPath.Find(Placeholder.NameOf(shell)) is null;
+
+    /// <summary>Returns the warning for a host on which sh stands in.</summary>
+    public static string Lacking(string host, string shell) =>
+        $"{host} has no {Placeholder.NameOf(shell)}, so sh runs commands there. Install it, or set PARALLEL_SHELL=sh.";
 
     private static string? ShellOf(int id)
     {

@@ -20,6 +20,8 @@ internal sealed class ShellSlot : IDisposable
     private readonly ShellSettings settings;
     private readonly ProcessGroupGuard? guard;
     private readonly bool readsWords;
+    private readonly bool lacksShell;
+    private ShellStart? own;
     private EchoShell? echo;
     private long lastPrinted;
 
@@ -34,6 +36,7 @@ internal sealed class ShellSlot : IDisposable
         variables[ShellCommand.SlotVariable] = variables["PARALLEL_JOBSLOT"] = number.ToString(
             CultureInfo.InvariantCulture
         );
+        lacksShell = guard is null && CallerShell.IsMissing(settings.Shell);
         // A start-up file may define any word as a function.
         readsWords =
             ShellWords.DialectOf(settings.Shell) is Dialect.Posix or Dialect.Bash
@@ -76,7 +79,7 @@ internal sealed class ShellSlot : IDisposable
         CancellationToken cancellationToken
     )
     {
-        string text = ShellCommand.InSlot(command.Text, Number);
+        string text = ShellCommand.InSlot(UsesSh(command) ? command.TextForSh! : command.Text, Number);
         variables["PARALLEL_SEQ"] = command.Number.ToString(CultureInfo.InvariantCulture);
         TimeProvider time = TimeProvider.System;
         for (int tries = 1; ; tries++)
@@ -91,6 +94,10 @@ internal sealed class ShellSlot : IDisposable
             CommandEnd end = new(code, timedOut, started, time.GetElapsedTime(began), Number)
             {
                 Sent = (command.Data?.Length ?? 0) + (command.Part?.Length ?? 0),
+                // A program with its arguments is the same in every shell.
+                LackedShell =
+                    UsesSh(command)
+                    && (ShellWords.Split(text) is not [var name, ..] || ShellWords.IsBuiltIn(name) || IsFunction(name)),
             };
             if (end.IsGood || tries >= settings.Tries)
                 return end;
@@ -127,17 +134,18 @@ internal sealed class ShellSlot : IDisposable
         List<string>? words = readsWords ? ShellWords.Split(text) : null;
         if (words is not [var program, ..] || IsFunction(program))
             words = null;
+        int id = 0;
         try
         {
-            if (words is ["echo", ..] && text.Length <= EchoShell.MaxBytes)
+            if (words is ["echo", ..] && text.Length <= EchoShell.MaxBytes && Shell() is { Wrap: null } plain)
             {
-                echo ??= WithShell(shell => new EchoShell(shell, variables));
+                echo ??= WithShell(() => new EchoShell(plain.Words[0], variables));
                 output.Write(isError: false, echo.Run(text));
                 return (0, false);
             }
 
             using CommandPipes pipes = new(expectsLittle: lastPrinted < buffer.Length);
-            int id = Start(text, words, directory, pipes.Open(command.Data is not null, !settings.SharesTerminal));
+            id = Start(text, words, Shell, directory, pipes.Open(command.Data is not null, !settings.SharesTerminal));
             guard?.Note(Number, id);
             GroupStopper stopper = new(id, settings.Timeout, cancellationToken);
             int code;
@@ -157,16 +165,36 @@ internal sealed class ShellSlot : IDisposable
         }
         finally
         {
-            if (words is not ["echo", ..] || text.Length > EchoShell.MaxBytes)
+            if (id != 0)
                 guard?.Note(Number, 0);
         }
+
+        // Another host may have it in another directory.
+        ShellStart Shell() =>
+            UsesSh(command)
+                ? new ShellStart([CommandPlatform.Shell])
+                : own ??= ShellStart.Find(
+                    guard is not null || File.Exists(settings.Shell)
+                        ? settings.Shell
+                        : Placeholder.NameOf(settings.Shell),
+                    new ShellProbe(variables, directory, settings.Timeout),
+                    cancellationToken
+                );
     }
+
+    private bool UsesSh(ShellCommand command) => lacksShell && command.TextForSh is not null;
 
     private bool IsFunction(string name) =>
         CallerShell.VariableOf(name) is var variable
         && (variables.ContainsKey(variable) || Environment.GetEnvironmentVariable(variable) is not null);
 
-    private int Start(string text, List<string>? words, string? directory, (int From, int To)[] descriptors)
+    private int Start(
+        string text,
+        List<string>? words,
+        Func<ShellStart> findShell,
+        string? directory,
+        (int From, int To)[] descriptors
+    )
     {
         if (words is not null && !ShellWords.IsBuiltIn(words[0]))
         {
@@ -180,13 +208,15 @@ internal sealed class ShellSlot : IDisposable
             }
         }
 
+        ShellStart shell = findShell();
+        text = shell.ScriptOf(text);
         if (text.Length <= MaxArgumentBytes)
-            return WithShell(shell =>
-                Run([shell, "-c", ByteText.ToOs(text is ['-' or '+', ..] ? " " + text : text)], descriptors)
+            return WithShell(() =>
+                Run([.. shell.Words, "-c", ByteText.ToOs(text is ['-' or '+', ..] ? " " + text : text)], descriptors)
             );
         using Descriptor script = Descriptor.InMemory("a long command");
         script.Write(ByteText.ToBytes(text + "\n"));
-        return WithShell(shell => Run([shell, "/dev/fd/9"], [.. descriptors, (script.Number, 9)]));
+        return WithShell(() => Run([.. shell.Words, "/dev/fd/9"], [.. descriptors, (script.Number, 9)]));
 
         int Run(List<string> arguments, (int, int)[] streams) =>
             new UserProgram(arguments)
@@ -199,16 +229,14 @@ internal sealed class ShellSlot : IDisposable
             }.Start();
     }
 
-    /// <summary>Starts the shell. Another host may have it in another directory.</summary>
-    private T WithShell<T>(Func<string, T> start)
+    /// <summary>Starts the shell.</summary>
+    private T WithShell<T>(Func<T> start)
     {
         const int NoSuchFile = 2;
         const int Denied = 13;
         try
         {
-            return start(
-                guard is not null || File.Exists(settings.Shell) ? settings.Shell : Placeholder.NameOf(settings.Shell)
-            );
+            return start();
         }
         catch (Win32Exception e) when (e.NativeErrorCode is NoSuchFile or Denied)
         {

@@ -41,6 +41,8 @@ internal sealed partial class CommandTemplate
         Template = new Template(string.Join(' ', words), syntax.Syntax);
     }
 
+    private CommandTemplate(Template template, CommandSyntax syntax) => (Template, this.syntax) = (template, syntax);
+
     public Template Template { get; }
 
     /// <summary>Whether the text of a command says what it works on. Otherwise only its number does.</summary>
@@ -48,6 +50,9 @@ internal sealed partial class CommandTemplate
         Template.Text.Length == 0
         || Template.Placeholders.Any(static p => p.TakesValue)
             && !Template.Text.Contains("PARALLEL_SEQ", StringComparison.Ordinal);
+
+    /// <summary>Returns the same command with its values quoted for sh.</summary>
+    public CommandTemplate ForSh() => new(Template, syntax with { Dialect = Dialect.Posix });
 
     /// <summary>Returns the command for an input. It may contain <see cref="ShellWords.Slot"/>.</summary>
     /// <exception cref="CommandRefusedException">A value cannot be quoted where it stands.</exception>

@@ -2,13 +2,13 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 
-namespace Paxtor.Pool.Tests.Kit;
+namespace Paxtor.Tests;
 
 /// <summary>
 /// A real sshd on loopback addresses that are not this machine's own by name: hosts to start workers on by ssh. Its
 /// keys, port, configuration, and the home directory of its sessions are in a directory of the tests.
 /// </summary>
-internal sealed class Sshd : IAsyncDisposable
+public sealed class Sshd : IAsyncDisposable
 {
     /// <summary>Hosts that it serves.</summary>
     public const string HostA = "127.0.0.2";

@@ -1,0 +1,100 @@
+namespace Paxtor.Cli.Tests.Map;
+
+/// <summary>Neither the start-up files of a shell nor its absence change what a command does.</summary>
+[Trait("Run", "Full")]
+public sealed class ShellStartTests : IDisposable
+{
+    private const string Greeting = "echo hello; sh -c 'echo hello >&2'; cd /\n";
+
+    private readonly TempFolder folder = TempFolder.OnDisk();
+
+    [Fact]
+    public async Task Bashrc_OverSsh_OnlyDefines()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        await File.WriteAllTextAsync(Path.Combine(sshd.RemoteHome, ".bashrc"), Greeting + "f() { cat here; }");
+        string there = $"--host {Sshd.HostA} --master-host 127.0.0.1 --ssh 'ssh {string.Join(' ', sshd.Arguments)}'";
+        await PrintsAsync($"echo c >here; p {there} 'echo {{}} | cat' ::: a b; $P run {there} 'f | cat'", "a\nb\nc\n");
+    }
+
+    [Theory]
+    [InlineData("bash", ".bashrc", "f() { cat here -; }", "SSH_CLIENT=x SHLVL=0")]
+    [InlineData("bash", "start", "f() { cat here -; }", "BASH_ENV='$HOME/start'")]
+    [InlineData("zsh", ".zshenv", "alias f='cat here -'", "")]
+    [InlineData("fish", ".config/fish/config.fish", "function f; cat here -; end", "")]
+    [InlineData("tcsh", ".cshrc", "alias f cat here -", "")]
+    public async Task StartupFile_OnlyDefines(string shell, string file, string definition, string variables)
+    {
+        Installed.Require(shell);
+        Directory.CreateDirectory(Path.GetDirectoryName(folder[file])!);
+        await File.WriteAllTextAsync(folder[file], $"{Greeting}cat >/dev/null\n{definition}\n");
+        await PrintsAsync(
+            $"""
+            unset XDG_CONFIG_HOME ZDOTDIR; echo a >here; e=(env PARALLEL_SHELL={shell} {variables} $P)
+
+            """
+                + """
+                echo b | "${e[@]}" map --pipe f; "${e[@]}" map echo ::: "it's"
+                echo c | "${e[@]}" run 'f; exit 3'; echo $?
+                """,
+            "a\nb\nit's\na\nc\n3\n"
+        );
+    }
+
+    [Theory]
+    [InlineData("cd /")]
+    [InlineData("read line")]
+    public Task SilentBashrc_InsideAnSshLogin_LeavesALocalHostAlone(string line) =>
+        PrintsAsync(
+            $"echo {line} >.bashrc; echo a >here; echo b | env SSH_CLIENT=x SHLVL=0 $P map --host localhost --pipe 'cat here -;'",
+            "a\nb\n"
+        );
+
+    [Fact]
+    public Task StartupFileThatFails_KeepsItsMessage() =>
+        PrintsAsync("echo 'echo why; exit 4' >start; BASH_ENV=./start $P run 'echo a'; echo $?", "why\n4\n");
+
+    [Theory]
+    [InlineData("map 'v={}; echo \"$v\"' ::: \"a'b\" c", "a'b\nc\n")]
+    [InlineData("run 'echo $((1 + 1))'", "2\n")]
+    public async Task LineForSh_CalledFromFish_RunsInSh(string arguments, string output)
+    {
+        Installed.Require("fish");
+        await File.WriteAllTextAsync(folder["script"], $"{Shell.Paxtor} {arguments}");
+        await WarnsAsync("fish script", output);
+    }
+
+    [Theory]
+    [InlineData("map", """'printf "%s\n" {};' ::: "a\\';echo ran;'" b""", "a\\';echo ran;'\nb\n")]
+    [InlineData("run", "'echo a; echo b'", "a\nb\n")]
+    public async Task HostWithoutTheShell_UsesSh_UnlessTheShellWasChosen(string verb, string arguments, string output)
+    {
+        // The caller's shell is in no PATH, and its file is gone when the worker starts.
+        await File.WriteAllTextAsync(
+            folder["script"],
+            $"{Shell.Paxtor} {verb} --host {Sshd.HostA} --master-host 127.0.0.1 --ssh 'sh rsh' {arguments}"
+        );
+        await File.WriteAllTextAsync(
+            folder["rsh"],
+            """rm -f own/fish; for c; do :; done; PATH=$PWD/bin exec sh -c "$c" """
+        );
+        string setUp =
+            $"mkdir own bin; cp {Installed.Require("fish")} own; ln -s /usr/bin/* bin; "
+            + "ln -sf \"$(command -v dotnet)\" bin; rm -f bin/fish; ";
+        await WarnsAsync(setUp + "own/fish script", output);
+        (int code, string printed, _) = await Shell.RunAsync(folder.Path, "PARALLEL_SHELL=fish fish script");
+        Assert.Equal((verb == "map" ? 1 : 127, ""), (code, printed));
+    }
+
+    public void Dispose() => folder.Dispose();
+
+    private async Task PrintsAsync(string line, string output) =>
+        Assert.Equal((0, output, ""), await Shell.RunAsync(folder.Path, line));
+
+    private async Task WarnsAsync(string line, string output)
+    {
+        (int code, string printed, string errors) = await Shell.RunAsync(folder.Path, line);
+        Assert.True((code, printed) == (0, output), $"{code}: {printed}{errors}");
+        Assert.Matches(@"\Apaxtor: .*PARALLEL_SHELL=sh.*\n\z", errors);
+    }
+}
