@@ -5,6 +5,7 @@
 #   ./test.sh                              the default tier; needs PostgreSQL and etcd
 #   ./test.sh --full                       also more faults, browser, ssh, shells, packing, samples, analyzers and lint
 #   ./test.sh --long                       also deliberate bugs, Kubernetes, platforms, newer etcd, upgrades, more seeds
+#   ./test.sh --long Release               only the last release's tests, against today's build
 #   ./test.sh --rest                       only what --full adds to the default tier
 #   ./test.sh Pool Raft                    programs of tests/Default and tests/Full, or folders in them
 #   ./test.sh Quorum -class '*LeaseTests'  some tests, of any tier: what follows the names goes to the test program
@@ -42,9 +43,10 @@ by_name=
 
 # The programs, in the order of the budget. Bugs, Format and Lint are scripts, and have no project.
 names=()
-declare -A project=([Bugs]='' [Format]='' [Lint]='') budget=()
+declare -A project=([Bugs]='' [Format]='' [Lint]='' [Release]=tests/Release/Release.csproj) budget=()
 while read -r name default rest; do
     [[ $name == [A-Z]* ]] || continue
+    [[ $name != Release || $tier == long || ${#wanted[@]} -gt 0 ]] || continue
     names+=("$name")
     case $tier in
         default) budget[$name]=$default ;;
@@ -192,6 +194,7 @@ start() {
         Bugs) command=(tests/mutants/run.sh); [ "$tier" = long ] || command+=(--apply-only) ;;
         Lint) command=(tests/lint/run.sh) ;;
         Format) command=(format) ;;
+        Release) command=(tests/Release/run.sh "${options[@]}") ;;
         *)
             file=${file%/*}/bin/Release/net10.0/$(basename "${file%.*}")
             command=("$file" -noColor -noLogo "${filters[@]}" "${options[@]}")
@@ -199,7 +202,7 @@ start() {
     esac
     case $name in
         # Hundreds of processes that live for seconds. Optimizing their code again and again costs a third of it all.
-        Cli) command=(env DOTNET_TC_CallCounting=0 "${command[@]}") ;;
+        Cli | Release) command=(env DOTNET_TC_CallCounting=0 "${command[@]}") ;;
         # These only compute, and give way to tests with real deadlines. At 19 they would starve beside other work.
         Bugs | Simulator | Lint) command=(nice -n 5 "${command[@]}") ;;&
         # .NET optimizes no hot loop while new methods keep being called, as they are until the last test.
@@ -248,6 +251,8 @@ unset PaxtorStrict
 # One more than there are processors, since some of them only wait.
 for name in "${chosen[@]}"; do
     [ ${#running[@]} -le "$(nproc)" ] || finish
+    # It runs several programs itself.
+    while [ "$name" = Release ] && [ ${#running[@]} -gt 0 ]; do finish; done
     start "$name"
 done
 while [ ${#running[@]} -gt 0 ]; do finish; done

@@ -1,0 +1,197 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+
+namespace Release;
+
+/// <summary>
+/// Removes the tests of internals from a compiled test program: those that use an internal type in their own class.
+/// Many others start or crash their nodes through helpers that use internals. They stay while today's build has those.
+/// </summary>
+internal sealed class Internals : IDisposable
+{
+    private readonly Assemblies release;
+    private readonly Assemblies today = new(Product.Folder);
+    private readonly ModuleDefinition[] modules;
+    private readonly ILookup<IMemberDefinition, IMemberDefinition> users;
+
+    /// <param name="program">The test assembly, in a folder that still has the release's libraries.</param>
+    public Internals(string program)
+    {
+        release = new(Path.GetDirectoryName(program)!);
+        modules = [release.Load(Path.GetFileNameWithoutExtension(program)), release.Load("TestKit")];
+        foreach (ModuleDefinition module in modules)
+        {
+            MemoryStream symbols = new(File.ReadAllBytes(Path.ChangeExtension(module.FileName, "pdb")));
+            module.ReadSymbols(new PortablePdbReaderProvider().GetSymbolReader(module, symbols));
+        }
+
+        users = (
+            from type in modules.SelectMany(static m => m.GetTypes())
+            from user in Uses.MembersOf(type).Append(type)
+            from used in Uses.Of(user)
+            let assembly = AssemblyOf(used)
+            where Product.Has(assembly) || modules.Any(m => m.Assembly.Name.Name == assembly)
+            select (Used: used.Resolve(), User: user)
+        ).ToLookup(static use => use.Used, static use => use.User);
+    }
+
+    /// <summary>Rewrites the program, and returns the names of the tests that remain.</summary>
+    public string[] Remove(Report report)
+    {
+        IMemberDefinition[] used =
+        [
+            .. users.Select(static u => u.Key).Where(static m => Product.Has(AssemblyOf((MemberReference)m))),
+        ];
+        foreach (IMemberDefinition member in used.Where(m => IsPublic(m) && !IsPublic(Today(m))))
+            report.Error($"{member.FullName} is no longer public API. Restore it.");
+
+        IMemberDefinition[] hidden = [.. used.Where(static m => !IsPublic(m))];
+        HashSet<IMemberDefinition> ofInternals = WithUsers(
+            hidden.OfType<TypeDefinition>().SelectMany(t => users[t]).Where(IsInTestClass)
+        );
+        IMemberDefinition[] changed = [.. hidden.Where(m => !Shape(m).SequenceEqual(Shape(Today(m))))];
+        int all = Tests().Length;
+        Delete(ofInternals);
+        int fit = Tests().Length;
+        Delete(WithUsers(changed.SelectMany(m => users[m])).Except(ofInternals));
+        string[] tests = Tests();
+
+        string name = modules[0].Assembly.Name.Name;
+        Console.WriteLine(
+            $"figure: {name} keeps {tests.Length} of {all} test methods, and loses {fit - tests.Length} to changed internals"
+        );
+        if (tests.Length <= fit / 5)
+            report.Error($"Too few tests of {name} can run. Their helpers need some of: {string.Join(", ", changed)}");
+
+        foreach (ModuleDefinition module in modules)
+            Save(module);
+        return tests;
+    }
+
+    public void Dispose()
+    {
+        release.Dispose();
+        today.Dispose();
+    }
+
+    private string[] Tests() =>
+        [
+            .. from type in modules[0].GetTypes()
+            where !type.IsAbstract || type.IsSealed
+            from method in WithInherited(type)
+            where IsTest(method)
+            select $"{type.FullName.Replace('/', '+')}.{method.Name}",
+        ];
+
+    private static bool IsTest(MethodDefinition method) =>
+        method.CustomAttributes.Any(static a => a.AttributeType.Name is "FactAttribute" or "TheoryAttribute");
+
+    private static bool IsInTestClass(IMemberDefinition member) =>
+        member.DeclaringType is { } type && (type.Methods.Any(IsTest) || IsInTestClass(type));
+
+    /// <summary>What compiled code relies on: the signature, an enum's numbers, and what a fake must implement.</summary>
+    private static string[] Shape(IMemberDefinition? member) =>
+        member switch
+        {
+            TypeDefinition type =>
+            [
+                $"{type} {type.IsValueType}",
+                .. type.Fields.Where(_ => type.IsEnum).Select(static f => $"{f} {f.Constant}"),
+                .. type.Interfaces.Where(_ => type.IsInterface).Select(static i => $"{i.InterfaceType}"),
+                .. type.Methods.Where(static m => m.IsAbstract).Select(static m => $"{m}"),
+            ],
+            MethodDefinition method => [$"{method} {method.IsStatic}"],
+            _ => [$"{member}"],
+        };
+
+    private static IEnumerable<MethodDefinition> WithInherited(TypeDefinition? type) =>
+        type is null ? [] : type.Methods.Concat(WithInherited(type.BaseType?.Resolve()));
+
+    private HashSet<IMemberDefinition> WithUsers(IEnumerable<IMemberDefinition> members)
+    {
+        HashSet<IMemberDefinition> found = [.. members];
+        Stack<IMemberDefinition> open = new(found);
+        while (open.TryPop(out IMemberDefinition? member))
+        {
+            foreach (IMemberDefinition user in users[member].Where(found.Add))
+                open.Push(user);
+        }
+
+        return found;
+    }
+
+    private IMemberDefinition? Today(IMemberDefinition member)
+    {
+        if (member.DeclaringType is null)
+        {
+            TypeDefinition type = (TypeDefinition)member;
+            ModuleDefinition module = today.Load(AssemblyOf(type));
+            return new TypeReference(type.Namespace, type.Name, module, module).Resolve();
+        }
+
+        return Today(member.DeclaringType) is TypeDefinition owner
+            ? Uses.MembersOf(owner).Concat(owner.NestedTypes).FirstOrDefault(m => m.FullName == member.FullName)
+            : null;
+    }
+
+    private static bool IsPublic(IMemberDefinition? member) =>
+        member switch
+        {
+            TypeDefinition t => t.IsPublic || t.IsNestedPublic || t.IsNestedFamily,
+            MethodDefinition m => m.IsPublic || m.IsFamily || m.IsFamilyOrAssembly,
+            FieldDefinition f => f.IsPublic || f.IsFamily,
+            _ => false,
+        } && (member!.DeclaringType is null || IsPublic(member.DeclaringType));
+
+    /// <summary>A filter would not do: xUnit and the pool load all types of the program.</summary>
+    private static void Delete(IEnumerable<IMemberDefinition> members)
+    {
+        foreach (IMemberDefinition member in members)
+        {
+            _ = member switch
+            {
+                TypeDefinition type => (type.DeclaringType?.NestedTypes ?? type.Module.Types).Remove(type),
+                MethodDefinition method => method.DeclaringType.Methods.Remove(method),
+                FieldDefinition field => field.DeclaringType.Fields.Remove(field),
+                PropertyDefinition property => property.DeclaringType.Properties.Remove(property),
+                _ => member.DeclaringType.Events.Remove((EventDefinition)member),
+            };
+        }
+    }
+
+    private static void Save(ModuleDefinition module)
+    {
+        // Today's InternalsVisibleTo need not name the release's programs. The runtime knows this attribute by name.
+        TypeDefinition access = new(
+            "System.Runtime.CompilerServices",
+            "IgnoresAccessChecksToAttribute",
+            default,
+            new TypeReference("System", "Attribute", module, module.TypeSystem.CoreLibrary)
+        );
+        MethodDefinition constructor = new(
+            ".ctor",
+            MethodAttributes.Public | MethodAttributes.SpecialName | MethodAttributes.RTSpecialName,
+            module.TypeSystem.Void
+        );
+        constructor.Parameters.Add(new(module.TypeSystem.String));
+        constructor.Body.GetILProcessor().Emit(OpCodes.Ret);
+        access.Methods.Add(constructor);
+        module.Types.Add(access);
+        foreach (string assembly in module.AssemblyReferences.Select(static r => r.Name).Where(Product.Has))
+            module.Assembly.CustomAttributes.Add(
+                new(constructor) { ConstructorArguments = { new(module.TypeSystem.String, assembly) } }
+            );
+
+        // Stack traces need only the line numbers, and a scope can name a deleted type.
+        foreach (MethodDefinition method in module.GetTypes().SelectMany(static t => t.Methods))
+            method.DebugInformation.Scope = null;
+        module.Write(module.FileName, new() { WriteSymbols = true });
+    }
+
+    private static string AssemblyOf(MemberReference member) =>
+        (member as TypeReference ?? member.DeclaringType).Scope switch
+        {
+            ModuleDefinition module => module.Assembly.Name.Name,
+            var reference => reference.Name,
+        };
+}

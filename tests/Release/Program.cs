@@ -1,0 +1,51 @@
+using Release;
+
+// run.sh starts this in the root of the repository, with an unpacked release and its own arguments.
+string tree = args[0];
+(string wanted, string[] options) = args is [_, "-program", var name, .. var rest] ? (name, rest) : ("", args[1..]);
+string[] programs =
+[
+    .. Directory
+        .GetFiles(tree, "*.Tests.dll", SearchOption.AllDirectories)
+        .Where(p => p.EndsWith($"{wanted}.Tests.dll", StringComparison.OrdinalIgnoreCase))
+        .Order(),
+];
+Exemption[] exemptions = Exemption.Read();
+Report report = new(exemptions);
+if (programs.Length == 0)
+    report.Error($"The release has no test program '{wanted}'. tests/Release/build.sh lists them.");
+
+List<TestRun> runs = [];
+foreach (string program in programs)
+{
+    using Internals internals = new(program);
+    string[] tests = internals.Remove(report);
+    // By exclusion, since xUnit would add a -method to those in the options.
+    runs.AddRange(
+        from test in tests
+        where !exemptions.Any(e => e.Covers(Treatment.Skip, test))
+        group test by exemptions.Any(e => e.Covers(Treatment.Hasty, test)) into chosen
+        let others = tests.Except(chosen).SelectMany(static t => new[] { "-method-", t })
+        select new TestRun(program, chosen.Key, [.. others, .. options])
+    );
+}
+
+Product.ReplaceIn(tree);
+string results = Environment.GetEnvironmentVariable("PAXTOR_RESULTS") is { Length: > 0 } folder ? folder : tree;
+await Parallel.ForEachAsync(runs.Where(static r => !r.IsHasty), (run, _) => RunAsync(run));
+foreach (TestRun run in runs.Where(static r => r.IsHasty))
+    await RunAsync(run);
+
+if (args.Length == 1)
+{
+    foreach (Exemption unused in exemptions.Where(static e => !e.WasUsed))
+        report.Error($"No test needs '{unused}'. Remove it from {Exemption.List}.");
+}
+
+return report.Finish();
+
+async ValueTask RunAsync(TestRun run)
+{
+    if (await run.RunAsync(results, report) == 0 && options.Length == 0)
+        report.Error($"{run.Title} ran no test.");
+}
