@@ -23,6 +23,12 @@ internal sealed class Internals : IDisposable
         {
             MemoryStream symbols = new(File.ReadAllBytes(Path.ChangeExtension(module.FileName, "pdb")));
             module.ReadSymbols(new PortablePdbReaderProvider().GetSymbolReader(module, symbols));
+            // Only trimmed programs call it. It names every contract, and would take the module initializer with it.
+            if (
+                module.GetType("Paxtor.Generated.PaxtorTypes")?.Methods.Single(static m => m.Name == "AddAll") is
+                { } add
+            )
+                add.Body = new(add) { Instructions = { Instruction.Create(OpCodes.Ret) } };
         }
 
         users = (
@@ -58,9 +64,10 @@ internal sealed class Internals : IDisposable
 
         string name = modules[0].Assembly.Name.Name;
         Console.WriteLine(
-            $"figure: {name} keeps {tests.Length} of {all} test methods, and loses {fit - tests.Length} to changed internals"
+            $"figure: {name} keeps {tests.Length} of {all} methods, loses {fit - tests.Length} to changed internals"
         );
-        if (tests.Length <= fit / 5)
+        // Renaming all internal types leaves more than this. The loss of a member like KillAsync may not.
+        if (tests.Length <= fit / 10)
             report.Error($"Too few tests of {name} can run. Their helpers need some of: {string.Join(", ", changed)}");
 
         foreach (ModuleDefinition module in modules)
@@ -89,7 +96,7 @@ internal sealed class Internals : IDisposable
     private static bool IsInTestClass(IMemberDefinition member) =>
         member.DeclaringType is { } type && (type.Methods.Any(IsTest) || IsInTestClass(type));
 
-    /// <summary>What compiled code relies on: the signature, an enum's numbers, and what a fake must implement.</summary>
+    /// <summary>What compiled code relies on: a signature, an enum's numbers, what a fake must implement.</summary>
     private static string[] Shape(IMemberDefinition? member) =>
         member switch
         {
