@@ -34,7 +34,7 @@ internal sealed class KeyArgument(string? last = null, string? about = null)
             int words = parsed.GetValue(texts)?.Length ?? 0;
             if (last is not null && words == 0)
                 parsed.AddError($"Specify the key, followed by {last}.");
-            else if (words > (last is null ? 0 : 1) == parsed.GetValue(value) is not null)
+            else if (words > (last is null ? 0 : 1) == parsed.GetResult(value) is not null)
                 parsed.AddError(
                     "Specify a key: KEY, or --value with the key as displayed."
                         + (last is null ? "" : $" Then specify {last}.")

@@ -84,6 +84,9 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public Task TwoExactKeys_AreAUsageError() => RefusedAsync(64, "--value", "show", "--value", "1", "--value", "2");
+
+    [Fact]
     public async Task StateThatNoActorCanRead_ReplacesNoGoodOne()
     {
         await node.Names.Get<IJar>("ada").AddAsync(5);
