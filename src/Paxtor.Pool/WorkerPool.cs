@@ -105,7 +105,7 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
             // Workers on this machine can open the master's files anyway.
             started.Node.Services.Add(
                 options.FilesDirectory is null && PoolMaster.IsForThisMachine(options, here) && Directory.Exists(".")
-                    ? new FileRoot(".", options.FileBytesMax, () => LogDefaultFiles(log))
+                    ? new FileRoot(".", options.FileBytesMax) { OnFirstUse = () => LogDefaultFiles(log) }
                     : new FileRoot(options.FilesDirectory, options.FileBytesMax)
             );
             WorkerPool made = new(started, begun);

@@ -12,10 +12,8 @@ internal sealed class FileRoot
 
     /// <param name="directory">The directory. Null if the master shares no files.</param>
     /// <param name="fileBytesMax">The maximum length of a file that a job writes, in bytes.</param>
-    /// <param name="onFirstUse">Called when a job first names a path.</param>
-    public FileRoot(string? directory, long fileBytesMax, Action? onFirstUse = null)
+    public FileRoot(string? directory, long fileBytesMax)
     {
-        this.onFirstUse = onFirstUse;
         FileBytesMax = fileBytesMax;
         if (directory is null)
             return;
@@ -24,6 +22,13 @@ internal sealed class FileRoot
     }
 
     public long FileBytesMax { get; }
+
+    /// <summary>Called when a job first names a path.</summary>
+    public Action? OnFirstUse
+    {
+        get => onFirstUse;
+        init => onFirstUse = value;
+    }
 
     /// <summary>Returns the full path of a path that a job sent.</summary>
     /// <exception cref="UnauthorizedAccessException">The path is outside, or the master shares no files.</exception>
