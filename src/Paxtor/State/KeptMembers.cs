@@ -32,16 +32,19 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
         ];
         if (read is [])
             return null;
-        List<StateObject> found = Like(
+        List<StateObject> found = StateObject.In(
+            state,
+            typeof(T),
+            JsonNode.Parse(stored, null, json.Syntax),
             read,
-            StateObject.In(state, typeof(T), JsonNode.Parse(stored, null, json.Syntax), json)
+            json
         );
         HashSet<(Type, string)> names = [.. read.SelectMany(static o => o.Kept!.Select(m => (o.Info.Type, m.Key)))];
         HashSet<StateObject> left = [.. read];
         Match(left, found, static o => new Reference(o.Value));
         // Structs, and the copies of a constructor. What is stored at their positions tells equal ones apart.
         foreach (StateObject copied in left)
-            copied.Content = StateObject.In(copied.Value, copied.Info.Type, null, json)[0].Content;
+            copied.Content = StateObject.In(copied.Value, copied.Info.Type, null, [copied], json)[0].Content;
         Match(left, found, o => (o.Content, Stored(o)));
         Match(left, found, static o => o.Content);
         // Each save numbers its references anew.
@@ -73,7 +76,7 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
     public KeptMembers? Write<T>(T state, ReadOnlySpan<byte> bytes, IBufferWriter<byte> target, List<string> dropped)
     {
         JsonNode root = JsonNode.Parse(bytes, null, json.Syntax)!;
-        List<StateObject> next = Like(objects, StateObject.In(state, typeof(T), root, json));
+        List<StateObject> next = StateObject.In(state, typeof(T), root, objects, json);
         next.RemoveAll(static o => o.Json is null);
         HashSet<StateObject> left = [.. objects];
         // Unchanged objects, and those that are changed in place, wherever they are.
@@ -89,8 +92,13 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
 
         // Without a new object of its type, one that is left has just been removed.
         List<StateObject> added = next.FindAll(static o => o.Kept is null);
+        HashSet<Type> types = [.. added.Select(static o => o.Info.Type)];
         HashSet<ulong> refilled = [.. added.Where(static o => !o.At.IsItem).Select(static o => o.At.Place)];
-        foreach (StateObject gone in Like(added, objects).Where(o => left.Contains(o) || refilled.Contains(o.At.Place)))
+        foreach (
+            StateObject gone in objects.Where(o =>
+                left.Contains(o) && types.Contains(o.Info.Type) || refilled.Contains(o.At.Place)
+            )
+        )
             dropped.AddRange(gone.Kept!.Select(m => UnreadMembers.Describe(gone.Info.Type, m.Key, m.Value)));
         foreach (StateObject one in next)
         {
@@ -131,12 +139,6 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
             one.Kept = match.Kept;
             left.Remove(match);
         }
-    }
-
-    private static List<StateObject> Like(List<StateObject> samples, List<StateObject> all)
-    {
-        HashSet<Type> types = [.. samples.Select(static o => o.Info.Type)];
-        return all.FindAll(o => types.Contains(o.Info.Type));
     }
 
     private static KeptMembers? Keep(JsonStateReader json, List<StateObject> objects)

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Paxtor.Serialization;
@@ -22,7 +23,7 @@ internal static class RenamedMembers
         Dictionary<(string, string), Siblings>? siblings = null;
         foreach (Rest rest in unread.Rests)
         {
-            foreach ((string name, JsonElement stored) in rest.Values)
+            foreach ((string name, JsonElement stored) in rest.Values.OrderBy(v => rest.FindComputed(v.Key) is null))
             {
                 JsonPropertyInfo? computed = rest.FindComputed(name);
                 JsonElement? now = computed is null ? null : ValueOf(computed, rest.Owner, json.Options);
@@ -34,15 +35,20 @@ internal static class RenamedMembers
                     FindSiblings(JsonElement.Parse(state, json.Syntax), names, siblings = []);
                 }
 
-                JsonPropertyInfo? heir = siblings.TryGetValue((name, stored.GetRawText()), out Siblings? beside)
-                    ? Missing(rest.Info, beside).FirstOrDefault(p => MayReplace(stored, p, rest.Owner, json.Options))
-                    : null;
-                // As with Balance => Saldo. It is no error, since a computed property may also depend on the time.
-                if (now is { } changed && (heir is not null || mayDrop && IsEmpty(changed) && !IsEmpty(stored)))
+                JsonPropertyInfo[] heirs = siblings.TryGetValue((name, stored.GetRawText()), out Siblings? beside)
+                    ? [.. Missing(rest.Info, beside).Where(p => MayReplace(stored, p, rest.Owner, json.Options))]
+                    : [];
+                JsonPropertyInfo? heir = Array.Find(heirs, p => !mayDrop && (computed is null || IsAlias(computed, p)));
+                // Another change is no error, since a computed property may also depend on the time.
+                if (
+                    heir is null
+                    && now is { } changed
+                    && (heirs is not [] || mayDrop && IsEmpty(changed) && !IsEmpty(stored))
+                )
                     unread.Dropped.Add(UnreadMembers.Describe(rest.Info.Type, name, stored));
                 else if (heir is not null)
                     throw new JsonException(
-                        $"{Difference.NameOf(rest.Info.Type)} has no property '{name}', and the state has no "
+                        $"{Difference.NameOf(rest.Info.Type)} does not read '{name}', and the state has no "
                             + $"'{heir.Name}', so it may have been renamed. If so, put [JsonPropertyName(\"{name}\")] "
                             + $"on {heir.Name}. If not, declare {name} with [JsonIgnore], which drops its value."
                     );
@@ -61,6 +67,14 @@ internal static class RenamedMembers
             : info.Properties.TakeWhile(p => !stored.All.Contains(p.Name)).Count();
         return info.Properties.Where((p, i) => !stored.All.Contains(p.Name) && (i < end || LacksDefault(p)));
     }
+
+    /// <summary>Whether a getter only returns another property, as in <c>Balance => Saldo</c>.</summary>
+    private static bool IsAlias(JsonPropertyInfo computed, JsonPropertyInfo of) =>
+        MethodCode
+            .Of((computed.AttributeProvider as PropertyInfo)?.GetMethod)
+            .FindAll(static i => i.Member is not null || i.Is("ldc"))
+            is [{ Member: { } only }]
+        && only.Name == (of.AttributeProvider as PropertyInfo)?.GetMethod?.Name;
 
     private static bool LacksDefault(JsonPropertyInfo property) =>
         property.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false };

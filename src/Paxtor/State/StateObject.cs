@@ -33,15 +33,28 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
     /// <summary>Its stored members that its type lacks. Null until it is matched.</summary>
     public KeyValuePair<string, JsonElement>[]? Kept { get; set; }
 
-    /// <summary>Lists the objects of a value, outer ones first, by writing it, so that converters hide none.</summary>
-    public static List<StateObject> In(object? state, Type type, JsonNode? stored, JsonStateReader json)
+    /// <summary>
+    /// Lists the objects in a value that have the type of a sample, outer ones first. It writes the value for that, so
+    /// that converters hide none.
+    /// </summary>
+    public static List<StateObject> In(
+        object? state,
+        Type type,
+        JsonNode? stored,
+        List<StateObject> samples,
+        JsonStateReader json
+    )
     {
         UnreadMembers written = new() { Tag = System.Text.Encoding.ASCII.GetString(Tag) };
+        HashSet<Type> types = [.. samples.Select(static o => o.Info.Type)];
         List<StateObject> all = [];
+        int count;
         UnreadMembers.Current = written;
         try
         {
-            Walk(JsonSerializer.SerializeToElement(state, json.Collecting.GetTypeInfo(type)), stored, default);
+            JsonElement root = JsonSerializer.SerializeToElement(state, json.Collecting.GetTypeInfo(type));
+            count = written.Rests.Count(r => types.Contains(r.Info.Type));
+            Walk(root, stored, default);
             return all;
         }
         finally
@@ -51,6 +64,8 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
 
         void Walk(JsonElement node, JsonNode? twin, Location at)
         {
+            if (all.Count == count)
+                return;
             if (node.ValueKind == JsonValueKind.Array && node.EnumerateArray().Any(HasParts))
             {
                 (JsonElement Node, ulong Label)[] items =
@@ -76,15 +91,16 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
                 bool isRoot = at == default;
                 if (!isRoot && !at.IsItem && (id ?? HashOf(MembersOf(node).Take(1).Where(IsKey))) is > 0 and var key)
                     at = at.Then(key, isKey: true);
-                all.Add(
-                    new StateObject(rest.Info, rest.Owner)
-                    {
-                        At = at,
-                        HasId = isRoot || id is not null,
-                        Content = HashOf(node),
-                        Json = twin as JsonObject,
-                    }
-                );
+                if (types.Contains(rest.Info.Type))
+                    all.Add(
+                        new StateObject(rest.Info, rest.Owner)
+                        {
+                            At = at,
+                            HasId = isRoot || id is not null,
+                            Content = HashOf(node),
+                            Json = twin as JsonObject,
+                        }
+                    );
             }
 
             foreach (JsonProperty member in node.EnumerateObject().Where(static m => HasParts(m.Value)))

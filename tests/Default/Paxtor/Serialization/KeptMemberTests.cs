@@ -125,7 +125,8 @@ public sealed class KeptMemberTests
         Assert.Throws<JsonException>(Start<Listing>("{'Items':[1]}"));
         Assert.Throws<JsonException>(Start<Listing>("{'Lines':[],'Note':'x'}"));
         Assert.True(Start<Wallet>("{'Balance':{'Euros':1}}")().Has("Wallet.Balance"));
-        Assert.True(Start<Wallet>("{'Amount':5}")().Has("Wallet.Amount = 5"));
+        Assert.Throws<JsonException>(Start<Wallet>("{'Amount':5}"));
+        Assert.True(Start<Wallet>("{'Cents':5}")().Has("Wallet.Cents = 5"));
 
         static Func<TestLog> Start<T>(string stored) =>
             () =>
@@ -181,6 +182,8 @@ public sealed class KeptMemberTests
         public int Saldo { get; init; } = 10;
 
         public int Amount => Saldo;
+
+        public int Cents => 100 * Saldo;
     }
 
     private sealed class Copying(Line line)
