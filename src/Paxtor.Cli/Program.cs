@@ -38,7 +38,6 @@ catch (FileNotFoundException e) when (e.FileName == CommandPlatform.Shell)
 }
 
 ParseResult parsed = root.Parse(args, parser);
-parsed = LocksCommand.ReleaseAsKey(args, parsed) ?? parsed;
 if (EmbeddedOnly.Check(args, parsed) is { } refusal)
     return Output.Fail(ExitCodes.Configuration, refusal);
 if (UnknownOptions.Check(parsed) is { } unknown)

@@ -17,6 +17,7 @@ internal static partial class CommandWords
     /// </summary>
     /// <param name="root">All commands.</param>
     /// <param name="args">The command line.</param>
+    /// <exception cref="FormatException">The variable PARALLEL can neither be used nor ignored.</exception>
     public static string[] Separate(RootCommand root, string[] args)
     {
         if (args is not ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
@@ -43,6 +44,8 @@ internal static partial class CommandWords
             problem = error.Message;
         }
 
+        if (DefaultOptions().Any(static word => word.StartsWith("--dr", StringComparison.Ordinal)))
+            throw new FormatException($"In the variable PARALLEL, which asks for a dry run: {problem}");
         // It may be meant for GNU parallel itself, or for make.
         Output.Warn($"ignoring the variable PARALLEL; unset it for paxtor. {problem}");
         return alone;

@@ -132,26 +132,6 @@ internal static class LocksCommand
         return command;
     }
 
-    /// <summary>Reads <c>locks release</c> without a key as a listing of the key "release", or else null.</summary>
-    public static ParseResult? ReleaseAsKey(string[] args, ParseResult parsed)
-    {
-        if (args is not ["locks", ..] || parsed.CommandResult.Command.Name != "release")
-            return null;
-        int at = Array.IndexOf(args, "release");
-        ParseResult listing = parsed.RootCommandResult.Command.Parse([
-            .. args.Where((_, i) => i != at),
-            "--",
-            "release",
-        ]);
-        if (listing.CommandResult.Command is not { Name: "locks" } locks || listing.Action != locks.Action)
-            return null;
-        Output.Warn(
-            "no key follows 'release', so nothing is released, and the lock \"release\" is shown. "
-                + $"For that, write: paxtor locks {KeyArgument.Exactly("release")}"
-        );
-        return listing;
-    }
-
     private static Command CreateRelease()
     {
         KeyArgument key = new();

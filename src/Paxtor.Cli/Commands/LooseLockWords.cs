@@ -32,11 +32,18 @@ internal static class LooseLockWords
         ParserConfiguration parser = new() { ResponseFileTokenReplacer = null };
         ParseResult parsed = root.Parse(words, parser);
         // An error, or a request for help, is an action.
-        if (parsed.Action is not null || parsed.GetValue(rest) is not [var key, var program, ..])
+        if (parsed.Action is not null || parsed.GetValue(rest) is not [var key, var program, .. var arguments])
             return null;
         Token[] early = [.. parsed.Tokens.TakeWhile(static t => t.Type != TokenType.DoubleDash)];
         int before = early.Intersect(parsed.GetResult(rest)!.Tokens, ReferenceEqualityComparer.Instance).Count();
         if (!NamedProgram.Exists(program) || (before > 0 && isOption(key, before == 1)))
+            return null;
+        // In `--ttl=30 backup ./backup` the key is backup, and in `$unset -- nice ./backup` there is none.
+        bool hasOtherReading =
+            before == 0
+                ? key is "sudo" or "env" or "nice" or "nohup" or "time" or "echo" or "sh" or "bash"
+                : before > 1 && key is ['-', ..] && arguments is [var next, ..] && NamedProgram.Exists(next);
+        if (hasOtherReading)
             return null;
         OptionResult[] options =
         [

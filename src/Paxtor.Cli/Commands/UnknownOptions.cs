@@ -53,7 +53,12 @@ internal static class UnknownOptions
             parsed.Errors.Count == 0
             && TakeAnyWord.Contains(path[1].Command.Name)
             && !path.SkipLast(1).Any(static c => c.Children.Any(static r => r is ArgumentResult { Tokens.Count: > 0 }));
-        if (Array.Find(odd, t => !mayBeData || IsMistyped(t.Value, last)) is { } unknown)
+        // `backup --dry-run` would write a file of that name, and `state set KEY --force JSON` another key.
+        bool creates = last.Name == "set" || path[1].Command.Name is "backup" or "secret";
+        if (
+            Array.Find(odd, t => !mayBeData || creates && t.Value is ['-', '-', ..] || IsMistyped(t.Value, last)) is
+            { } unknown
+        )
             return $"unknown option '{unknown.Value}'. {remedy}";
         Output.Warn($"'{Passwords.Hide(odd[0].Value)}' is not an option, and is taken as an argument. {remedy}");
         return null;

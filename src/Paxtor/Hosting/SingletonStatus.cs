@@ -73,6 +73,8 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             SingletonStatus status = runner.Status;
             SingletonRegistration singleton = runner.Registration;
             data[singleton.Key.ToString()] = Describe(status);
+            if (status.Phase == SingletonPhase.LacksServices)
+                failing.Add($"{singleton} {Describe(status)}.");
             if (status.Failure is { } run && (run.RetriesExhausted || status.Faults == 0))
             {
                 error ??= status.Faults > 0 ? status.Error : null;

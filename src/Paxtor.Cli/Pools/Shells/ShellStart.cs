@@ -35,7 +35,13 @@ internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = n
     private static ShellStart? Muted(string shell, ShellProbe probe) =>
         Placeholder.NameOf(shell) switch
         {
-            "bash" => MutedBash(shell, probe),
+            // Then bash takes itself for the shell that sshd has started. BASH_ENV is meant for commands, and stays.
+            "bash" when probe["SSH_CLIENT"] + probe["SSH2_CLIENT"] != "" && probe["SHLVL"] is "" or "0" => new(
+                [shell, "--norc"],
+                // Aliases count from the next line.
+                static command =>
+                    $"{Quietly(". /etc/bash.bashrc || :; . ~/.bashrc || :; ")}\n{command}"
+            ),
             // Without eval, zsh would parse the command before the file has defined its aliases.
             "zsh" => new([shell, "-f"], static command =>
                 Quietly("setopt rcs; . \"${ZDOTDIR-$HOME}/.zshenv\" || :; ") + $"eval {ShellWords.Quote(" " + command)}"
@@ -57,23 +63,6 @@ internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = n
                     """),
             _ => null,
         };
-
-    private static ShellStart? MutedBash(string shell, ShellProbe probe)
-    {
-        // Then bash takes itself for the shell that sshd has started.
-        bool readsBashrc = probe["SSH_CLIENT"] + probe["SSH2_CLIENT"] != "" && probe["SHLVL"] is "" or "0";
-        string files = readsBashrc ? ". /etc/bash.bashrc || :; . ~/.bashrc || :; " : "";
-        string[] words = [shell, "--norc"];
-        if (probe["BASH_ENV"] is { Length: > 0 } file)
-        {
-            // No option skips only this file. Bash expands its name.
-            words = ["/usr/bin/env", "BASH_ENV=", $"paxtor_f={file}", .. words];
-            files += """BASH_ENV=$paxtor_f; unset paxtor_f; eval ". \"${BASH_ENV/#\~/$HOME}\"" || :; """;
-        }
-
-        // Aliases count from the next line.
-        return files is "" ? null : new(words, command => $"{Quietly(files)}\n{command}");
-    }
 
     private static string Quietly(string files) =>
         $"{{ paxtor_d=$PWD; {files}builtin cd -- \"$paxtor_d\"; }} </dev/null >/dev/null 2>&1; ";

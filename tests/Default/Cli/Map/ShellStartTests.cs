@@ -19,7 +19,6 @@ public sealed class ShellStartTests : IDisposable
 
     [Theory]
     [InlineData("bash", ".bashrc", "f() { cat here -; }", "SSH_CLIENT=x SHLVL=0")]
-    [InlineData("bash", "start", "f() { cat here -; }", "BASH_ENV='$HOME/start'")]
     [InlineData("zsh", ".zshenv", "alias f='cat here -'", "")]
     [InlineData("fish", ".config/fish/config.fish", "function f; cat here -; end", "")]
     [InlineData("tcsh", ".cshrc", "alias f cat here -", "")]
@@ -46,13 +45,18 @@ public sealed class ShellStartTests : IDisposable
     [InlineData("read line")]
     public Task SilentBashrc_InsideAnSshLogin_LeavesALocalHostAlone(string line) =>
         PrintsAsync(
-            $"echo {line} >.bashrc; echo a >here; echo b | env SSH_CLIENT=x SHLVL=0 $P map --host localhost --pipe 'cat here -;'",
+            $"echo {line} >.bashrc; echo a >here; "
+                + "echo b | env SSH_CLIENT=x SHLVL=0 $P map --host localhost --pipe 'cat here -;'",
             "a\nb\n"
         );
 
     [Fact]
+    public Task BashEnv_HasAllItsEffects() =>
+        PrintsAsync("echo 'echo hi; cd /' >start; BASH_ENV=./start $P run 'echo $PWD'", "hi\n/\n");
+
+    [Fact]
     public Task StartupFileThatFails_KeepsItsMessage() =>
-        PrintsAsync("echo 'echo why; exit 4' >start; BASH_ENV=./start $P run 'echo a'; echo $?", "why\n4\n");
+        PrintsAsync("echo 'echo why; exit 4' >.bashrc; env SSH_CLIENT=x SHLVL=0 $P run 'echo a'; echo $?", "why\n4\n");
 
     [Theory]
     [InlineData("map 'v={}; echo \"$v\"' ::: \"a'b\" c", "a'b\nc\n")]

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -120,6 +121,8 @@ public sealed class StrictTests
         for (int key = -1; key < 20; key++)
             Assert.Equal("able@test", await NodeOfAsync(key % 2 == 0 ? able : lacking, key));
         Assert.Equal((1, 1), (Warnings(lacking, "AddProcessClient"), Warnings(lacking, nameof(Digest))));
+        HealthReport health = await lacking.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal(HealthStatus.Degraded, health.Entries["paxtor.singletons"].Status);
         await able.StopAsync();
         await lacking.StopAsync();
     }
