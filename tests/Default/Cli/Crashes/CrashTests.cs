@@ -9,11 +9,18 @@ namespace Paxtor.Cli.Tests.Crashes;
 /// beside it.
 /// </summary>
 [Trait("Run", "Full")]
-public sealed class CrashTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
+public sealed class CrashTests : IAsyncLifetime
 {
     private const string Key = "stamped";
     private const int Threads = 4;
     private static readonly string[] Ways = ["kill", "throw", "failfast", "overflow", "exit", "return"];
+
+    // One for each test: voters double their pause after each crash, soon beyond the sessions of a later test.
+    private readonly LocalQuorum quorum = new();
+
+    public ValueTask InitializeAsync() => quorum.InitializeAsync();
+
+    public ValueTask DisposeAsync() => quorum.DisposeAsync();
 
     /// <summary>
     /// Each owner writes the time into a file until its last instruction. No such time is later than the next grant.

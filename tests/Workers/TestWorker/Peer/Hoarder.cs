@@ -35,6 +35,9 @@ public sealed class Hoarder : IHoarder
     private static readonly ConcurrentDictionary<string, TaskCompletionSource> Gates = new();
     private int count;
 
+    /// <summary>Released for each large message that a process of this program has handled.</summary>
+    public static SemaphoreSlim Handled { get; } = new(0);
+
     /// <summary>Lets the processes of this program go on that are held at a gate.</summary>
     public static void Open(string gate) => Gate(gate).TrySetResult();
 
@@ -45,13 +48,19 @@ public sealed class Hoarder : IHoarder
     public ValueTask PutAsync(byte[] data) => new(TakeAsync(data));
 
     /// <inheritdoc/>
-    public void Put(Hoard parcel) => count++;
+    public void Put(Hoard parcel) => Handle();
 
     /// <inheritdoc/>
-    public Task TakeAsync(byte[] data) => Task.FromResult(++count);
+    public Task TakeAsync(byte[] data) => Task.FromResult(Handle());
 
     /// <inheritdoc/>
     public Task<int> CountAsync() => Task.FromResult(count);
+
+    private int Handle()
+    {
+        Handled.Release();
+        return ++count;
+    }
 
     private static TaskCompletionSource Gate(string gate) =>
         Gates.GetOrAdd(gate, static _ => new(TaskCreationOptions.RunContinuationsAsynchronously));
@@ -109,6 +118,9 @@ public sealed class Flooder(ProcessContext context) : IFlooder
 
         Hoarder.Open(gate);
         await Task.WhenAll(sent);
+        // A mailbox that is still full may refuse the next call too.
+        for (int i = 0; i < sent.Count; i++)
+            await Hoarder.Handled.WaitAsync();
         int[] handled = await Task.WhenAll(all.Select(static h => h.CountAsync()));
         return [$"{sent.Count}", $"{handled.Sum()}", refusal];
     }
