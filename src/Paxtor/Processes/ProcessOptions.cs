@@ -44,7 +44,7 @@ public sealed class ProcessOptions
     /// The most bytes of calls and messages that wait in the mailboxes of this node; one mailbox may have half of it.
     /// Beyond that, they are refused with a <see cref="LimitReachedException"/>. Senders that await a
     /// <see cref="OneWayAttribute"/> method are slowed down well before. At least 1 MiB. Default null: a quarter of the
-    /// memory that the garbage collector may use, beyond which messages are refused only while memory is short.
+    /// memory that the garbage collector may use.
     /// </summary>
     /// <remarks>
     /// A limit applies only once it is reached, so one message of any size fits while there is room. Local arguments

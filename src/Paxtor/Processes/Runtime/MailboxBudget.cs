@@ -19,8 +19,8 @@ internal interface IMailbox
 /// sampled: one in 64 counts for all of them, and the others touch no shared counter.
 /// </remarks>
 /// <param name="runtime">The node's runtime.</param>
-/// <param name="configured">The limit of the node, in bytes. Null for the default.</param>
-internal sealed class MailboxBudget(ProcessRuntime runtime, long? configured)
+/// <param name="limit">The limit of the node, in bytes.</param>
+internal sealed class MailboxBudget(ProcessRuntime runtime, long limit)
 {
     /// <summary>The size from which each message counts by itself.</summary>
     public const int LargeBytes = 1024;
@@ -30,8 +30,6 @@ internal sealed class MailboxBudget(ProcessRuntime runtime, long? configured)
 
     /// <summary>For mailboxes whose senders wait: the timestamp since which no message has left.</summary>
     private readonly ConcurrentDictionary<IMailbox, long> stuck = new();
-    private readonly long limit = configured ?? DefaultLimit;
-    private readonly OneTimeWarning overLimit = new();
     private long total;
 
     /// <summary>A quarter of the memory that the garbage collector may use, in a container too.</summary>
@@ -67,30 +65,12 @@ internal sealed class MailboxBudget(ProcessRuntime runtime, long? configured)
     {
         if (isSent ? Total / 2 >= limit : IsFull || Volatile.Read(ref mailbox.Bytes) >= MailboxLimit)
         {
-            if (configured is not null || IsMemoryShort())
-            {
-                runtime.Metrics.Refused();
-                return false;
-            }
-
-            overLimit.Log(
-                runtime.Log,
-                "The messages in this node's mailboxes exceed the default limit in bytes, and further ones are refused "
-                    + "when memory runs short. Await each call or [OneWay] task before the next one, or set "
-                    + "Paxtor:Processes:MaxWaitingBytes."
-            );
+            runtime.Metrics.Refused();
+            return false;
         }
 
         Add(mailbox, message.CountedBytes = size);
         return true;
-    }
-
-    /// <summary>The count alone does not tell: a thousand local messages may all refer to one array.</summary>
-    private static bool IsMemoryShort()
-    {
-        GCMemoryInfo memory = GC.GetGCMemoryInfo();
-        return GC.GetTotalMemory(forceFullCollection: false) >= memory.TotalAvailableMemoryBytes / 3 * 2
-            || memory.MemoryLoadBytes > memory.HighMemoryLoadThresholdBytes;
     }
 
     /// <summary>Called when a message waits no longer.</summary>

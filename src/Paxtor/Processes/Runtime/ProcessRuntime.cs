@@ -61,7 +61,7 @@ internal sealed partial class ProcessRuntime
         States = declarations.ForStates(scheduler.Time, Log);
         Processes = new NodeProcesses(this, null);
         Signals = new RemoteSignals(this);
-        Budget = new MailboxBudget(this, declarations.MaxWaitingBytes);
+        Budget = new MailboxBudget(this, declarations.MaxWaitingBytes ?? MailboxBudget.DefaultLimit);
         Lost = new LostMessages(this);
         Exceptions = new ExceptionChain(Serializer, Log, hasStacks: !scheduler.IsDeterministic);
     }

@@ -1,6 +1,3 @@
-using Paxtor.Processes;
-using Paxtor.Workers;
-
 namespace Paxtor.Tests.Processes;
 
 /// <summary>What fits into the memory of one node works there, with one warning.</summary>
@@ -8,22 +5,6 @@ public sealed class LargeLocalValueTests
 {
     private readonly TestLog log = new();
     private readonly byte[] data = new byte[20 << 20];
-
-    [Fact]
-    public async Task Mailbox_BeyondTheDefaultLimit_TakesMessagesWhileThereIsMemory()
-    {
-        await using PaxtorNode node = await StartAsync();
-        IHoarder hoarder = node.Processes.Get<IHoarder>(
-            await node.Processes.StartAsync(ProcessSpec.For<Hoarder>()),
-            Deadlines.PatientCalls
-        );
-        await hoarder.HoldAsync(nameof(LargeLocalValueTests));
-        int count = (int)(MailboxBudget.DefaultLimit / data.Length) + 2;
-        Task[] calls = [.. Enumerable.Range(0, count).Select(_ => hoarder.TakeAsync(data))];
-        Hoarder.Open(nameof(LargeLocalValueTests));
-        await Task.WhenAll(calls);
-        Assert.Equal((count, 1), (await hoarder.CountAsync(), log.CountOf("MaxWaitingBytes")));
-    }
 
     [Fact]
     public async Task VirtualActor_WithArgumentsLargerThanAFrame_Starts()
@@ -41,7 +22,7 @@ public sealed class LargeLocalValueTests
     private Task<PaxtorNode> StartAsync()
     {
         PaxtorOptions options = new() { Quorum = { "single" }, Durability = DurabilityMode.Memory };
-        options.Processes.Add<Hoarder>().Add<Blob>();
+        options.Processes.Add<Blob>();
         return PaxtorNode.StartAsync(options.Patient(), log);
     }
 

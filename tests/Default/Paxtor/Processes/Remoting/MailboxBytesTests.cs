@@ -211,11 +211,7 @@ public sealed class MailboxBytesTests
         foreach ((string how, int receivers) in new[] { ("void", 1), ("task", 1), ("call", 1), ("void", 40) })
         {
             string[] result = await flooder.FloodAsync(how, receivers);
-            Assert.InRange(
-                int.Parse(result[0], CultureInfo.InvariantCulture),
-                heapMiB / 8,
-                heapMiB * 2 / 3 + receivers
-            );
+            Assert.InRange(int.Parse(result[0], CultureInfo.InvariantCulture), heapMiB / 8, heapMiB / 4 + receivers);
             Assert.Equal(result[0], result[1]);
             Assert.Contains("MaxWaitingBytes", result[2], StringComparison.Ordinal);
         }
