@@ -81,11 +81,9 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
         options.Read.Unknown.AddRange(binder.Bind(section, options));
         if (options.Locks is { } locks)
             binder.BindAll(section.GetSection(nameof(options.Locks)), options.Locks = locks with { });
-        foreach (
-            IConfigurationSection key in binder.Bind(section.GetSection(nameof(options.Processes)), options.Processes)
-        )
-            binder.Ignored.Add(SettingNames.Unknown(key, SettingBinder.NamesOf<ProcessOptions>()));
-        options.Read.Tolerated.AddRange(binder.Ignored);
+        SettingBinder lenient = new(sections);
+        lenient.BindAll(section.GetSection(nameof(options.Processes)), options.Processes);
+        options.Read.Tolerated.AddRange([.. binder.Ignored, .. lenient.Ignored, .. lenient.Problems]);
         options.Read.Problems.AddRange(binder.Problems);
         SettingOrigin? read = LayeredList.Read(section, nameof(options.Quorum));
         if (read is not null && (read.Entries.Count > 0 || options.Quorum.Count == 0))

@@ -107,6 +107,7 @@ internal sealed class NodeSettings
         List<string> warnings = EngineSetting.IgnoredConnection(options) is { } ignored ? [ignored] : [];
         List<string> tolerated = [];
         TimingSetting.Check(options, warnings, tolerated);
+        ProcessSetting.Check(options);
         string cluster = SettingText.Clean(options.Cluster) ?? "";
         if (!NodeName.IsValidCluster(cluster))
             throw new PaxtorConfigurationException(
@@ -273,17 +274,6 @@ internal sealed class NodeSettings
 
     private static ProcessDeclarations ReadProcesses(PaxtorOptions options)
     {
-        if (options.Processes.MaxWaitingBytes is < 1 << 20 and long bytes)
-            throw new PaxtorConfigurationException(
-                $"Paxtor:Processes:MaxWaitingBytes is {bytes}. Set it to at least 1048576 (1 MiB), or remove it."
-            );
-        // .NET reads a number without a unit as days.
-        TimeSpan timeout = options.Processes.CallTimeout;
-        if (timeout != Timeout.InfiniteTimeSpan && (timeout <= TimeSpan.Zero || timeout >= TimeSpan.FromDays(1)))
-            throw new PaxtorConfigurationException(
-                $"Paxtor:Processes:CallTimeout is {timeout}. Set it to more than zero and less than a day, with a "
-                    + "unit, such as 30s."
-            );
         try
         {
             return new ProcessDeclarations(options.Processes, options.StallAllowance);
