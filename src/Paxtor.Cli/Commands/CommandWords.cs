@@ -30,7 +30,8 @@ internal static partial class CommandWords
         string[] alone = Separate(command, args, []);
         if (defaults.Count == 0)
             return alone;
-        string problem;
+        bool isDry = DefaultOptions().Any(static word => word.StartsWith("--dr", StringComparison.Ordinal));
+        string? problem;
         if ((Read(command, defaults, given) ?? defaults.FirstOrDefault()) is { } wrong)
         {
             problem = wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.";
@@ -39,12 +40,15 @@ internal static partial class CommandWords
         {
             string[] both = Separate(command, args, given);
             ParserConfiguration parser = new() { ResponseFileTokenReplacer = null };
-            if (root.Parse(both, parser).Errors is not [var error, ..] || root.Parse(alone, parser).Errors.Count > 0)
+            problem =
+                root.Parse(both, parser).Errors is [var error, ..] ? error.Message
+                : isDry ? null
+                : MapValues.FindProblem(both.Except(alone, StringComparer.Ordinal));
+            if (problem is null || root.Parse(alone, parser).Errors.Count > 0)
                 return both;
-            problem = error.Message;
         }
 
-        if (DefaultOptions().Any(static word => word.StartsWith("--dr", StringComparison.Ordinal)))
+        if (isDry)
             throw new FormatException($"In the variable PARALLEL, which asks for a dry run: {problem}");
         // It may be meant for GNU parallel itself, or for make.
         Output.Warn($"ignoring the variable PARALLEL; unset it for paxtor. {problem}");

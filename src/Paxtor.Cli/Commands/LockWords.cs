@@ -88,7 +88,8 @@ internal sealed class LockWords
             throw Ambiguous(doubtful);
         if (string.IsNullOrEmpty(key))
             throw new FormatException(
-                $"the key is {(key is null ? "missing" : "empty")}. {Usage}, or --key=KEY for any key."
+                $"the key is {(key is null ? "missing" : "empty")}{(isSeparated ? " before '--'" : "")}. "
+                    + $"{Usage}, or --key=KEY for any key."
             );
         if (!isSeparated)
             CheckCommand(key);

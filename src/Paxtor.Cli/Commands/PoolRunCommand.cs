@@ -11,7 +11,8 @@ internal static class PoolRunCommand
     /// <summary>The command's name.</summary>
     public const string Name = "run";
 
-    private const int MaxInputBytes = 1 << 30;
+    /// <summary>Leaves room for the command in the 2 GiB of a job's arguments.</summary>
+    private const int MaxInputBytes = 2040 << 20;
 
     private const string Description = """
         Runs one command on the least loaded host in a hosts file, or locally if there is no such file.
@@ -101,11 +102,13 @@ internal static class PoolRunCommand
         {
             if (all.Length + chunk.Count > MaxInputBytes)
                 throw new PaxtorConfigurationException(
-                    $"--input is longer than {MaxInputBytes >> 30} GiB. Split it with paxtor pool map --pipe."
+                    $"--input is longer than {MaxInputBytes >> 20} MiB. Split it with paxtor pool map --pipe."
                 );
             all.Write(chunk);
         }
 
+        if (all.Length > 1 << 30)
+            Output.Warn("--input is over 1 GiB, and takes several times that in memory. See paxtor pool map --pipe.");
         return all.ToArray();
     }
 }

@@ -172,9 +172,7 @@ internal sealed class MapPlan : IDisposable
 
     private ShellSettings Settings(string shell, bool isRemote, bool isLive)
     {
-        string[] names = [.. (parsed.GetValue(flags.Variables) ?? []).SelectMany(static list => list.Split(','))];
-        if (names.Contains("_"))
-            throw new PaxtorConfigurationException("--env _ is not supported. Name each variable: --env A,B.");
+        string[] names = [.. (parsed.GetValue(flags.Variables) ?? []).SelectMany(MapValues.Names)];
         TimeSpan? timeout = parsed.GetValue(flags.Timeout) is { } limit
             ? MapValues.Time("--timeout", limit, allowsZero: false)
             : null;

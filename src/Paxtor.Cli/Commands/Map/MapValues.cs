@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Paxtor.Cli.Pools;
 
 namespace Paxtor.Cli.Commands;
 
-/// <summary>Reads the numbers of <c>paxtor pool map</c>, as GNU parallel writes them.</summary>
+/// <summary>Reads the values of <c>paxtor pool map</c>, as GNU parallel writes them.</summary>
 /// <remarks>Each method throws <see cref="PaxtorConfigurationException"/> for a text that it cannot read.</remarks>
 internal static partial class MapValues
 {
@@ -79,6 +80,41 @@ internal static partial class MapValues
         return Math.Abs(size) is >= 1 and < 1e15
             ? (long)size
             : throw new PaxtorConfigurationException($"--block is '{text}'; expected a size such as 500k, 10M or 1G.");
+    }
+
+    /// <summary>Reads the names of variables.</summary>
+    public static string[] Names(string list) =>
+        list.Split(',') is var names && !names.Contains("_")
+            ? names
+            : throw new PaxtorConfigurationException("--env _ is not supported. Name each variable: --env A,B.");
+
+    /// <summary>Returns the error for a value that only GNU parallel supports, or null. Touches no file.</summary>
+    /// <param name="options">Each as <c>--name=value</c>.</param>
+    public static string? FindProblem(IEnumerable<string> options)
+    {
+        try
+        {
+            foreach (string option in options)
+                _ = option.Split('=', 2) switch
+                {
+                    ["--jobs", var text] => Slots(text, processors: 1),
+                    ["--timeout", var text] => Time("--timeout", text, allowsZero: false),
+                    ["--delay", var text] => Time("--delay", text, allowsZero: true),
+                    ["--halt", var text] => HaltRule.Parse(text),
+                    ["--env", var text] => Names(text),
+                    ["--results", var text] when OperatingSystem.IsLinux() => new ResultFiles(
+                        text,
+                        PlaceholderSyntax.Default
+                    ),
+                    ["--tagstring", var text] => new Template(ByteText.From(text), PlaceholderSyntax.Default),
+                    _ => (object?)null,
+                };
+            return null;
+        }
+        catch (PaxtorConfigurationException e)
+        {
+            return e.Message;
+        }
     }
 
     [GeneratedRegex(@"\A((?<number>(?>[0-9]{1,9}(\.[0-9]{0,9})?|\.[0-9]{1,9}))(?<unit>[smhdSMHD]|\z)){1,4}\z")]

@@ -9,7 +9,7 @@ internal static class InputGroups
     private const int MaxCommandBytes = 63_664;
 
     /// <summary>The maximum size of the values of one command.</summary>
-    private const long MaxGroupBytes = 64 << 20;
+    private static readonly long MaxGroupBytes = Math.Max(64 << 20, 2L * InputLines.MaxBytes);
 
     /// <summary>Returns groups of a fixed number of inputs. For 0, each input gives a command without values.</summary>
     /// <param name="rows">The inputs.</param>

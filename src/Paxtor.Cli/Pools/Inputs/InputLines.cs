@@ -5,8 +5,12 @@ namespace Paxtor.Cli.Pools;
 /// <summary>Reads a list of inputs, as <see cref="ByteText"/>. Each is returned as soon as it is complete.</summary>
 internal static class InputLines
 {
-    /// <summary>The maximum length of an input.</summary>
-    public const int MaxBytes = 16 << 20;
+    /// <summary>A longer input suggests a wrong file or wrong line ends.</summary>
+    private const int UsualBytes = 16 << 20;
+
+    /// <summary>The maximum length of an input. It must fit into a string, and its command takes many copies.</summary>
+    public static int MaxBytes { get; } =
+        (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32, UsualBytes, 1000 << 20);
 
     /// <summary>Reads the lines of a text as editors save it: with a byte order mark, CRLF, or in UTF-16.</summary>
     /// <param name="stream">The text.</param>
@@ -142,8 +146,17 @@ internal static class InputLines
         // Each piece is checked before any of its lines runs.
         if (!delimiter.Contains('\0', StringComparison.Ordinal))
             chunks = chunks.Select(chunk => chunk.AsSpan().Contains((byte)0) ? throw HasNull() : chunk);
-        return Split(chunks, delimiter, name, MaxBytes)
-            .Select(line => line.Text.Contains('\0', StringComparison.Ordinal) ? throw HasNull() : line);
+        bool isWarned = false;
+        foreach ((string Text, bool IsComplete) line in Split(chunks, delimiter, name, MaxBytes))
+        {
+            if (line.Text.Length > UsualBytes && !isWarned)
+            {
+                isWarned = true;
+                Commands.Output.Warn($"{name} has a line of more than 16 MiB. To pass data to commands, use --pipe.");
+            }
+
+            yield return line.Text.Contains('\0', StringComparison.Ordinal) ? throw HasNull() : line;
+        }
 
         InvalidDataException HasNull() =>
             new(

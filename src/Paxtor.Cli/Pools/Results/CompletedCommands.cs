@@ -14,7 +14,7 @@ internal sealed class CompletedCommands
     public const int MaxLines = 50_000_000;
 
     /// <summary>Enough for the longest command, in which each byte is quoted.</summary>
-    private const int MaxLineBytes = 256 << 20;
+    private static readonly int MaxLineBytes = (int)Math.Min(16L * InputLines.MaxBytes, 1020 << 20);
 
     private const int Columns = 9;
 

@@ -53,18 +53,20 @@ internal static class CallerShell
             : "sh";
     }
 
-    /// <summary>Whether a line is a syntax error in fish but not in sh, which then runs it. Warns if so.</summary>
+    /// <summary>Whether sh runs a line, since it can parse it and fish or csh cannot. Warns if so.</summary>
     public static bool YieldsToSh(string shell, string line)
     {
         // For an error, fish -n may still exit with 0.
         if (
-            ShellWords.DialectOf(shell) != Dialect.Fish
+            ShellWords.DialectOf(shell) is not (Dialect.Fish or Dialect.Csh)
             || !Objects(shell, line)
             || Objects(shell, "")
             || Objects("sh", line)
         )
             return false;
-        Output.Warn("fish cannot parse the command, so sh runs it. Set PARALLEL_SHELL=sh to choose that.");
+        Output.Warn(
+            $"{Placeholder.NameOf(shell)} cannot parse the command, so sh runs it. Set PARALLEL_SHELL=sh to choose that."
+        );
         return true;
 
         static bool Objects(string shell, string line) =>

@@ -35,6 +35,13 @@ public sealed class EarlierLinesTests : IDisposable
     [InlineData("PAXTOR_ENGINE=raft paxtor lock job -- echo a", "a\n", "expected quorum")]
     [InlineData("PARALLEL=--shuf paxtor pool map -j:2 --resume=false echo ::: a", "a\n", "variable PARALLEL")]
     [InlineData("PARALLEL=-u paxtor pool map --tag echo ::: a", "a\ta\n", "variable PARALLEL")]
+    [InlineData("PARALLEL='--timeout 200%' paxtor pool map echo ::: a", "a\n", "variable PARALLEL")]
+    [InlineData("PARALLEL='--delay 1auto' paxtor pool map echo ::: a", "a\n", "variable PARALLEL")]
+    [InlineData("PARALLEL='-j ./slots' paxtor pool map echo ::: a", "a\n", "variable PARALLEL")]
+    [InlineData("PARALLEL='--env _' paxtor pool map echo ::: a", "a\n", "variable PARALLEL")]
+    [InlineData("PARALLEL='--results all.csv' paxtor pool map echo ::: a", "a\n", "variable PARALLEL")]
+    [InlineData("PARALLEL='--tagstring {=uc=}' paxtor pool map echo ::: a", "a\n", "variable PARALLEL")]
+    [InlineData("printf '%17000000s\\n' a b | paxtor pool map -N2 'printf %s {} | wc -c'", "34000000\n", "use --pipe")]
     public async Task Line_Works_WithOneWarning(string line, string output, string better)
     {
         (int code, string printed, string errors) = await RunAsync(line);
@@ -52,6 +59,8 @@ public sealed class EarlierLinesTests : IDisposable
     [InlineData("paxtor state set cart ada --force 1", 64, "unknown option")]
     [InlineData("paxtor backup --dry-run", 64, "unknown option")]
     [InlineData("PARALLEL='--shuf --dry-run' paxtor pool map echo ::: a", 64, "dry run")]
+    [InlineData("PARALLEL='--timeout 200% --dry-run' paxtor pool map echo ::: a", 78, "--timeout is '200%'")]
+    [InlineData("PARALLEL=-k paxtor pool map --timeout 200% echo ::: a", 78, "--timeout is '200%'")]
     [InlineData("PAXTOR_ENGINE=etdc PAXTOR_ETCD_ENDPOINTS=x paxtor lock job -- true", 78, "PAXTOR_ENGINE is 'etdc'")]
     [InlineData("PAXTOR_ENGINE=etcd paxtor lock job -- true", 78, "conflict")]
     [InlineData("PAXTOR_ETCD_ALLOW_PLAIN_HTTP=never paxtor locks --engine etcd", 78, "Using false")]
@@ -61,6 +70,23 @@ public sealed class EarlierLinesTests : IDisposable
         Assert.Contains(reason, errors, StringComparison.Ordinal);
         Assert.Equal(code, exit);
     }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Default_ThatTheLineReplaces_MayHaveAnyValue() =>
+        Assert.Equal(
+            (0, "a\ta\n", ""),
+            await RunAsync("PARALLEL='--tag --timeout 200%' paxtor pool map --timeout 1h echo ::: a")
+        );
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public Task PoolRun_SendsMoreThanOneGiB() =>
+        Line_Works_WithOneWarning(
+            "head -c 1025M /dev/zero | paxtor pool run --host localhost --input wc -c",
+            $"{1025 << 20}\n",
+            "--pipe"
+        );
 
     [Fact]
     [Trait("Run", "Full")]

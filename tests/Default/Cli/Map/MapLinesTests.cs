@@ -108,7 +108,12 @@ public sealed class MapLinesTests : IDisposable
     [Theory]
     [InlineData("find . -print0 | p touch ran", 78, "add -0", "")]
     [InlineData("""printf '\xff\xfea\0\n' | p touch ran""", 78, "begins as UTF-16", "")]
-    [InlineData("head -c 17000000 /dev/zero | tr '\\0' x | p touch ran", 78, "more than 16 MiB", "")]
+    [InlineData(
+        "head -c 17000000 /dev/zero | tr '\\0' x | DOTNET_GCHeapHardLimit=10000000 p touch ran",
+        78,
+        "more than 16 MiB",
+        ""
+    )]
     [InlineData("p 'echo $(({} + 1))' ::: 'a[$(touch ran)]' 2", 1, "cannot be quoted where {} stands", "3\n")]
     [InlineData(
         "printf 'my note' > l; p --joblog l --resume touch ran ::: a; c=$?; cat l; exit $c",

@@ -59,13 +59,24 @@ public sealed class ShellStartTests : IDisposable
         PrintsAsync("echo 'echo why; exit 4' >.bashrc; env SSH_CLIENT=x SHLVL=0 $P run 'echo a'; echo $?", "why\n4\n");
 
     [Theory]
-    [InlineData("map 'v={}; echo \"$v\"' ::: \"a'b\" c", "a'b\nc\n")]
-    [InlineData("run 'echo $((1 + 1))'", "2\n")]
-    public async Task LineForSh_CalledFromFish_RunsInSh(string arguments, string output)
+    [InlineData("fish", "map 'v={}; echo \"$v\"' ::: \"a'b\" c", "a'b\nc\n")]
+    [InlineData("fish", "run 'echo $((1 + 1))'", "2\n")]
+    [InlineData("tcsh", "map 'echo \"$(echo {})\"' ::: \"a'b\" c", "a'b\nc\n")]
+    [InlineData("tcsh", "run 'echo a >out 2>&1; cat out'", "a\n")]
+    public async Task LineForSh_CalledFromAnotherShell_RunsInSh(string shell, string arguments, string output)
     {
-        Installed.Require("fish");
-        await File.WriteAllTextAsync(folder["script"], $"{Shell.Paxtor} {arguments}");
-        await WarnsAsync("fish script", output);
+        Installed.Require(shell);
+        await File.WriteAllTextAsync(folder["script"], $"{Shell.Paxtor} {arguments}\n");
+        await WarnsAsync($"{shell} script", output);
+    }
+
+    [Fact]
+    public async Task LineForCsh_RunsThere_Once()
+    {
+        Installed.Require("tcsh");
+        await File.WriteAllTextAsync(folder[".cshrc"], "alias f cat\n");
+        await File.WriteAllTextAsync(folder["script"], $"{Shell.Paxtor} run 'set v=a; echo $v >>out; f out'\n");
+        await PrintsAsync("tcsh script", "a\n");
     }
 
     [Theory]
