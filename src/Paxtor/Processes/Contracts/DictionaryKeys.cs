@@ -89,6 +89,10 @@ internal sealed class DictionaryKeys(
     internal sealed class Of<TKey, TValue> : IPairs
         where TKey : notnull
     {
+        private static readonly bool HasOrder =
+            typeof(IComparable<TKey>).IsAssignableFrom(typeof(TKey))
+            || typeof(IComparable).IsAssignableFrom(typeof(TKey));
+
         // By trying, since a native program cannot see which methods a class overrides.
         public bool ReadsNames(JsonTypeInfo key)
         {
@@ -110,6 +114,20 @@ internal sealed class DictionaryKeys(
 
         public JsonConverter Converter(Type dictionary, JsonSerializerOptions keys, ComputedProperties computed) =>
             new Pairs(dictionary, keys, computed);
+
+        /// <summary>Sorts a dictionary until the object that has it gives it its own comparer.</summary>
+        private sealed class WrittenOrder(List<KeyValuePair<TKey, TValue>> pairs) : IComparer<TKey>
+        {
+            private Dictionary<TKey, int>? places;
+
+            public int Compare(TKey? x, TKey? y)
+            {
+                places ??= pairs.Index().ToDictionary(static p => p.Item.Key, static p => p.Index);
+                return places.TryGetValue(x!, out int first) && places.TryGetValue(y!, out int second)
+                    ? first.CompareTo(second)
+                    : Comparer<TKey>.Default.Compare(x, y);
+            }
+        }
 
         private sealed class Pairs(Type type, JsonSerializerOptions keys, ComputedProperties computed)
             : JsonConverter<IEnumerable<KeyValuePair<TKey, TValue>>>
@@ -177,7 +195,7 @@ internal sealed class DictionaryKeys(
             private object Build(List<KeyValuePair<TKey, TValue>> pairs)
             {
                 if (CollectionType.Of(type) is { CanBuild: true } known)
-                    return known.Build(pairs);
+                    return known.Build(pairs, HasOrder || pairs.Count < 2 ? null : new WrittenOrder(pairs));
                 if (type.Name == "FSharpMap`2")
                     return Activator.CreateInstance(
                         KeptTypes.Members(type),

@@ -57,6 +57,20 @@ public sealed partial class DictionaryKeyTests
     }
 
     [Fact]
+    public async Task SortedByAComparer_ComesBack_IfAnInitializerSetsIt()
+    {
+        Ranking value = new() { All = { [new(1)] = 1, [new(3)] = 3 } };
+        foreach (Ranking copy in (Ranking[])[await new Saves().SaveAsync(value), PayloadKit.Copy(value)])
+        {
+            copy.All[new(2)] = 2;
+            Assert.Equal([3, 2, 1], copy.All.Values);
+        }
+
+        ContractException lost = await Assert.ThrowsAsync<ContractException>(() => new Saves().SaveAsync(value.All));
+        Assert.Contains("comparer", lost.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task OtherOptions_SupportThemToo()
     {
         Dictionary<OrderId, int> value = new() { [new(1)] = 2 };
@@ -92,6 +106,12 @@ public sealed partial class DictionaryKeyTests
     }
 
     private sealed class Totals : Dictionary<OrderId, double>;
+
+    private sealed class Ranking
+    {
+        public SortedDictionary<OrderId, int> All { get; set; } =
+            new(Comparer<OrderId>.Create(static (a, b) => b.Value.CompareTo(a.Value)));
+    }
 
     private sealed class Populated
     {
