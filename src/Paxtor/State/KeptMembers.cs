@@ -84,26 +84,35 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
         Match(left, next, static o => new Reference(o.Value), copied: objects);
         // Equal copies, then changed ones. A wrong value is worse than a lost one, so only an id proves a move.
         Match(left, next, static o => (o.Content, o.At.Place));
+        // Among namesakes that are being edited, one may come to equal what its neighbour was.
+        HashSet<ulong> before = [.. left.Select(static o => o.Content)];
+        HashSet<ulong> edited =
+        [
+            .. next.Where(o => o is { Kept: null, Value: not ValueType } && !before.Contains(o.Content))
+                .Select(static o => o.At.Path),
+        ];
+        Match(left, next, o => edited.Contains(o.At.Path) ? o.At.Place : null);
         Match(left, next, static o => (o.Content, o.At.Path));
         Match(left, next, static o => o.At.Place);
         Match(left, next, static o => o.HasId ? o.At.Keys : null);
+        Match(left, next, static o => o.Value is ValueType ? (o.Content, o.At.Keys) : null);
         // The original has moved on, as to a history.
         Match(left, next, static o => o.HasId && !o.At.IsItem ? o.At.Place : null, copied: objects);
 
         // Without a new object of its type, one that is left has just been removed.
         List<StateObject> added = next.FindAll(static o => o.Kept is null);
-        HashSet<Type> types = [.. added.Select(static o => o.Info.Type)];
+        Predicate<Type> isAdded = StateObject.AkinTo(added);
         HashSet<ulong> refilled = [.. added.Where(static o => !o.At.IsItem).Select(static o => o.At.Place)];
         foreach (
             StateObject gone in objects.Where(o =>
-                left.Contains(o) && types.Contains(o.Info.Type) || refilled.Contains(o.At.Place)
+                left.Contains(o) && isAdded(o.Info.Type) || refilled.Contains(o.At.Place)
             )
         )
             dropped.AddRange(gone.Kept!.Select(m => UnreadMembers.Describe(gone.Info.Type, m.Key, m.Value)));
         foreach (StateObject one in next)
         {
-            // After a type discriminator, and before the properties: if a kept member is a second setter of the same
-            // data, such as Euros for Cents, the present value must be read last.
+            // After a type discriminator, and before the properties: if a kept member is a second view of the same
+            // field, the present value must be read last.
             int at = one.Json!.TakeWhile(m => !one.Info.Properties.Any(p => p.Name == m.Key)).Count();
             foreach (Member member in (one.Kept ?? []).Where(m => !one.Json!.ContainsKey(m.Key)))
                 one.Json!.Insert(at++, member.Key, Parse(member.Value, json));

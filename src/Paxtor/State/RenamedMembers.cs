@@ -27,12 +27,16 @@ internal static class RenamedMembers
             {
                 JsonPropertyInfo? computed = rest.FindComputed(name);
                 JsonElement? now = computed is null ? null : ValueOf(computed, rest.Owner, json.Options);
-                if (computed is null ? mayDrop : now is not { } known || JsonElement.DeepEquals(stored, known))
+                if (computed is null ? mayDrop : now is not { } value || JsonElement.DeepEquals(stored, value))
                     continue;
                 if (siblings is null)
                 {
                     HashSet<string> names = new(unread.Rests.SelectMany(static r => r.Values.Keys), rest.Names);
-                    FindSiblings(JsonElement.Parse(state, json.Syntax), names, siblings = []);
+                    HashSet<string> known = new(
+                        unread.Rests.SelectMany(static r => r.Info.Properties).Select(static p => p.Name),
+                        rest.Names
+                    );
+                    FindSiblings(JsonElement.Parse(state, json.Syntax), names, known, siblings = []);
                 }
 
                 JsonPropertyInfo[] heirs = siblings.TryGetValue((name, stored.GetRawText()), out Siblings? beside)
@@ -79,31 +83,35 @@ internal static class RenamedMembers
     private static bool LacksDefault(JsonPropertyInfo property) =>
         property.AssociatedParameter is { HasDefaultValue: false, IsMemberInitializer: false };
 
-    /// <summary>For each name and value of the given members, finds the names that are stored beside it.</summary>
+    /// <summary>For each name and value of the given members, finds the known names stored beside it.</summary>
     private static void FindSiblings(
         JsonElement value,
         HashSet<string> names,
+        HashSet<string> known,
         Dictionary<(string, string), Siblings> found
     )
     {
         if (value.ValueKind == JsonValueKind.Array)
         {
             foreach (JsonElement item in value.EnumerateArray())
-                FindSiblings(item, names, found);
+                FindSiblings(item, names, known, found);
         }
         else if (value.ValueKind == JsonValueKind.Object)
         {
-            foreach (JsonProperty member in value.EnumerateObject())
+            (int Index, string Item)[] all =
+            [
+                .. value.EnumerateObject().Select(static m => m.Name).Index().Where(m => known.Contains(m.Item)),
+            ];
+            foreach ((int at, JsonProperty member) in value.EnumerateObject().Index())
             {
-                FindSiblings(member.Value, names, found);
+                FindSiblings(member.Value, names, known, found);
                 if (!names.Contains(member.Name))
                     continue;
                 (string, string) key = (member.Name, member.Value.GetRawText());
                 if (!found.TryGetValue(key, out Siblings? beside))
                     found[key] = beside = new(new(names.Comparer), new(names.Comparer));
-                string[] all = [.. value.EnumerateObject().Select(static m => m.Name)];
-                beside.All.UnionWith(all);
-                beside.Before.UnionWith(all.TakeWhile(n => n != key.Item1));
+                beside.All.UnionWith(all.Select(static m => m.Item));
+                beside.Before.UnionWith(all.Where(m => m.Index < at).Select(static m => m.Item));
             }
         }
     }
@@ -124,11 +132,15 @@ internal static class RenamedMembers
                 )
             )
                 return false;
-            if (LacksDefault(added) || ValueOf(added, owner, json) is not { } written)
+            if (LacksDefault(added))
                 return true;
-            // An unset value that stays unset.
+            if (stored.ValueKind == JsonValueKind.Null)
+                return false;
+            if (ValueOf(added, owner, json) is not { } written)
+                return !added.PropertyType.IsEnum || stored.ValueKind is JsonValueKind.String or JsonValueKind.Number;
+            // An unset flag that stays unset.
             if (stored.ValueKind == written.ValueKind)
-                return stored.ValueKind is not (JsonValueKind.Null or JsonValueKind.False);
+                return stored.ValueKind != JsonValueKind.False;
             stored.Deserialize(json.GetTypeInfo(added.PropertyType));
             return true;
         }

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Paxtor.Serialization;
 
@@ -34,8 +35,8 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
     public KeyValuePair<string, JsonElement>[]? Kept { get; set; }
 
     /// <summary>
-    /// Lists the objects in a value that have the type of a sample, outer ones first. It writes the value for that, so
-    /// that converters hide none.
+    /// Lists the objects in a value that are akin to a sample, outer ones first. It writes the value for that, so that
+    /// converters hide none.
     /// </summary>
     public static List<StateObject> In(
         object? state,
@@ -46,14 +47,14 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
     )
     {
         UnreadMembers written = new() { Tag = System.Text.Encoding.ASCII.GetString(Tag) };
-        HashSet<Type> types = [.. samples.Select(static o => o.Info.Type)];
+        Predicate<Type> isWanted = AkinTo(samples);
         List<StateObject> all = [];
         int count;
         UnreadMembers.Current = written;
         try
         {
             JsonElement root = JsonSerializer.SerializeToElement(state, json.Collecting.GetTypeInfo(type));
-            count = written.Rests.Count(r => types.Contains(r.Info.Type));
+            count = written.Rests.Count(r => isWanted(r.Info.Type));
             Walk(root, stored, default);
             return all;
         }
@@ -91,7 +92,7 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
                 bool isRoot = at == default;
                 if (!isRoot && !at.IsItem && (id ?? HashOf(MembersOf(node).Take(1).Where(IsKey))) is > 0 and var key)
                     at = at.Then(key, isKey: true);
-                if (types.Contains(rest.Info.Type))
+                if (isWanted(rest.Info.Type))
                     all.Add(
                         new StateObject(rest.Info, rest.Owner)
                         {
@@ -104,13 +105,44 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
             }
 
             foreach (JsonProperty member in node.EnumerateObject().Where(static m => HasParts(m.Value)))
-                Walk(member.Value, (twin as JsonObject)?[member.Name], at.Then(NameOf(member), isKey: rest is null));
+            {
+                bool isKey = rest is null && IdOf(member.Value, RestOf(member.Value)?.Info.Type) is null;
+                Walk(member.Value, (twin as JsonObject)?[member.Name], at.Then(NameOf(member), isKey));
+            }
+        }
+
+        // Hashes the keys and the first text of an item, or else its first member. 0 if it has none.
+        ulong LabelOf(JsonElement item)
+        {
+            // Neither a type discriminator nor a status tells items apart.
+            IList<JsonPropertyInfo>? known = RestOf(item)?.Info.Properties;
+            JsonProperty[] members = [.. MembersOf(item).Where(m => known?.Any(p => m.NameEquals(p.Name)) != false)];
+            int text = Array.FindIndex(members, m =>
+                m.Value.ValueKind == JsonValueKind.String
+                && known?.Any(p => p.PropertyType.IsEnum && m.NameEquals(p.Name)) != true
+            );
+            return HashOf(members.Where((m, i) => i == text || IsKey(m))) is > 0 and var label ? label
+                : members is not [{ Value: var first }, ..] ? 0
+                : HasParts(first) ? LabelOf(first)
+                : HashOf(first);
         }
 
         UnreadMembers.Rest? RestOf(JsonElement node) =>
             node.ValueKind == JsonValueKind.Object && node.TryGetProperty(Tag, out JsonElement index)
                 ? written.Rests[index.GetInt32()]
                 : null;
+    }
+
+    /// <summary>Returns whether a type is that of a sample, or has the same polymorphic base.</summary>
+    public static Predicate<Type> AkinTo(List<StateObject> samples)
+    {
+        Type[] bases = [.. samples.Select(static o => o.Info.Type).Distinct().Select(static t => BaseOf(t) ?? t)];
+        return type => Array.Exists(bases, type.IsAssignableTo);
+
+        static Type? BaseOf(Type? type) =>
+            type is null || type.IsDefined(typeof(JsonDerivedTypeAttribute), inherit: false)
+                ? type
+                : BaseOf(type.BaseType);
     }
 
     /// <summary>Hashes <c>Id</c>, or the <c>OrderId</c> of an <c>Order</c>. Null if there is neither.</summary>
@@ -124,17 +156,6 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
             )
             .Select(static m => (ulong?)HashOf(m.Value))
             .FirstOrDefault();
-    }
-
-    /// <summary>Hashes the keys and the first text of an item, or else its first member. 0 if it has none.</summary>
-    private static ulong LabelOf(JsonElement item)
-    {
-        JsonProperty[] members = [.. MembersOf(item)];
-        int text = Array.FindIndex(members, static m => m.Value.ValueKind == JsonValueKind.String);
-        return HashOf(members.Where((m, i) => i == text || IsKey(m))) is > 0 and var label ? label
-            : members is not [{ Value: var first }, ..] ? 0
-            : HasParts(first) ? LabelOf(first)
-            : HashOf(first);
     }
 
     private static bool IsKey(JsonProperty member) =>

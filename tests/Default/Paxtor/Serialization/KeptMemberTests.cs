@@ -30,6 +30,16 @@ public sealed class KeptMemberTests
             static l => l[1..],
             "[{'N':2,'S':'a','Q':1}]"
         );
+        await BecomesAsync<Line[]>(
+            "[{'S':'a','Q':1,'N':1},{'S':'a','Q':2,'N':2}]",
+            static l => [.. l.Select(static i => i with { Q = i.Q + 1 })],
+            "[{'N':1,'S':'a','Q':2},{'N':2,'S':'a','Q':3}]"
+        );
+        await BecomesAsync<Todo[]>(
+            "[{'Day':'Monday','S':'a','N':1}]",
+            static l => [l[0] with { Day = DayOfWeek.Friday }],
+            "[{'N':1,'Day':'Friday','S':'a'}]"
+        );
         await BecomesAsync<SortedDictionary<string, OrderId>>(
             "{'c':{'Value':2,'N':3},'b':{'Value':1,'N':2},'a':{'Value':1}}",
             static d => new(d.ToDictionary(static p => p.Key, static p => new OrderId(p.Value.Value + 1))),
@@ -53,6 +63,16 @@ public sealed class KeptMemberTests
             "{'Item1':{'N':1,'S':'b','JobId':1}," + History
         );
         await BecomesAsync<(Job?, Job[])>(Stored, static _ => (null, [new("a", 1)]), "{'Item1':null," + History);
+        await BecomesAsync<(Dictionary<int, Job>, Job[])>(
+            "{'Item1':{'1':{'S':'b','JobId':1,'N':1}},'Item2':[]}",
+            static s => ([], [s.Item1[1] with { S = "a" }]),
+            "{'Item1':{}," + History
+        );
+        await BecomesAsync<(OrderId[], OrderId[])>(
+            "{'Item1':[{'Value':1,'N':1}],'Item2':[]}",
+            static s => ([], s.Item1),
+            "{'Item1':[],'Item2':[{'N':1,'Value':1}]}"
+        );
         await BecomesAsync<Line[]>(
             "[{'S':'a','Q':1,'N':1},{'S':'a','Q':2,'N':2}]",
             static l => [l[1] with { }],
@@ -68,6 +88,10 @@ public sealed class KeptMemberTests
         await DropsAsync<Part[]>("[{'CartId':1,'S':'a','N':7}]", [new(1, "b")]);
         await DropsAsync<Box<Part>>("{'Value':{'CartId':1,'S':'a','N':7}}", new(new(2, "a")));
         await DropsAsync<Dictionary<int, Job[]>>("{'1':[{'S':'a','JobId':1,'N':7}]}", new() { [2] = [new("a", 1)] });
+        await DropsAsync<Todo[]>("[{'Day':'Monday','S':'a','N':7}]", [new(DayOfWeek.Monday, "b")]);
+        await DropsAsync<Payment[]>("[{'kind':'card','S':'a','N':7}]", [new Card("b")]);
+        await DropsAsync<Payment[]>("[{'kind':'card','S':'a','N':7}]", [new Cash()]);
+        await DropsAsync<Payment>("{'kind':'card','S':'a','N':7}", new Cash());
 
         static async Task DropsAsync<T>(string stored, T next)
         {
@@ -125,6 +149,9 @@ public sealed class KeptMemberTests
         Assert.Throws<JsonException>(Start<Listing>("{'Items':[1]}"));
         Assert.Throws<JsonException>(Start<Listing>("{'Lines':[],'Note':'x'}"));
         Assert.True(Start<Wallet>("{'Balance':{'Euros':1}}")().Has("Wallet.Balance"));
+        Assert.True(Start<Listing>("{'First':null,'Comment':'x'}")().Has("Listing.First"));
+        Assert.True(Start<Todo>("{'IsDue':true,'S':'a'}")().Has("Todo.IsDue"));
+        Assert.Throws<JsonException>(Start<Todo>("{'Due':'Monday','S':'a'}"));
         Assert.Throws<JsonException>(Start<Wallet>("{'Amount':5}"));
         Assert.True(Start<Wallet>("{'Cents':5}")().Has("Wallet.Cents = 5"));
 
@@ -169,6 +196,20 @@ public sealed class KeptMemberTests
     private sealed record Job(string S, int JobId);
 
     private sealed record Part(int CartId, string S);
+
+    private sealed record Todo(
+        [property: JsonConverter(typeof(JsonStringEnumConverter))] DayOfWeek Day = default,
+        string S = ""
+    );
+
+    [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
+    [JsonDerivedType(typeof(Card), "card")]
+    [JsonDerivedType(typeof(Cash), "cash")]
+    private abstract record Payment;
+
+    private sealed record Card(string S) : Payment;
+
+    private sealed record Cash : Payment;
 
     private sealed record Listing
     {
