@@ -64,14 +64,17 @@ internal sealed partial class ConnectionString : ConfigurationProvider
     {
         if (
             options is { Read.Connection: not null, QuorumOrigin: { } read }
-            && SettingText.Split(options.Quorum).SequenceEqual(SettingText.Split([.. read.Entries, .. read.Entries]))
+            && Sorted(options.Quorum).SequenceEqual(Sorted([.. read.Entries, .. read.Entries]))
         )
             read.Fill(options.Quorum);
+
+        static IEnumerable<string> Sorted(IEnumerable<string> voters) =>
+            SettingText.Split(voters).Order(StringComparer.Ordinal);
     }
 
     /// <summary>
     /// Ignores an unusable string if the section or the code names a cluster: the program may read the string itself.
-    /// Not with <c>single</c>, where a typing error would make each replica a cluster of its own.
+    /// Not with <c>single</c> or other servers, where a typing error would put one replica in another cluster.
     /// </summary>
     public static void IgnoreIfUnneeded(PaxtorOptions options)
     {
@@ -79,6 +82,10 @@ internal sealed partial class ConnectionString : ConfigurationProvider
             ? !engine.IsExclusive
             : QuorumSetting.ListsVoters(options.Quorum);
         if (options.Strict || !hasCluster || options.Read.ConnectionError is not { } error)
+            return;
+        string text = ConfigurationLayer.RootOf(options.Read.Section!)![KeyOf(options.Read.Name)] ?? "";
+        string[] used = SettingText.Split(options.Quorum);
+        if (text.Length > MaxLength || Servers().Matches(text).Any(named => !used.Contains(named.Value)))
             return;
         options.Read.Tolerated.Add(
             $"{error} The node ignores this connection string. If it is not meant for Paxtor, rename it."
@@ -203,6 +210,14 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         Timeout.Infinite
     )]
     private static partial Regex Voters();
+
+    /// <summary>A voter, the key of etcd's members, or the key of voters that an unset variable has omitted.</summary>
+    [GeneratedRegex(
+        """(?<=^|[\s=,;"'])([\w.-]+@[^/;,@\s]+:[0-9]+|Etcd(:|__)Endpoints|Quorum\s*=\s*(;|$))""",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
+    private static partial Regex Servers();
 
     /// <summary>The layers below the connection string. The base class takes an empty value for none.</summary>
     private sealed class Earlier(IConfigurationRoot root)

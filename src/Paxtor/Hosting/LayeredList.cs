@@ -54,8 +54,8 @@ internal sealed class LayeredList(string setting)
         )
             return result;
         string mix =
-            $"{setting} from {result.Source} is incomplete without the items of earlier sources. Set the whole list in "
-            + $"one place: {Join(all)}.";
+            $"{setting} from {result.Source} is incomplete without the items of earlier sources, which other nodes "
+            + $"may ignore. Set the whole list in one place: {Join(all)}.";
         return result with
         {
             Merged = new SettingOrigin(all, $"{result.Source} and earlier sources") { Tolerated = mix },

@@ -92,6 +92,27 @@ public sealed class ConnectionStringTests
         );
     }
 
+    [Theory]
+    [InlineData("Quorum=other@localhost:1;Zoen=west")]
+    [InlineData("Qourum='other@localhost:1'")]
+    [InlineData("Zone=west;Quorum=")]
+    [InlineData("Etcd:Endpoints=http://localhost:1;Zoen=west")]
+    public void UnusableString_ForAnotherCluster_IsAnError(string text) =>
+        Assert.Throws<OptionsValidationException>(() => Read((Key, text), ("Paxtor:Quorum", Voters)));
+
+    [Fact]
+    public void VotersThatTheCodeAddsAgain_MayHaveAnyOrder()
+    {
+        using IHost host = TestHost
+            .Builder([(Key, "a@localhost:1,b@localhost:2,c@localhost:3")])
+            .AddPaxtor(static o => o.Quorum.Add("c@localhost:3,b@localhost:2,a@localhost:1"))
+            .Build();
+        Assert.Equal(
+            3,
+            SettingText.Split(host.Services.GetRequiredService<IOptions<PaxtorOptions>>().Value.Quorum).Length
+        );
+    }
+
     [Fact]
     public void SurvivePauses_OfTheSection_Wins() =>
         Assert.Equal(
