@@ -18,7 +18,7 @@ internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = n
         return
             Muted(shell, probe) is { } muted
             && probe.Run(plain.For(ShellProbe.Check), cancellationToken) is (0, true)
-            && probe.Run(muted.For(ShellProbe.Check), cancellationToken) is (0, false)
+            && probe.Run(muted.For(ShellProbe.Check), cancellationToken) is (0, _)
             ? muted
             : plain;
     }
@@ -46,13 +46,11 @@ internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = n
             "zsh" => new([shell, "-f"], static command =>
                 Quietly("setopt rcs; . \"${ZDOTDIR-$HOME}/.zshenv\" || :; ") + $"eval {ShellWords.Quote(" " + command)}"
             ),
-            "fish" => new([shell, "--no-config"], static command => $"""
-                    begin; set -l paxtor_d $PWD; set -e fish_function_path
-                    for paxtor_f in $__fish_data_dir $__fish_sysconf_dir $__fish_config_dir
-                    test -r $paxtor_f/config.fish; and source $paxtor_f/config.fish
-                    end; builtin cd $paxtor_d; end </dev/null &>/dev/null
-                    {command}
-                    """),
+            // With --no-config it would lack its universal variables. Its other streams stay, since a block cannot
+            // redirect them for its own errors and command substitutions.
+            "fish" => new(["/bin/sh", "-c", "paxtor_d=$PWD exec \"$@\" 8>&1 >/dev/null", "sh", shell], static command =>
+                $"builtin cd $paxtor_d; set -e paxtor_d; begin; {command}\nend >&8 8>&-"
+            ),
             "csh" or "tcsh" => new([shell, "-f"], static command => $"""
                     set paxtor_d = $cwd:q paxtor_f = .cshrc
                     if ($?tcsh && -r ~/.tcshrc) set paxtor_f = .tcshrc

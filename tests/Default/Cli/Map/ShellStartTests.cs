@@ -20,12 +20,10 @@ public sealed class ShellStartTests : IDisposable
     [Theory]
     [InlineData("bash", ".bashrc", "f() { cat here -; }", "SSH_CLIENT=x SHLVL=0")]
     [InlineData("zsh", ".zshenv", "alias f='cat here -'", "")]
-    [InlineData("fish", ".config/fish/config.fish", "function f; cat here -; end", "")]
     [InlineData("tcsh", ".cshrc", "alias f cat here -", "")]
     public async Task StartupFile_OnlyDefines(string shell, string file, string definition, string variables)
     {
         Installed.Require(shell);
-        Directory.CreateDirectory(Path.GetDirectoryName(folder[file])!);
         await File.WriteAllTextAsync(folder[file], $"{Greeting}cat >/dev/null\n{definition}\n");
         await PrintsAsync(
             $"""
@@ -39,6 +37,28 @@ public sealed class ShellStartTests : IDisposable
             "a\nb\nit's\na\nc\n3\n"
         );
     }
+
+    [Fact]
+    public async Task Fish_HasItsUniversalVariables_ButNoGreeting()
+    {
+        Installed.Require("fish");
+        await PrintsAsync(
+            """
+            unset XDG_CONFIG_HOME; export PARALLEL_SHELL=fish; fish -c 'set -U file here'; echo a >here
+            echo 'echo hello; cd /; function f; cat $file -; end' >.config/fish/config.fish
+            echo b | p --pipe f; p 'exec echo' ::: "it's"
+            echo c | $P run 'echo (f); exit 3 # why'; echo $?
+            """,
+            "a\nb\nit's\na c\n3\n"
+        );
+    }
+
+    [Fact]
+    public Task ExitTrapThatPrints_DoesNotBringBackTheGreeting() =>
+        PrintsAsync(
+            """echo 'echo hi; trap "echo bye" EXIT' >.bashrc; env SSH_CLIENT=x SHLVL=0 $P run 'echo a'""",
+            "a\nbye\n"
+        );
 
     [Theory]
     [InlineData("cd /")]
