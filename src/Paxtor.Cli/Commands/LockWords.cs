@@ -181,7 +181,7 @@ internal sealed class LockWords
                     .Where(static l => !l.TrimStart().StartsWith('#'))
                     .SelectMany(CommandLineParser.SplitCommandLine),
             ];
-            isScript = !OperatingSystem.IsWindows() && File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute);
+            isScript = NamedProgram.IsExecutable(file);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -199,11 +199,19 @@ internal sealed class LockWords
             );
         }
 
-        if (givesKey)
-            throw new FormatException(
-                $"'@{file}' may be the key or a response file. "
-                    + $"Write --key=@{file}, or begin that file with an option, such as --key."
-            );
+        if (!givesKey)
+            return;
+        // The loose reading needs the options of further files too.
+        for (key = more[0]; at < words.Length && words[at++] != "--"; )
+        {
+            if (words[at - 1] is ['@', .. var next] && File.Exists(next))
+                Insert(next);
+        }
+
+        throw new FormatException(
+            $"'@{file}' may be the key or a response file. "
+                + $"Write --key=@{file}, or begin that file with an option, such as --key."
+        );
     }
 
     private bool TryReadLong(string word)

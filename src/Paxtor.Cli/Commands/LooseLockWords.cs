@@ -39,10 +39,10 @@ internal static class LooseLockWords
         if (!NamedProgram.Exists(program) || (before > 0 && isOption(key, before == 1)))
             return null;
         // In `--ttl=30 backup ./backup` the key is backup, and in `$unset -- nice ./backup` there is none.
+        // To flock, the word after -n is the key.
         bool hasOtherReading =
-            before == 0
-                ? key is "sudo" or "env" or "nice" or "nohup" or "time" or "echo" or "sh" or "bash"
-                : before > 1 && key is ['-', ..] && arguments is [var next, ..] && NamedProgram.Exists(next);
+            (before == 0 || before > 1 && words.Contains("-n")) && key != program && TakesPrograms(key)
+            || before > 1 && key is ['-', ..] && arguments is [var next, ..] && NamedProgram.Exists(next);
         if (hasOtherReading)
             return null;
         OptionResult[] options =
@@ -69,4 +69,10 @@ internal static class LooseLockWords
             .. root.Parse(raw, parser).GetRequiredValue(rest)[1..],
         ];
     }
+
+    /// <summary>Not every program in PATH counts: <c>sync</c>, <c>test</c> and <c>install</c> are likely keys.</summary>
+    private static bool TakesPrograms(string word) =>
+        word is "sudo" or "env" or "nice" or "nohup" or "time" or "echo" or "sh" or "bash" or "zsh"
+        || word is "cat" or "cp" or "mv" or "rm" or "make" or "dotnet" or "python3" or "perl"
+        || word.Contains('/') && NamedProgram.IsExecutable(word);
 }

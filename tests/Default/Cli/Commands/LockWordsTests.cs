@@ -88,6 +88,10 @@ public sealed class LockWordsTests
     [InlineData("-t 30 -- k echo --no-wait @a", "k timeout=30: echo --no-wait @a")]
     [InlineData("--no-wait -- k echo -- a", "k no-wait: echo -- a")]
     [InlineData("-- lock echo", "lock: echo")]
+    [InlineData("-- test echo", "test: echo")]
+    [InlineData("-- /bin/echo /bin/echo", "/bin/echo: /bin/echo")]
+    [InlineData("-- /etc/passwd echo", "/etc/passwd: echo")]
+    [InlineData("make echo --no-wait", "make no-wait: echo")]
     [InlineData("-- '' echo", ": echo")]
     [InlineData("'' echo", ": echo")]
     [InlineData("-x -- echo", "-x: echo")]
@@ -111,6 +115,9 @@ public sealed class LockWordsTests
     [InlineData("--ttl=30 true true")]
     [InlineData("-v true true")]
     [InlineData("-- nice true")]
+    [InlineData("-- /bin/sh true")]
+    [InlineData("-- cat /bin/true")]
+    [InlineData("-n a@b sh true")]
     [InlineData("-x echo")]
     [InlineData("--verbose env echo")]
     [InlineData("-n -- env echo")]
@@ -130,6 +137,10 @@ public sealed class LockWordsTests
         Assert.Throws<FormatException>(() => Read($"@{file} -- env cmd"));
         File.WriteAllText(file, "# nightly\r\n-t 3\r\n\"a key\"");
         Assert.Equal("a key timeout=3: cmd", Read($"@{file} -- cmd"));
+        File.WriteAllText(folder["key"], "k");
+        File.WriteAllText(file, "-t 3");
+        Assert.Equal("k timeout=3: echo", Read($"@{folder["key"]} @{file} -- echo"));
+        Assert.Equal("k timeout=3: echo", Read($"@{folder["key"]} echo @{file}"));
         foreach (string text in (string[])["#!/bin/sh\necho daily", $"-s @{file}"])
         {
             File.WriteAllText(file, text);
