@@ -56,8 +56,19 @@ internal static class PoolMapCommand
         // It may wait for a header, or count all inputs. Until this call has returned, a signal kills this process.
         using MapPlan plan = new(flags, parsed);
         using CommandMap map = new(plan.Options, cancellationToken);
-        return parsed.GetValue(flags.DryRun)
-            ? map.PrintCommands(cancellationToken)
-            : await map.RunAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return parsed.GetValue(flags.DryRun)
+                ? map.PrintCommands(cancellationToken)
+                : await map.RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OutOfMemoryException e)
+        {
+            // Quoting and repeated placeholders multiply an input that is within its limit.
+            throw new PaxtorConfigurationException(
+                "The commands do not fit in memory. Lower --jobs, or pass long inputs with --pipe.",
+                e
+            );
+        }
     }
 }

@@ -114,6 +114,12 @@ public sealed class MapLinesTests : IDisposable
         "more than 16 MiB",
         ""
     )]
+    [InlineData(
+        "printf %16000000s a | DOTNET_GCHeapHardLimit=10000000 p touch ran {} {} {} {} {} {} {} {} {}",
+        78,
+        "do not fit in memory",
+        ""
+    )]
     [InlineData("p 'echo $(({} + 1))' ::: 'a[$(touch ran)]' 2", 1, "cannot be quoted where {} stands", "3\n")]
     [InlineData(
         "printf 'my note' > l; p --joblog l --resume touch ran ::: a; c=$?; cat l; exit $c",
