@@ -7,6 +7,7 @@ internal enum Treatment
     Fails,
     Hasty,
     Skip,
+    Loses,
 }
 
 /// <summary>A line of <see cref="List"/>, which explains the format.</summary>
@@ -23,10 +24,10 @@ internal sealed class Exemption(Treatment treatment, string pattern)
         [
             .. from line in File.ReadLines(List)
             where line is not ([] or ['#', ..])
-            let parts = Regex.Match(line, @"^(fails|hasty|skip) +(\S.*?) +# +\S")
+            let parts = Regex.Match(line, @"^(fails|hasty|skip|loses) +(\S.*?) +# +\S")
             select parts.Success
                 ? new Exemption(Enum.Parse<Treatment>(parts.Groups[1].Value, ignoreCase: true), parts.Groups[2].Value)
-                : throw new FormatException($"{List}: expected 'fails|hasty|skip NAME # REASON', but found: {line}"),
+                : throw new FormatException($"{List}: expected 'KIND NAME # REASON', but found: {line}"),
         ];
 
     public bool Covers(Treatment wanted, string test)

@@ -42,7 +42,7 @@ internal sealed class Internals : IDisposable
     }
 
     /// <summary>Rewrites the program, and returns the names of the tests that remain.</summary>
-    public string[] Remove(Report report)
+    public string[] Remove(Report report, Exemption[] exemptions)
     {
         IMemberDefinition[] used =
         [
@@ -66,9 +66,12 @@ internal sealed class Internals : IDisposable
         Console.WriteLine(
             $"figure: {name} keeps {tests.Length} of {all} methods, loses {fit - tests.Length} to changed internals"
         );
-        // Renaming all internal types leaves more than this. The loss of a member like KillAsync may not.
-        if (tests.Length <= fit / 10)
-            report.Error($"Too few tests of {name} can run. Their helpers need some of: {string.Join(", ", changed)}");
+        string loss = $"{name}: {fit - tests.Length} methods";
+        if (tests.Length < fit && !exemptions.Any(e => e.Covers(Treatment.Loses, loss)))
+            report.Error(
+                $"{loss} cannot run. Keep what their helpers need, or list the loss in {Exemption.List}. "
+                    + $"Changed: {string.Join(", ", changed)}"
+            );
 
         foreach (ModuleDefinition module in modules)
             Save(module);

@@ -19,7 +19,7 @@ List<TestRun> runs = [];
 foreach (string program in programs)
 {
     using Internals internals = new(program);
-    string[] tests = internals.Remove(report);
+    string[] tests = internals.Remove(report, exemptions);
     // By exclusion, since xUnit would add a -method to those in the options.
     runs.AddRange(
         from test in tests
@@ -47,5 +47,5 @@ return report.Finish();
 async ValueTask RunAsync(TestRun run)
 {
     if (await run.RunAsync(results, report) == 0 && options.Length == 0)
-        report.Error($"{run.Title} ran no test.");
+        report.Error($"{run.Title} passed no test.");
 }

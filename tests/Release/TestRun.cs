@@ -11,7 +11,7 @@ internal sealed record TestRun(string Program, bool IsHasty, string[] Options)
 {
     public string Title => Path.GetFileNameWithoutExtension(Program) + (IsHasty ? "-hasty" : "");
 
-    /// <summary>Runs the tests, and returns how many there were.</summary>
+    /// <summary>Runs the tests, and returns how many passed.</summary>
     public async Task<int> RunAsync(string resultFolder, Report report)
     {
         string results = Path.Combine(resultFolder, $"Release-{Title}.xml");
@@ -44,6 +44,6 @@ internal sealed record TestRun(string Program, bool IsHasty, string[] Options)
         XElement[] tests = [.. document?.Descendants("test") ?? []];
         Array.ForEach(tests, report.Add);
         Console.WriteLine($"figure: {Title} ran {tests.Length} tests in {watch.Elapsed.TotalSeconds:0} s");
-        return tests.Length;
+        return tests.Count(static t => t.Attribute("result")!.Value == "Pass");
     }
 }
