@@ -70,7 +70,7 @@ internal static class LooseLockWords
         ];
     }
 
-    /// <summary>Not every program in PATH counts: <c>sync</c>, <c>test</c> and <c>install</c> are likely keys.</summary>
+    /// <summary>Not every program in PATH counts: <c>sync</c> and <c>test</c> are likely keys.</summary>
     private static bool TakesPrograms(string word) =>
         word is "sudo" or "env" or "nice" or "nohup" or "time" or "echo" or "sh" or "bash" or "zsh"
         || word is "cat" or "cp" or "mv" or "rm" or "make" or "dotnet" or "python3" or "perl"

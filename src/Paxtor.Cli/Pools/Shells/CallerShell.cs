@@ -9,6 +9,14 @@ internal static class CallerShell
 {
     private const int MaxAncestors = 64;
 
+    /// <summary>Filters the errors of <c>csh -n</c>, which also objects to valid lines like <c>repeat $n</c>.</summary>
+    private static readonly string[] OnlyShSyntax =
+    [
+        "sh",
+        "-c",
+        """LC_ALL=C "$0" "$@" 2>&1 | grep -E '^(Illegal variable name|Ambiguous output|Bad : modifier)'""",
+    ];
+
     /// <summary>The shell that the environment names, or null. Only another one may be replaced by sh.</summary>
     public static string? Chosen => Commands.Variables.ReadExact("PARALLEL_SHELL");
 
@@ -65,13 +73,16 @@ internal static class CallerShell
         )
             return false;
         Output.Warn(
-            $"{Placeholder.NameOf(shell)} cannot parse the command, so sh runs it. Set PARALLEL_SHELL=sh to choose that."
+            $"{Placeholder.NameOf(shell)} cannot parse the command, so sh runs it. Set PARALLEL_SHELL=sh for that."
         );
         return true;
 
         static bool Objects(string shell, string line) =>
             new ShellProbe(new Dictionary<string, string>(StringComparer.Ordinal))
-                .Run([shell, "-n", "-c", " " + line], CancellationToken.None)
+                .Run(
+                    [.. ShellWords.DialectOf(shell) == Dialect.Csh ? OnlyShSyntax : [], shell, "-n", "-c", " " + line],
+                    CancellationToken.None
+                )
                 .Prints;
     }
 

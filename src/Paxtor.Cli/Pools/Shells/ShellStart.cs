@@ -46,11 +46,17 @@ internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = n
             "zsh" => new([shell, "-f"], static command =>
                 Quietly("setopt rcs; . \"${ZDOTDIR-$HOME}/.zshenv\" || :; ") + $"eval {ShellWords.Quote(" " + command)}"
             ),
-            // With --no-config it would lack its universal variables. Its other streams stay, since a block cannot
-            // redirect them for its own errors and command substitutions.
-            "fish" => new(["/bin/sh", "-c", "paxtor_d=$PWD exec \"$@\" 8>&1 >/dev/null", "sh", shell], static command =>
-                $"builtin cd $paxtor_d; set -e paxtor_d; begin; {command}\nend >&8 8>&-"
-            ),
+            // That option also skips the file of universal variables, in which \x1e separates items and \x1d is none.
+            "fish" => new([shell, "--no-config"], static command => $"""
+                    begin; set -l paxtor_d $PWD; set -e fish_function_path
+                    command cat $__fish_config_dir/fish_variables |
+                    string replace -rf '^SETUVAR ((?:--\w+ )*)(\w+):' 'set -q $2; or set -g $1$2 ""' |
+                    string replace -a '\x1e' ' ""' | string replace '""\x1d' '' | source
+                    for paxtor_f in $__fish_data_dir $__fish_sysconf_dir $__fish_config_dir
+                    test -r $paxtor_f/config.fish; and source $paxtor_f/config.fish
+                    end; builtin cd $paxtor_d; end </dev/null &>/dev/null
+                    {command}
+                    """),
             "csh" or "tcsh" => new([shell, "-f"], static command => $"""
                     set paxtor_d = $cwd:q paxtor_f = .cshrc
                     if ($?tcsh && -r ~/.tcshrc) set paxtor_f = .tcshrc

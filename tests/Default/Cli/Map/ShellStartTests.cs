@@ -20,10 +20,12 @@ public sealed class ShellStartTests : IDisposable
     [Theory]
     [InlineData("bash", ".bashrc", "f() { cat here -; }", "SSH_CLIENT=x SHLVL=0")]
     [InlineData("zsh", ".zshenv", "alias f='cat here -'", "")]
+    [InlineData("fish", ".config/fish/config.fish", "function f; cat here -; end", "")]
     [InlineData("tcsh", ".cshrc", "alias f cat here -", "")]
     public async Task StartupFile_OnlyDefines(string shell, string file, string definition, string variables)
     {
         Installed.Require(shell);
+        Directory.CreateDirectory(Path.GetDirectoryName(folder[file])!);
         await File.WriteAllTextAsync(folder[file], $"{Greeting}cat >/dev/null\n{definition}\n");
         await PrintsAsync(
             $"""
@@ -44,12 +46,12 @@ public sealed class ShellStartTests : IDisposable
         Installed.Require("fish");
         await PrintsAsync(
             """
-            unset XDG_CONFIG_HOME; export PARALLEL_SHELL=fish; fish -c 'set -U file here'; echo a >here
-            echo 'echo hello; cd /; function f; cat $file -; end' >.config/fish/config.fish
-            echo b | p --pipe f; p 'exec echo' ::: "it's"
-            echo c | $P run 'echo (f); exit 3 # why'; echo $?
+            unset XDG_CONFIG_HOME; export PARALLEL_SHELL=fish; mkdir bin; ln -s /usr/bin/env bin/mine
+            fish -c 'set -U list "a b" "" "(c);*"; set -U none; set -Ux DEST /data; fish_add_path ~/bin'
+            echo 'echo hello' >.config/fish/config.fish
+            p 'printf "<%s>" $list $none {} >/dev/stdout' ::: d; env a.b=1 $P run 'mine printenv DEST a.b'
             """,
-            "a\nb\nit's\na c\n3\n"
+            "<a b><><(c);*><d>/data\n1\n"
         );
     }
 
@@ -95,7 +97,10 @@ public sealed class ShellStartTests : IDisposable
     {
         Installed.Require("tcsh");
         await File.WriteAllTextAsync(folder[".cshrc"], "alias f cat\n");
-        await File.WriteAllTextAsync(folder["script"], $"{Shell.Paxtor} run 'set v=a; echo $v >>out; f out'\n");
+        await File.WriteAllTextAsync(
+            folder["script"],
+            $"{Shell.Paxtor} run 'set n=1; repeat $n echo a >>out; f out'\n"
+        );
         await PrintsAsync("tcsh script", "a\n");
     }
 
