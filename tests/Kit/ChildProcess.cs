@@ -62,7 +62,8 @@ public sealed class ChildProcess : IAsyncDisposable
     /// <summary>Waits for the end; closes the standard input first.</summary>
     public async Task<(int Code, string Output, string Errors)> EndAsync()
     {
-        process.StandardInput.Close();
+        // Closing the writer would flush it, which throws once a write has found the pipe broken.
+        process.StandardInput.BaseStream.Close();
         StringBuilder output = new();
         char[] buffer = new char[4096];
         int count;
