@@ -137,7 +137,8 @@ internal static class RenamedMembers
             if (stored.ValueKind == JsonValueKind.Null)
                 return false;
             if (ValueOf(added, owner, json) is not { } written)
-                return !added.PropertyType.IsEnum || stored.ValueKind is JsonValueKind.String or JsonValueKind.Number;
+                return !StateObject.IsEnum(added.PropertyType)
+                    || stored.ValueKind is JsonValueKind.String or JsonValueKind.Number;
             // An unset flag that stays unset.
             if (stored.ValueKind == written.ValueKind)
                 return stored.ValueKind != JsonValueKind.False;

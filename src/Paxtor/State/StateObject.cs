@@ -119,7 +119,7 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
             JsonProperty[] members = [.. MembersOf(item).Where(m => known?.Any(p => m.NameEquals(p.Name)) != false)];
             int text = Array.FindIndex(members, m =>
                 m.Value.ValueKind == JsonValueKind.String
-                && known?.Any(p => p.PropertyType.IsEnum && m.NameEquals(p.Name)) != true
+                && known?.Any(p => m.NameEquals(p.Name) && IsEnum(p.PropertyType)) != true
             );
             return HashOf(members.Where((m, i) => i == text || IsKey(m))) is > 0 and var label ? label
                 : members is not [{ Value: var first }, ..] ? 0
@@ -144,6 +144,8 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
                 ? type
                 : BaseOf(type.BaseType);
     }
+
+    public static bool IsEnum(Type type) => (Nullable.GetUnderlyingType(type) ?? type).IsEnum;
 
     /// <summary>Hashes <c>Id</c>, or the <c>OrderId</c> of an <c>Order</c>. Null if there is neither.</summary>
     private static ulong? IdOf(JsonElement value, Type? type)

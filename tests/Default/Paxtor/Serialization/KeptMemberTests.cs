@@ -198,7 +198,7 @@ public sealed class KeptMemberTests
     private sealed record Part(int CartId, string S);
 
     private sealed record Todo(
-        [property: JsonConverter(typeof(JsonStringEnumConverter))] DayOfWeek Day = default,
+        [property: JsonConverter(typeof(JsonStringEnumConverter))] DayOfWeek? Day = null,
         string S = ""
     );
 
