@@ -14,7 +14,10 @@ internal static class CallerShell
     [
         "sh",
         "-c",
-        """LC_ALL=C "$0" "$@" 2>&1 | grep -E '^(Illegal variable name|Ambiguous output|Bad : modifier)'""",
+        """
+            LC_ALL=C "$0" "$@" 2>&1 |
+            grep -E '^(Illegal variable name|Ambiguous output|Bad : modifier|Missing .?[}]|Too many [)]|Badly placed)'
+            """,
     ];
 
     /// <summary>The shell that the environment names, or null. Only another one may be replaced by sh.</summary>

@@ -9,15 +9,20 @@ namespace Paxtor.Cli.Pools;
 /// <param name="Wrap">Returns the script for a command. Null if that is the command itself.</param>
 internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = null)
 {
+    /// <summary>Fails if global variables cannot imitate the universal ones. Such a fish is left as it is.</summary>
+    private const string FishCheck =
+        "; for paxtor_v in (set -Un); set -qgx $paxtor_v; and exit 1; end; not set -qU fish_features";
+
     /// <summary>Finds out how to start a shell. Blocks.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public static ShellStart Find(string shell, ShellProbe probe, CancellationToken cancellationToken)
     {
         ShellStart plain = new([shell]);
+        string check = ShellProbe.Check + (Placeholder.NameOf(shell) == "fish" ? FishCheck : "");
         // A file that ends the shell keeps its message.
         return
             Muted(shell, probe) is { } muted
-            && probe.Run(plain.For(ShellProbe.Check), cancellationToken) is (0, true)
+            && probe.Run(plain.For(check), cancellationToken) is (0, true)
             && probe.Run(muted.For(ShellProbe.Check), cancellationToken) is (0, _)
             ? muted
             : plain;
@@ -47,15 +52,15 @@ internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = n
                 Quietly("setopt rcs; . \"${ZDOTDIR-$HOME}/.zshenv\" || :; ") + $"eval {ShellWords.Quote(" " + command)}"
             ),
             // That option also skips the file of universal variables, in which \x1e separates items and \x1d is none.
-            "fish" => new([shell, "--no-config"], static command => $"""
+            "fish" => new([shell, "--no-config"], static command => $$"""
                     begin; set -l paxtor_d $PWD; set -e fish_function_path
                     command cat $__fish_config_dir/fish_variables |
-                    string replace -rf '^SETUVAR ((?:--\w+ )*)(\w+):' 'set -q $2; or set -g $1$2 ""' |
+                    string replace -rf '^SETUVAR (--export |)(--path )?(\w+):' 'set -g $1${2:---unpath }$3 ""' |
                     string replace -a '\x1e' ' ""' | string replace '""\x1d' '' | source
                     for paxtor_f in $__fish_data_dir $__fish_sysconf_dir $__fish_config_dir
                     test -r $paxtor_f/config.fish; and source $paxtor_f/config.fish
                     end; builtin cd $paxtor_d; end </dev/null &>/dev/null
-                    {command}
+                    {{command}}
                     """),
             "csh" or "tcsh" => new([shell, "-f"], static command => $"""
                     set paxtor_d = $cwd:q paxtor_f = .cshrc

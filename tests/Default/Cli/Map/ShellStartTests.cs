@@ -49,10 +49,28 @@ public sealed class ShellStartTests : IDisposable
             unset XDG_CONFIG_HOME; export PARALLEL_SHELL=fish; mkdir bin; ln -s /usr/bin/env bin/mine
             fish -c 'set -U list "a b" "" "(c);*"; set -U none; set -Ux DEST /data; fish_add_path ~/bin'
             echo 'echo hello' >.config/fish/config.fish
-            p 'printf "<%s>" $list $none {} >/dev/stdout' ::: d; env a.b=1 $P run 'mine printenv DEST a.b'
+            DEST=/data p 'printf "<%s>" $list $none {} >/dev/stdout' ::: d; env a.b=1 $P run 'mine printenv DEST a.b'
             """,
             "<a b><><(c);*><d>/data\n1\n"
         );
+    }
+
+    [Theory]
+    [InlineData("set -Ux v -O2 -g", "$v", "<-O2><-g>")]
+    [InlineData("set -Ux v", "$v a", "<a>")]
+    [InlineData("set -Ux --path v a b; set -Ux w c:d e", "$v $w", "<a><b><c:d><e>")]
+    [InlineData("set -Ux v a b; set -gx v own", "$v", "<own>")]
+    [InlineData("echo 'set -Ux v a' >.config/fish/config.fish; set -gx v own", "$v", "<own>")]
+    [InlineData("set -U --unpath XPATH a:b", "$XPATH", "<a:b>")]
+    [InlineData("set -U fish_features qmark-noglob", "a?b", "<a?b>")]
+    public async Task Fish_CalledFromFish_ExpandsWordsAsUsual(string setUp, string words, string output)
+    {
+        Installed.Require("fish");
+        await File.WriteAllTextAsync(
+            folder["script"],
+            $"{setUp}; echo 'cd /' >>.config/fish/config.fish; {Shell.Paxtor} run 'printf \"<%s>\" {words}'\n"
+        );
+        await PrintsAsync("unset XDG_CONFIG_HOME; fish script", output);
     }
 
     [Fact]
@@ -85,6 +103,10 @@ public sealed class ShellStartTests : IDisposable
     [InlineData("fish", "run 'echo $((1 + 1))'", "2\n")]
     [InlineData("tcsh", "map 'echo \"$(echo {})\"' ::: \"a'b\" c", "a'b\nc\n")]
     [InlineData("tcsh", "run 'echo a >out 2>&1; cat out'", "a\n")]
+    [InlineData("tcsh", "run 'echo ${x:-a}'", "a\n")]
+    [InlineData("tcsh", "run 'v=a.c; echo ${v%.c} $(echo b)'", "a b\n")]
+    [InlineData("tcsh", "run 'case x in x) echo a;; esac'", "a\n")]
+    [InlineData("tcsh", "run 'f() { echo a; }; f'", "a\n")]
     public async Task LineForSh_CalledFromAnotherShell_RunsInSh(string shell, string arguments, string output)
     {
         Installed.Require(shell);

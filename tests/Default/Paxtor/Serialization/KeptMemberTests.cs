@@ -88,6 +88,7 @@ public sealed class KeptMemberTests
         await DropsAsync<Part[]>("[{'CartId':1,'S':'a','N':7}]", [new(1, "b")]);
         await DropsAsync<Box<Part>>("{'Value':{'CartId':1,'S':'a','N':7}}", new(new(2, "a")));
         await DropsAsync<Dictionary<int, Job[]>>("{'1':[{'S':'a','JobId':1,'N':7}]}", new() { [2] = [new("a", 1)] });
+        await DropsAsync<Shift[]>("[{'Day':'Monday','S':'a','N':7}]", [new(DayOfWeek.Monday, "b")]);
         await DropsAsync<Todo[]>("[{'Day':'Monday','S':'a','N':7}]", [new(DayOfWeek.Monday, "b")]);
         await DropsAsync<Payment[]>("[{'kind':'card','S':'a','N':7}]", [new Card("b")]);
         await DropsAsync<Payment[]>("[{'kind':'card','S':'a','N':7}]", [new Cash()]);
@@ -196,6 +197,8 @@ public sealed class KeptMemberTests
     private sealed record Job(string S, int JobId);
 
     private sealed record Part(int CartId, string S);
+
+    private sealed record Shift([property: JsonConverter(typeof(JsonStringEnumConverter))] DayOfWeek Day, string S);
 
     private sealed record Todo(
         [property: JsonConverter(typeof(JsonStringEnumConverter))] DayOfWeek? Day = null,
