@@ -15,7 +15,7 @@ internal static class CallerShell
         "sh",
         "-c",
         """
-            LC_ALL=C "$0" "$@" 2>&1 |
+            LC_ALL=C "$0" -f "$@" 2>&1 |
             grep -E '^(Illegal variable name|Ambiguous output|Bad : modifier|Missing .?[}]|Too many [)]|Badly placed)'
             """,
     ];
@@ -86,7 +86,7 @@ internal static class CallerShell
                     [.. ShellWords.DialectOf(shell) == Dialect.Csh ? OnlyShSyntax : [], shell, "-n", "-c", " " + line],
                     CancellationToken.None
                 )
-                .Prints;
+                .Printed != "";
     }
 
     /// <summary>Whether this host lacks the shell of another, which it may have in another directory.</summary>

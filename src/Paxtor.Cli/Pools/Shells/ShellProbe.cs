@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Microsoft.Win32.SafeHandles;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 
@@ -21,9 +22,9 @@ internal sealed record ShellProbe(
     public string this[string name] =>
         Variables.GetValueOrDefault(name) ?? Environment.GetEnvironmentVariable(name) ?? "";
 
-    /// <summary>Returns a program's exit code, and whether it printed anything. Blocks.</summary>
+    /// <summary>Returns a program's exit code, and the first MiB of what it printed. Blocks.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
-    public (int Code, bool Prints) Run(string[] words, CancellationToken cancellationToken)
+    public (int Code, string Printed) Run(string[] words, CancellationToken cancellationToken)
     {
         using Descriptor printed = Descriptor.InMemory("the output of a shell");
         (Descriptor read, Descriptor write) = Descriptor.Pipe();
@@ -44,13 +45,15 @@ internal sealed record ShellProbe(
         catch (Win32Exception e)
         {
             // The command itself fails in the same way, and says why.
-            return (GuardedCommand.CannotRunCode(e.NativeErrorCode), false);
+            return (GuardedCommand.CannotRunCode(e.NativeErrorCode), "");
         }
 
         int code;
         using (new GroupStopper(id, Timeout, cancellationToken))
             code = UserProgram.Wait(id);
         cancellationToken.ThrowIfCancellationRequested();
-        return (code, printed.Length > 0);
+        byte[] text = new byte[Math.Min(printed.Length, 1 << 20)];
+        using SafeFileHandle file = new(printed.Number, ownsHandle: false);
+        return (code, ByteText.Of(text.AsSpan(0, RandomAccess.Read(file, text, 0))));
     }
 }

@@ -9,23 +9,29 @@ namespace Paxtor.Cli.Pools;
 /// <param name="Wrap">Returns the script for a command. Null if that is the command itself.</param>
 internal sealed record ShellStart(string[] Words, Func<string, string>? Wrap = null)
 {
-    /// <summary>Fails if global variables cannot imitate the universal ones. Such a fish is left as it is.</summary>
-    private const string FishCheck =
-        "; for paxtor_v in (set -Un); set -qgx $paxtor_v; and exit 1; end; not set -qU fish_features";
+    /// <summary>Prints what depends on fish's universal variables, which global ones cannot always imitate.</summary>
+    private const string FishValues = """
+        builtin echo paxtor_values; status features
+        set -l paxtor_n (command cat $__fish_config_dir/fish_variables | string replace -rf '^SETUVAR.*? (\w+):.*' '$1')
+        for paxtor_v in $paxtor_n; builtin echo (string escape -- $$paxtor_v); end; command printenv HOME $paxtor_n
+        """;
 
     /// <summary>Finds out how to start a shell. Blocks.</summary>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public static ShellStart Find(string shell, ShellProbe probe, CancellationToken cancellationToken)
     {
         ShellStart plain = new([shell]);
-        string check = ShellProbe.Check + (Placeholder.NameOf(shell) == "fish" ? FishCheck : "");
         // A file that ends the shell keeps its message.
         return
             Muted(shell, probe) is { } muted
-            && probe.Run(plain.For(check), cancellationToken) is (0, true)
+            && probe.Run(plain.For(ShellProbe.Check), cancellationToken) is (0, not "")
             && probe.Run(muted.For(ShellProbe.Check), cancellationToken) is (0, _)
+            && (Placeholder.NameOf(shell) != "fish" || ValuesOf(plain) == ValuesOf(muted))
             ? muted
             : plain;
+
+        string ValuesOf(ShellStart start) =>
+            probe.Run(start.For(FishValues), cancellationToken).Printed.Split("paxtor_values", 2)[^1];
     }
 
     /// <summary>Does the same for the words <c>SHELL -c COMMAND ARGUMENTS</c>, and returns those to run.</summary>

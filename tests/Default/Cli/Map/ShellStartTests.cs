@@ -49,26 +49,33 @@ public sealed class ShellStartTests : IDisposable
             unset XDG_CONFIG_HOME; export PARALLEL_SHELL=fish; mkdir bin; ln -s /usr/bin/env bin/mine
             fish -c 'set -U list "a b" "" "(c);*"; set -U none; set -Ux DEST /data; fish_add_path ~/bin'
             echo 'echo hello' >.config/fish/config.fish
-            DEST=/data p 'printf "<%s>" $list $none {} >/dev/stdout' ::: d; env a.b=1 $P run 'mine printenv DEST a.b'
+            p 'printf "<%s>" $list $none {} >/dev/stdout' ::: d; env a.b=1 $P run 'mine printenv DEST a.b'
             """,
             "<a b><><(c);*><d>/data\n1\n"
         );
     }
 
     [Theory]
-    [InlineData("set -Ux v -O2 -g", "$v", "<-O2><-g>")]
-    [InlineData("set -Ux v", "$v a", "<a>")]
-    [InlineData("set -Ux --path v a b; set -Ux w c:d e", "$v $w", "<a><b><c:d><e>")]
-    [InlineData("set -Ux v a b; set -gx v own", "$v", "<own>")]
-    [InlineData("echo 'set -Ux v a' >.config/fish/config.fish; set -gx v own", "$v", "<own>")]
-    [InlineData("set -U --unpath XPATH a:b", "$XPATH", "<a:b>")]
-    [InlineData("set -U fish_features qmark-noglob", "a?b", "<a?b>")]
-    public async Task Fish_CalledFromFish_ExpandsWordsAsUsual(string setUp, string words, string output)
+    [InlineData("set -Ux v -O2 -g", "", "$v", "<-O2><-g>")]
+    [InlineData("set -Ux v", "", "$v a", "<a>")]
+    [InlineData("set -Ux --path v a b; set -Ux w c:d e", "", "$v $w", "<a><b><c:d><e>")]
+    [InlineData("set -U --unpath XPATH a:b", "", "$XPATH", "<a:b>")]
+    [InlineData("set -Ux v a", "set -gx v b", "$v", "<b>")]
+    [InlineData("set -Ux v a b; set -gx v own", "", "$v", "hi<own>")]
+    [InlineData("set -gx v own", "set -Ux v a", "$v", "hi<own>")]
+    [InlineData("set -Ux v a; set -gx v own", "set -eg v", "$v", "hi<a>")]
+    [InlineData("set -U v a", "set -qU v; or set -U v default", "$v", "hi<a>")]
+    [InlineData("set -Ux v a", "set -g v b", "(printenv v)", "hi<a>")]
+    [InlineData("set -U fish_features qmark-noglob", "", "a?b", "hi<a?b>")]
+    public async Task Fish_IsMuted_UnlessThatChangesValues(string setUp, string config, string words, string output)
     {
         Installed.Require("fish");
         await File.WriteAllTextAsync(
             folder["script"],
-            $"{setUp}; echo 'cd /' >>.config/fish/config.fish; {Shell.Paxtor} run 'printf \"<%s>\" {words}'\n"
+            $"""
+            {setUp}; echo 'printf hi; {config}' >.config/fish/config.fish
+            {Shell.Paxtor} run 'printf "<%s>" {words}'
+            """
         );
         await PrintsAsync("unset XDG_CONFIG_HOME; fish script", output);
     }
@@ -110,6 +117,7 @@ public sealed class ShellStartTests : IDisposable
     public async Task LineForSh_CalledFromAnotherShell_RunsInSh(string shell, string arguments, string output)
     {
         Installed.Require(shell);
+        await File.WriteAllTextAsync(folder[".cshrc"], "if (0) then\nnotes (unused)\nendif\n");
         await File.WriteAllTextAsync(folder["script"], $"{Shell.Paxtor} {arguments}\n");
         await WarnsAsync($"{shell} script", output);
     }
