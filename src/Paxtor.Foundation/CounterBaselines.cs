@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Reflection;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Foundation;
 
@@ -15,8 +16,20 @@ internal static class CounterBaselines
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
     private static readonly ConcurrentDictionary<Action, bool> Sources = new();
 
-    static CounterBaselines() =>
-        Meter.CreateObservableGauge("paxtor.build.info", Observe, "{build}", "Always 1, with the version of Paxtor.");
+    static CounterBaselines()
+    {
+        Meter.Gauge("paxtor.build.info", Observe, "{build}", "Always 1, with the version of Paxtor.");
+        Meter.Counter(
+            "paxtor.callback.dropped",
+            static () =>
+                ApplicationCode.Dropped.Select(static d => new Measurement<long>(
+                    d.Value,
+                    new KeyValuePair<string, object?>("paxtor.callback.kind", d.Key)
+                )),
+            "{item}",
+            "Log messages, measurements, spans and continuations dropped because the application blocked or threw."
+        );
+    }
 
     /// <summary>Calls a method now, and whenever metrics are collected.</summary>
     /// <param name="addZeros">A static method that adds 0 to counters. Passing it again only calls it.</param>
@@ -26,13 +39,14 @@ internal static class CounterBaselines
         addZeros();
     }
 
-    private static Measurement<int> Observe()
+    private static Measurement<int>[] Observe()
     {
         foreach (Action addZeros in Sources.Keys)
             addZeros();
+        Metric.Flush();
         string? version = typeof(CounterBaselines)
             .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
             ?.InformationalVersion;
-        return new Measurement<int>(1, new KeyValuePair<string, object?>("paxtor.build.version", version));
+        return [new(1, new KeyValuePair<string, object?>("paxtor.build.version", version))];
     }
 }

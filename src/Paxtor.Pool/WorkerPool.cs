@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Node;
 using Paxtor.Pool.Files;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Workers;
+using Paxtor.Processes;
 using Paxtor.Transport;
 
 namespace Paxtor;
@@ -73,6 +74,7 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
         CancellationToken cancellationToken = default
     )
     {
+        AmbientState.Leave();
         options ??= new PoolOptions();
         // Before anything starts that would have to be ended.
         _ = WorkerFiles.TrustedOfThisProcess();
@@ -82,7 +84,7 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
         IReadOnlyList<PoolHost> hosts = options.Hosts is { } set
             ? HostList.Check(set)
             : HostsFile.Read(options.HostsFile);
-        ILogger log = (loggerFactory ??= NullLoggerFactory.Instance).CreateLogger("Paxtor.Pool");
+        ILogger log = (loggerFactory = GuardedLoggerFactory.Of(loggerFactory)).CreateLogger("Paxtor.Pool");
         if (NearbyProgram.FindRemoteShell(options.RemoteShell) is { } nearby)
             LogNearbyShell(log, options.RemoteShell, nearby);
         // Without a home directory, .NET has no place for certificates either, and its error would be less clear.

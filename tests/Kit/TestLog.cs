@@ -8,9 +8,16 @@ public sealed class TestLog(LogLevel least = LogLevel.Information) : ILoggerFact
 {
     private readonly ConcurrentQueue<Entry> entries = new();
 
-    public IReadOnlyCollection<Entry> Entries => entries;
+    public IReadOnlyCollection<Entry> Entries
+    {
+        get
+        {
+            Paxtor.Node.GuardedLoggerFactory.Of(this).Flush(Wait.Limit);
+            return entries;
+        }
+    }
 
-    public IEnumerable<string> Lines => entries.Select(static e => e.Line);
+    public IEnumerable<string> Lines => Entries.Select(static e => e.Line);
 
     public bool Has(string part) => CountOf(part) > 0;
 
@@ -19,7 +26,11 @@ public sealed class TestLog(LogLevel least = LogLevel.Information) : ILoggerFact
     /// <summary>Waits for a line that contains a text.</summary>
     public Task UntilAsync(string part) => Wait.UntilAsync(() => Has(part), () => $"a line with '{part}' in:\n{this}");
 
-    public void Clear() => entries.Clear();
+    public void Clear()
+    {
+        _ = Entries;
+        entries.Clear();
+    }
 
     public override string ToString() => string.Join('\n', Lines);
 

@@ -7,7 +7,7 @@ namespace Paxtor.Tests;
 public static class TestOptions
 {
     /// <summary>The environment variable that gives <see cref="StallAllowance"/> to every node.</summary>
-    public const string StallVariable = Paxtor.Node.TimingSetting.StallVariable;
+    public const string StallVariable = Paxtor.Foundation.Loop.EventLoop.StallVariable;
 
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -17,7 +18,7 @@ internal sealed partial class FeedReader : IDisposable
         Parts = parts;
         CancellationToken ended = end.Token;
         foreach (FeedPart part in parts)
-            _ = Task.Run(() => ReadAsync(part, ended), ended);
+            _ = Detached.RunAsync(() => ReadAsync(part, ended));
     }
 
     public FeedPart[] Parts { get; }

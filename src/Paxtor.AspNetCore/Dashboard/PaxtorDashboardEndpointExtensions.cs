@@ -2,9 +2,9 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor;
 using Paxtor.AspNetCore.Dashboard;
+using Paxtor.Node;
 
 namespace Microsoft.AspNetCore.Builder;
 
@@ -61,7 +61,7 @@ public static class PaxtorDashboardEndpointExtensions
             new DashboardFeed(
                 node,
                 TimeProvider.System,
-                (services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger("Paxtor.Dashboard")
+                GuardedLoggerFactory.Of(services.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Dashboard")
             ),
             new DashboardActions(node),
             node,

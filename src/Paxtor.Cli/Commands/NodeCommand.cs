@@ -102,11 +102,14 @@ internal static class NodeCommand
                         if (await Task.WhenAny(shutdown, fatal.Task).ConfigureAwait(false) == shutdown)
                             return ExitCodes.Ok;
                         // No part of the node may go on, so there is no orderly stop.
-                        await Console
-                            .Error.WriteLineAsync(
-                                $"paxtor: fatal node error: {(await fatal.Task.ConfigureAwait(false)).Message}"
+                        string cause = (await fatal.Task.ConfigureAwait(false)).Message;
+                        // The console blocks if nobody reads it.
+                        await Task.Run(
+                                () => Console.Error.WriteLine($"paxtor: fatal node error: {cause}"),
+                                CancellationToken.None
                             )
-                            .ConfigureAwait(false);
+                            .WaitAsync(TimeSpan.FromSeconds(2) + options.StallAllowance, CancellationToken.None)
+                            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                         Environment.Exit(ExitCodes.Fatal);
                         return ExitCodes.Fatal;
                     }

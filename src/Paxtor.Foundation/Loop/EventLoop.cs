@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>
@@ -11,6 +13,8 @@ namespace Paxtor.Foundation.Loop;
 /// </remarks>
 public abstract class EventLoop
 {
+    internal const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";
+
     /// <summary>
     /// The clock of the node. If the platform allows it, its timestamps include time in which the machine sleeps.
     /// </summary>
@@ -27,6 +31,15 @@ public abstract class EventLoop
     /// in tests, and set before the loop is used. Nothing that safety depends on, such as a lease, may add it.
     /// </summary>
     internal TimeSpan StallAllowance { get; set; }
+
+    /// <summary>
+    /// Returns the default of <see cref="StallAllowance"/>. It comes from the environment, so that it also reaches the
+    /// nodes that a test does not configure: those of pools, commands, samples and other programs.
+    /// </summary>
+    internal static TimeSpan ReadStallAllowance() =>
+        byte.TryParse(Environment.GetEnvironmentVariable(StallVariable), CultureInfo.InvariantCulture, out byte seconds)
+            ? TimeSpan.FromSeconds(seconds)
+            : TimeSpan.Zero;
 
     /// <summary>Queues an item. Thread-safe. In the simulator, other threads must not call it.</summary>
     /// <param name="item">The item. It must not be in the queue. It may be posted again when it runs.</param>

@@ -66,6 +66,9 @@ public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
     /// <inheritdoc/>
     public override bool IsCurrent => ReferenceEquals(current, this);
 
+    /// <summary>Whether the calling code runs on any loop.</summary>
+    internal static bool IsAnyCurrent => current is not null;
+
     /// <summary>Whether no item is queued or runs. Thread-safe.</summary>
     internal bool IsIdle => ReferenceEquals(Volatile.Read(ref head), Idle);
 

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Foundation.Loop;
@@ -34,12 +35,7 @@ internal sealed class TimerQueue : LoopItem, IDisposable
     {
         this.loop = loop;
         needsPool = ReferenceEquals(loop.Time, TimeProvider.System) || loop.Time is BootTimeProvider or PausingClock;
-        wake = loop.Time.CreateTimer(
-            static s => ((TimerQueue)s!).PostOnce(),
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        wake = Detached.CreateTimer(loop.Time, static s => ((TimerQueue)s!).PostOnce(), this);
     }
 
     /// <summary>The number of armed timers.</summary>

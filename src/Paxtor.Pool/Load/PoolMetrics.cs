@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Pool.Members;
 
 namespace Paxtor.Pool.Load;
@@ -19,37 +20,37 @@ internal static class PoolMetrics
 
     static PoolMetrics()
     {
-        Meter.CreateObservableUpDownCounter(
+        Meter.UpDownCounter(
             "paxtor.pool.members",
             static () => Measure(static (_, p) => p.Members.Count),
             "{node}",
             "Pool members known to this member."
         );
-        Meter.CreateObservableCounter(
+        Meter.Counter(
             "paxtor.pool.workers.lost",
             static () => Measure(static (_, p) => p.Control?.LostCount ?? 0),
             "{node}",
             "Workers that were lost and restarted by this master."
         );
-        Meter.CreateObservableUpDownCounter(
+        Meter.UpDownCounter(
             "paxtor.pool.jobs.ready",
             static () => Measure(static (l, _) => l.Queue.Ready),
             "{job}",
             "Run queue length of this member: job work items that are ready but not running."
         );
-        Meter.CreateObservableUpDownCounter(
+        Meter.UpDownCounter(
             "paxtor.pool.jobs.running",
             static () => Measure(static (l, _) => l.Queue.Running),
             "{job}",
             "Job work items running on this member."
         );
-        Meter.CreateObservableCounter(
+        Meter.Counter(
             "paxtor.pool.jobs.placed",
             static () => Measure(static (l, _) => l.Balancer.Placed),
             "{job}",
             "Jobs that this member has placed on a node."
         );
-        Meter.CreateObservableCounter(
+        Meter.Counter(
             "paxtor.pool.jobs.arrived",
             static () => Measure(static (l, _) => l.Queue.ArrivedCount),
             "{job}",

@@ -53,8 +53,8 @@ internal sealed partial class PoolNode : IAsyncDisposable
         followed = master;
         Limits = limits;
         Services = services;
-        Loggers = loggers;
-        log = loggers.CreateLogger("Paxtor.Pool");
+        Loggers = GuardedLoggerFactory.Of(loggers);
+        log = Loggers.CreateLogger("Paxtor.Pool");
         ends = new MemberEndTimes(Time, limits.MasterGrace);
         lost = new ExpectedWorkers(Time, limits.StartTimeout);
         Table = new MemberTable(OnLeaving, OnChanged);

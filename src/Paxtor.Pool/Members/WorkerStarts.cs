@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Boundary;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
@@ -43,7 +44,7 @@ internal sealed class WorkerStarts
             ),
         ];
         (this.start, this.hasAnswered, this.time) = (start, hasAnswered, time);
-        All = Task.Run(StartAllAsync);
+        All = Detached.RunAsync(StartAllAsync);
     }
 
     /// <summary>Completes when every worker runs or has failed.</summary>

@@ -113,6 +113,6 @@ internal sealed record Failure(string Message, FailureKind Kind)
 
     private static string Sentence(Exception error) =>
         error.GetBaseException() is var cause && cause != error
-            ? $"{error.Message.TrimEnd('.')} ({cause.Message.TrimEnd('.')})."
-            : $"{error.Message.TrimEnd('.')}.";
+            ? $"{FaultInfo.MessageOf(error).TrimEnd('.')} ({FaultInfo.MessageOf(cause).TrimEnd('.')})."
+            : $"{FaultInfo.MessageOf(error).TrimEnd('.')}.";
 }

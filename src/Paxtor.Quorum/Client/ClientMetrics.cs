@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Quorum.Client;
 
@@ -8,13 +9,13 @@ internal static class ClientMetrics
 {
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
-    public static readonly UpDownCounter<int> Active = Meter.CreateUpDownCounter<int>(
+    public static readonly Metric Active = Meter.UpDownCounter<int>(
         "paxtor.client.requests.active",
         "{request}",
         "Pending requests from this node to the voters, including those waiting to be sent."
     );
 
-    public static readonly Histogram<double> Duration = Meter.CreateHistogram(
+    public static readonly Metric Duration = Meter.Histogram(
         "paxtor.client.request.duration",
         "s",
         "Duration of a request from this node to the voters, until its response or timeout.",

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Quorum.Voter;
 
@@ -13,84 +14,84 @@ internal static class QuorumMetrics
         HistogramBucketBoundaries = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 4096],
     };
 
-    public static readonly Counter<long> Elections = Meter.CreateCounter<long>(
+    public static readonly Metric Elections = Meter.Counter(
         "paxtor.quorum.elections",
         "{election}",
         "Elections started by this voter."
     );
 
-    public static readonly Counter<long> LeaderChanges = Meter.CreateCounter<long>(
+    public static readonly Metric LeaderChanges = Meter.Counter(
         "paxtor.quorum.leader_changes",
         "{change}",
         "Leader changes seen by this voter."
     );
 
-    public static readonly Counter<long> Proposals = Meter.CreateCounter<long>(
+    public static readonly Metric Proposals = Meter.Counter(
         "paxtor.quorum.proposals",
         "{command}",
         "Commands this voter proposed as leader."
     );
 
-    public static readonly Histogram<int> BatchSize = Meter.CreateHistogram(
+    public static readonly Metric BatchSize = Meter.Histogram(
         "paxtor.quorum.batch.size",
         "{command}",
         "Commands in one log entry.",
         advice: Sizes
     );
 
-    public static readonly Histogram<double> CommitDuration = Meter.CreateHistogram(
+    public static readonly Metric CommitDuration = Meter.Histogram(
         "paxtor.quorum.commit.duration",
         "s",
         "Time from proposing an entry until the leader has applied it.",
         advice: PaxtorTelemetry.Seconds
     );
 
-    public static readonly Histogram<double> PersistDuration = Meter.CreateHistogram(
+    public static readonly Metric PersistDuration = Meter.Histogram(
         "paxtor.quorum.persist.duration",
         "s",
         "Time from handing a batch to the log worker until it is durable, including the wait for the previous sync.",
         advice: PaxtorTelemetry.Seconds
     );
 
-    public static readonly UpDownCounter<long> Watches = Meter.CreateUpDownCounter<long>(
+    public static readonly Metric Watches = Meter.UpDownCounter<long>(
         "paxtor.quorum.watches",
         "{watch}",
         "Watches open on this voter."
     );
 
-    public static readonly UpDownCounter<long> Leases = Meter.CreateUpDownCounter<long>(
+    public static readonly Metric Leases = Meter.UpDownCounter<long>(
         "paxtor.quorum.leases",
         "{lease}",
         "Leases in this voter's store."
     );
 
-    public static readonly Counter<long> Refusals = Meter.CreateCounter<long>(
+    public static readonly Metric Refusals = Meter.Counter(
         "paxtor.quorum.refusals",
         "{request}",
         "Requests rejected because a limit was reached."
     );
 
-    public static readonly Counter<long> Snapshots = Meter.CreateCounter<long>(
+    public static readonly Metric Snapshots = Meter.Counter(
         "paxtor.quorum.snapshots",
         "{snapshot}",
         "Snapshots taken of this voter's store."
     );
 
-    public static readonly Histogram<double> SnapshotDuration = Meter.CreateHistogram(
+    public static readonly Metric SnapshotDuration = Meter.Histogram(
         "paxtor.quorum.snapshot.duration",
         "s",
         "Time from capturing the store's state until its snapshot is durable.",
         advice: PaxtorTelemetry.Seconds
     );
 
-    public static readonly Histogram<double> SyncDuration = Meter.CreateHistogram(
+    public static readonly Metric SyncDuration = Meter.Histogram(
         "paxtor.quorum.sync.duration",
         "s",
         "Duration of one sync of the log to disk (fdatasync).",
         advice: PaxtorTelemetry.Seconds
     );
 
-    public static readonly UpDownCounter<int> PendingRequests = Meter.CreateUpDownCounter<int>(
+    public static readonly Metric PendingRequests = Meter.UpDownCounter<int>(
         "paxtor.quorum.requests.pending",
         "{request}",
         "Requests that this voter has accepted and not yet responded to."

@@ -144,7 +144,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         refusals = new RefusalLogger(logger, clock);
         Machine = new StoreStateMachine(options.Machine with { ResponseBytesMax = options.Limits.MaxResponseBytes });
         Machine.Observer = History = new ClusterHistory(options.Name, Machine, options.Access, clock);
-        router = new RequestRouter(options, clock, responder, outbox, this, refusals, Machine, logger);
+        router = new RequestRouter(options, clock, responder, outbox, this, refusals, Machine);
         watches = new WatchServer(options, loop, outbox, Machine);
         problems = new FormationProblems(clock, logger);
         guard = new SoleVoterGuard(options, logger);

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.History;
@@ -28,7 +27,6 @@ internal sealed class RequestRouter
     private readonly QuorumVoter voter;
     private readonly RefusalLogger refusals;
     private readonly StoreStateMachine machine;
-    private readonly ILogger logger;
     private long leaderlessSince;
     private bool leaderless = true;
 
@@ -39,11 +37,9 @@ internal sealed class RequestRouter
         Outbox outbox,
         QuorumVoter voter,
         RefusalLogger refusals,
-        StoreStateMachine machine,
-        ILogger logger
+        StoreStateMachine machine
     )
     {
-        this.logger = logger;
         this.machine = machine;
         this.options = options;
         this.clock = clock;
@@ -104,7 +100,7 @@ internal sealed class RequestRouter
             frame.Id,
             clock.GetTimestamp() + clock.ToTimestamp(wait),
             frame.Hops > 0,
-            RequestTrace.Begin(frame, options.Name, logger),
+            RequestTrace.Begin(frame, options.Name),
             ClientOf(from, frame)
         )
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Transport;
 
@@ -9,35 +10,31 @@ internal static class TransportMetrics
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
     /// <summary>The open connections.</summary>
-    public static readonly UpDownCounter<int> Connections = Meter.CreateUpDownCounter<int>(
+    public static readonly Metric Connections = Meter.UpDownCounter<int>(
         "paxtor.transport.connections",
         "{connection}",
         "Open connections to peers."
     );
 
     /// <summary>The frames that the operating system has accepted.</summary>
-    public static readonly Counter<long> FramesSent = Meter.CreateCounter<long>(
-        "paxtor.transport.frames.sent",
-        "{frame}",
-        "Frames sent."
-    );
+    public static readonly Metric FramesSent = Meter.Counter("paxtor.transport.frames.sent", "{frame}", "Frames sent.");
 
     /// <summary>The frames that the handler got.</summary>
-    public static readonly Counter<long> FramesReceived = Meter.CreateCounter<long>(
+    public static readonly Metric FramesReceived = Meter.Counter(
         "paxtor.transport.frames.received",
         "{frame}",
         "Frames received."
     );
 
     /// <summary>The bytes that the operating system has accepted, before encryption.</summary>
-    public static readonly Counter<long> BytesSent = Meter.CreateCounter<long>(
+    public static readonly Metric BytesSent = Meter.Counter(
         "paxtor.transport.bytes.sent",
         "By",
         "Bytes sent, before encryption."
     );
 
     /// <summary>The size of a single send.</summary>
-    public static readonly Histogram<int> SendSize = Meter.CreateHistogram(
+    public static readonly Metric SendSize = Meter.Histogram(
         "paxtor.transport.send.size",
         "By",
         "Bytes per write to the socket, before encryption.",
@@ -48,21 +45,21 @@ internal static class TransportMetrics
     );
 
     /// <summary>The received bytes, after decryption.</summary>
-    public static readonly Counter<long> BytesReceived = Meter.CreateCounter<long>(
+    public static readonly Metric BytesReceived = Meter.Counter(
         "paxtor.transport.bytes.received",
         "By",
         "Bytes received, after decryption."
     );
 
     /// <summary>The frames that were refused, because there was no connection or its queue was full.</summary>
-    public static readonly Counter<long> FramesDropped = Meter.CreateCounter<long>(
+    public static readonly Metric FramesDropped = Meter.Counter(
         "paxtor.transport.frames.dropped",
         "{frame}",
         "Frames dropped because there was no connection or its queue was full."
     );
 
     /// <summary>The connections that ended before both sides had authenticated.</summary>
-    public static readonly Counter<long> HandshakeFailures = Meter.CreateCounter<long>(
+    public static readonly Metric HandshakeFailures = Meter.Counter(
         "paxtor.transport.handshake.failures",
         "{connection}",
         "Connections rejected or lost before both sides had authenticated."

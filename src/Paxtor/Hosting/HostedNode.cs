@@ -30,7 +30,7 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         this.options = options;
         this.section = section;
         this.environment = environment;
-        log = loggers.CreateLogger("Paxtor.Node");
+        log = GuardedLoggerFactory.Of(loggers).CreateLogger("Paxtor.Node");
         NodeSettings settings = NodeSettings.Read(options);
         cluster = settings.Cluster;
         Node = new PaxtorNode(settings, loggers, services);

@@ -29,7 +29,8 @@ internal sealed partial class HostedSupervisor(
         pid = await processes
             .StartAsync(make(), new StartOptions { Name = name, Timeout = Timeout.InfiniteTimeSpan }, cancellationToken)
             .ConfigureAwait(false);
-        _ = WatchAsync();
+        using (ExecutionContext.SuppressFlow())
+            _ = WatchAsync();
     }
 
     public async Task StopAsync(CancellationToken cancellationToken)

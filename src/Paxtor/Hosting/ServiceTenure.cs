@@ -3,7 +3,7 @@ using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 using Paxtor.State;
 
 namespace Paxtor.Hosting;
@@ -53,9 +53,7 @@ internal sealed class ServiceTenure(
         );
         Exception? error = null;
         // All that a scheduled run does belongs to its trace.
-        using Activity? run =
-            tenure.Due == default ? null : PaxtorTelemetry.Activities.StartActivity("paxtor.singleton.run");
-        Tag(run);
+        Activity? run = tenure.Due == default ? null : StartSpan("paxtor.singleton.run");
         try
         {
             AsyncServiceScope scope = scopes.CreateAsyncScope();
@@ -82,9 +80,10 @@ internal sealed class ServiceTenure(
 #pragma warning restore CA1031
         {
             error = e;
-            run?.SetStatus(ActivityStatusCode.Error, e.Message);
+            run?.SetStatus(ActivityStatusCode.Error, FaultInfo.MessageOf(e));
         }
 
+        Spans.End(run);
         bool wasStopRequested = stopRequested.Task.IsCompleted && !hasReturned;
         lost.Unregister();
         if (!wasStopRequested)
@@ -130,15 +129,19 @@ internal sealed class ServiceTenure(
         Exception? fault = execution is { IsCompleted: true }
             ? await FaultOfAsync(execution).ConfigureAwait(false)
             : null;
-        using (Activity? activity = PaxtorTelemetry.Activities.StartActivity("paxtor.singleton.stop"))
+        Activity? span = StartSpan("paxtor.singleton.stop");
+        try
         {
-            Tag(activity);
             // After a loss, the service must stop at once.
             await service.StopAsync(tenure.Lost.IsCancellationRequested ? tenure.Lost : hurry).ConfigureAwait(false);
 
             // The stop waits only for its limited time. The ownership is kept until the service has really ended.
             if (execution is not null)
                 fault ??= await FaultOfAsync(execution).ConfigureAwait(false);
+        }
+        finally
+        {
+            Spans.End(span);
         }
 
         if (fault is not null)
@@ -147,12 +150,16 @@ internal sealed class ServiceTenure(
 
     private async Task StartAsync(BackgroundService service, Activity? run)
     {
-        using (Activity? activity = PaxtorTelemetry.Activities.StartActivity("paxtor.singleton.start"))
+        Activity? span = StartSpan("paxtor.singleton.start");
+        try
         {
-            Tag(activity);
             // Otherwise everything that the service does would belong to the trace of its start.
             Activity.Current = run;
             await service.StartAsync(ownership.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            Spans.End(span);
         }
 
         started = true;
@@ -202,16 +209,17 @@ internal sealed class ServiceTenure(
         }
     }
 
-    private void Tag(Activity? activity)
+    private Activity? StartSpan(string name)
     {
+        Activity? activity = Spans.Start(Spans.Create(name));
         activity?.SetTag("paxtor.singleton.key", registration.Key.ToString());
         activity?.SetTag("paxtor.singleton.service", registration.Service.FullName);
         activity?.SetTag("paxtor.singleton.token", tenure.Token);
         if (tenure.Due == default)
-            return;
+            return activity;
         activity?.SetTag("paxtor.singleton.due", tenure.Due.ToString("u", CultureInfo.InvariantCulture));
         activity?.SetTag("paxtor.singleton.attempt", tenure.Attempt);
-        activity?.SetTag("paxtor.singleton.trigger", tenure.Trigger.ToString());
+        return activity?.SetTag("paxtor.singleton.trigger", tenure.Trigger.ToString());
     }
 }
 

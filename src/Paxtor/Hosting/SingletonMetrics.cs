@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Hosting;
 
@@ -9,25 +10,25 @@ internal static class SingletonMetrics
 {
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
-    private static readonly UpDownCounter<int> Running = Meter.CreateUpDownCounter<int>(
+    private static readonly Metric Running = Meter.UpDownCounter<int>(
         "paxtor.singleton.running",
         "{singleton}",
         "Cluster singletons running on this node."
     );
 
-    private static readonly Counter<long> Starts = Meter.CreateCounter<long>(
+    private static readonly Metric Starts = Meter.Counter(
         "paxtor.singleton.starts",
         "{start}",
         "Times that a cluster singleton started on this node."
     );
 
-    private static readonly Counter<long> Faults = Meter.CreateCounter<long>(
+    private static readonly Metric Faults = Meter.Counter(
         "paxtor.singleton.faults",
         "{fault}",
         "Cluster singletons that threw an exception on this node."
     );
 
-    private static readonly Counter<long> GivenUp = Meter.CreateCounter<long>(
+    private static readonly Metric GivenUp = Meter.Counter(
         "paxtor.singleton.retries.exhausted",
         "{run}",
         "Runs of scheduled jobs that were given up at MaxRetries."
@@ -39,14 +40,14 @@ internal static class SingletonMetrics
         HistogramBucketBoundaries = [1, 5, 15, 60, 300, 900, 3_600, 14_400, 86_400],
     };
 
-    private static readonly Histogram<double> Delay = Meter.CreateHistogram(
+    private static readonly Metric Delay = Meter.Histogram(
         "paxtor.singleton.run.delay",
         "s",
         "Delay between the due time of a scheduled run and its start.",
         advice: Runs
     );
 
-    private static readonly Histogram<double> Duration = Meter.CreateHistogram(
+    private static readonly Metric Duration = Meter.Histogram(
         "paxtor.singleton.run.duration",
         "s",
         "Duration of a scheduled run.",
@@ -61,7 +62,7 @@ internal static class SingletonMetrics
     );
 
     static SingletonMetrics() =>
-        Meter.CreateObservableGauge(
+        Meter.Gauge(
             "paxtor.singleton.due",
             static () => NextDue.Select(static d => new Measurement<long>(d.Value.ToUnixTimeSeconds(), Tag(d.Key))),
             "s",
@@ -109,14 +110,20 @@ internal static class SingletonMetrics
     public static void Started(SingletonRegistration registration)
     {
         Running.Add(1, Tag(registration));
-        Starts.Add(1, Tag(registration));
+        Count(Starts, 1, registration);
     }
 
-    public static void Ended(SingletonRegistration registration) => Running.Add(-1, Tag(registration));
+    public static void Ended(SingletonRegistration registration) => Count(Running, -1, registration);
 
-    public static void Faulted(SingletonRegistration registration) => Faults.Add(1, Tag(registration));
+    public static void Faulted(SingletonRegistration registration) => Count(Faults, 1, registration);
 
-    public static void Exhausted(SingletonRegistration registration) => GivenUp.Add(1, Tag(registration));
+    public static void Exhausted(SingletonRegistration registration) => Count(GivenUp, 1, registration);
+
+    private static void Count(Metric counter, int change, SingletonRegistration registration)
+    {
+        counter.Add(change, Tag(registration));
+        Metric.CatchUp();
+    }
 
     private static void AddZeros()
     {

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Node;
@@ -34,10 +33,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     {
         this.registration = registration;
         this.services = services;
-        log = VisibleLogger.Create(
-            services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance,
-            "Paxtor.Singletons"
-        );
+        log = GuardedLoggerFactory.Of(services.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Singletons");
         work = new ServiceWork(registration, services.GetRequiredService<IServiceScopeFactory>(), log);
         // The node is made before this object, so that the container disposes it later.
         Node = services.GetKeyedService<HostedNode>(registration.Cluster)?.Node

@@ -99,7 +99,8 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
                 continue;
             error ??= status.Error;
             failing.Add(
-                $"{singleton} has failed on this node {status.Faults} time(s) in a row: {status.Error?.Message}"
+                $"{singleton} has failed on this node {status.Faults} time(s) in a row: "
+                    + (status.Error is { } last ? FaultInfo.MessageOf(last) : "")
             );
         }
 

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor;
 using Paxtor.Hosting;
 using Paxtor.Node;
@@ -67,6 +66,6 @@ public static class SupervisorServiceCollectionExtensions
             make,
             s.GetRequiredKeyedService<HostedNode>(cluster ?? Options.Options.DefaultName).ProcessesFor(null),
             s.GetService<IHostApplicationLifetime>(),
-            VisibleLogger.Create(s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance, "Paxtor.Processes")
+            GuardedLoggerFactory.Of(s.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Processes")
         ));
 }

@@ -105,16 +105,18 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
             return Task.FromCanceled(cancellationToken);
         LockUpgrade request = new(acquisition, timeout, acquisition.FindCall());
         request.Post(cancellationToken);
-        return request.Task;
+        return CallerQueue.RelayAsync(acquisition.Loop, request.Task);
     }
 
     public override ValueTask DisposeAsync()
     {
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         if (Interlocked.CompareExchange(ref disposing, done, null) is { } earlier)
-            return new ValueTask(earlier.Task);
-        MarkDisposed();
+            return new ValueTask(CallerQueue.RelayAsync(acquisition.Loop, earlier.Task));
+        WaiveFailFast();
+        // While a listener blocks this caller, the lock is still held, and the handle says so.
         Activity? span = PaxtorTelemetry.Activities.HasListeners() ? Trace = LockSpan.Begin(this) : null;
+        MarkDisposed();
         Release release = Spares<Release>.Take() ?? new Release();
         release.Hold = this;
         acquisition.Loop.Post(release);
@@ -122,7 +124,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
         Task released = acquisition.IsLost ? Task.CompletedTask : done.Task;
         if (span is not null)
             _ = LockSpan.EndAsync(span, released);
-        return new ValueTask(released);
+        return new ValueTask(CallerQueue.RelayAsync(acquisition.Loop, released));
     }
 
     private void Finish() => LoopTasks.Run(acquisition.Loop, FinishAsync());

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Locks;
 
@@ -43,39 +44,39 @@ internal static class LockMetrics
         ],
     };
 
-    private static readonly Histogram<double> WaitDuration = Meter.CreateHistogram(
+    private static readonly Metric WaitDuration = Meter.Histogram(
         "paxtor.lock.wait.duration",
         "s",
         "Time from requesting a lock to acquiring it.",
         advice: PaxtorTelemetry.Seconds
     );
 
-    private static readonly Histogram<double> HoldDuration = Meter.CreateHistogram(
+    private static readonly Metric HoldDuration = Meter.Histogram(
         "paxtor.lock.hold.duration",
         "s",
         "Time from acquiring a lock to releasing or losing it.",
         advice: LongSeconds
     );
 
-    private static readonly Counter<long> Requests = Meter.CreateCounter<long>(
+    private static readonly Metric Requests = Meter.Counter(
         "paxtor.lock.requests",
         "{request}",
         "Completed lock requests, by outcome."
     );
 
-    private static readonly UpDownCounter<int> HeldLocks = Meter.CreateUpDownCounter<int>(
+    private static readonly Metric HeldLocks = Meter.UpDownCounter<int>(
         "paxtor.lock.held",
         "{lock}",
         "Locks held by owners on this node."
     );
 
-    private static readonly UpDownCounter<int> Waiters = Meter.CreateUpDownCounter<int>(
+    private static readonly Metric Waiters = Meter.UpDownCounter<int>(
         "paxtor.lock.waiters",
         "{request}",
         "Pending lock requests."
     );
 
-    private static readonly Counter<long> LocksLost = Meter.CreateCounter<long>(
+    private static readonly Metric LocksLost = Meter.Counter(
         "paxtor.lock.lost",
         "{lock}",
         "Locks lost with a session."
@@ -86,7 +87,11 @@ internal static class LockMetrics
 
     public static void Waited(double seconds) => WaitDuration.Record(seconds);
 
-    public static void Held(double seconds) => HoldDuration.Record(seconds);
+    public static void Held(double seconds)
+    {
+        HoldDuration.Record(seconds);
+        Metric.CatchUp();
+    }
 
     public static void WaitersChanged(int by) => Waiters.Add(by);
 
@@ -103,6 +108,7 @@ internal static class LockMetrics
                     _ => "no_quorum",
                 }
             );
+        Metric.CatchUp();
     }
 
     public static void Failed(Exception error)
@@ -119,6 +125,7 @@ internal static class LockMetrics
                 _ => "error",
             }
         );
+        Metric.CatchUp();
     }
 
     public static void Lost() => LocksLost.Add(1);

@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Locks;
 
 /// <summary>
-/// The spans of requests and releases. Listeners belong to the application, so a span ends on the thread pool. The
-/// caller does not wait for that: it may block the last thread of the pool.
+/// The spans of requests and releases. They begin on the caller's thread, which does not wait for their end.
 /// </summary>
 internal static class LockSpan
 {
@@ -31,35 +30,34 @@ internal static class LockSpan
     /// <summary>Ends the span of a release.</summary>
     public static async Task EndAsync(Activity span, Task released)
     {
-        using (span)
-            await released.ConfigureAwait(false);
+        await released.ConfigureAwait(false);
+        Spans.End(span);
     }
 
     private static async Task EndAsync<T>(Activity span, Task<T> request)
     {
-        using (span)
+        try
         {
-            try
-            {
-                T result = await request.ConfigureAwait(false);
-                LockHandle? handle = result is LockResult answer ? answer.Handle : result as LockHandle;
-                span.SetTag("paxtor.lock.acquired", handle is not null);
-                if (handle is not null)
-                    span.SetTag("paxtor.lock.token", handle.Token);
-            }
-#pragma warning disable CA1031 // The caller gets the exception.
-            catch (Exception e)
-#pragma warning restore CA1031
-            {
-                span.SetStatus(ActivityStatusCode.Error, e.Message);
-            }
+            T result = await request.ConfigureAwait(false);
+            LockHandle? handle = result is LockResult answer ? answer.Handle : result as LockHandle;
+            span.SetTag("paxtor.lock.acquired", handle is not null);
+            if (handle is not null)
+                span.SetTag("paxtor.lock.token", handle.Token);
         }
+#pragma warning disable CA1031 // The caller gets the exception.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            span.SetStatus(ActivityStatusCode.Error, e.Message);
+        }
+
+        Spans.End(span);
     }
 
     private static Activity? Begin(string name, LockKey key, Pid pid, ActivityContext parent)
     {
         Activity? current = Activity.Current;
-        Activity? span = PaxtorTelemetry.Activities.StartActivity(name, ActivityKind.Client, parent);
+        Activity? span = Spans.Start(Spans.Create(name, ActivityKind.Client, parent));
         Activity.Current = current;
         span?.SetTag("paxtor.lock.key", key.ToString());
         span?.SetTag("paxtor.lock.owner", pid.ToString());

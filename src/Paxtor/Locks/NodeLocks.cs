@@ -146,20 +146,24 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
     /// Posts a request. There is no async method between the loop and the caller's await, because it would allocate,
     /// and the simulator could not follow it.
     /// </summary>
-    private static Task<T> StartAsync<T>(TaskLockRequest<T> request, CancellationToken cancellationToken)
+    private Task<T> StartAsync<T>(TaskLockRequest<T> request, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
             return Task.FromCanceled<T>(cancellationToken);
         request.NoteCaller();
         if (PaxtorTelemetry.Activities.HasListeners())
             LockSpan.Begin(request);
+        Task<T> answer = CallerQueue.RelayAsync(service.Loop, request.Task);
         request.Post(cancellationToken);
-        return request.Task;
+        return answer;
     }
 
     private Task<T> ReadAsync<T>(Func<ValueTask<T>> read, LockKey key, CancellationToken cancellationToken)
     {
-        Task<T> result = service.Loop.RunOnLoopAsync(() => ReadOnLoopAsync(read, key));
+        Task<T> result = CallerQueue.RelayAsync(
+            service.Loop,
+            service.Loop.RunOnLoopAsync(() => ReadOnLoopAsync(read, key))
+        );
         return cancellationToken.CanBeCanceled ? result.WaitAsync(cancellationToken) : result;
     }
 
@@ -235,7 +239,7 @@ internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOw
     {
         if (state.TryDispose())
             service.Loop.PostPaced(static owner => LoopTasks.Run(owner.Loop, owner.CloseAsync()), this);
-        return new ValueTask(closed.Task);
+        return new ValueTask(CallerQueue.RelayAsync(Loop, closed.Task));
     }
 
     private Foundation.Loop.EventLoop Loop => service.Loop;

@@ -303,7 +303,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
             {
                 return batch[i..];
             }
-            catch (PaxtorException e)
+            catch (Exception e) when (e is PaxtorException or OutOfMemoryException or InvalidProgramException)
             {
                 Runtime.Lost.Undelivered(batch[i].Method, Whom, e);
             }

@@ -406,12 +406,13 @@ internal sealed class NameHost
             PaxtorException known => known,
             PermissionDeniedException => new AccessDeniedException(error.Message),
             TimeoutException => new ProcessStartException(
-                error.Message,
+                FaultInfo.MessageOf(error),
                 ExitReason.ShutdownWith("the start was abandoned"),
                 error
             ),
             _ => new ContractException(
-                $"{name.Request.Class} cannot be started with the arguments of the actor {name.Key}: {error.Message}",
+                $"{name.Request.Class} cannot be started with the arguments of the actor {name.Key}: "
+                    + FaultInfo.MessageOf(error),
                 error
             ),
         };

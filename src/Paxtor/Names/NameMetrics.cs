@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Names;
 
@@ -9,7 +10,7 @@ internal sealed class NameMetrics
 {
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
-    private static readonly Histogram<double> FindDuration = Meter.CreateHistogram(
+    private static readonly Metric FindDuration = Meter.Histogram(
         "paxtor.name.find.duration",
         "s",
         "Time to resolve the pid of a virtual actor that this node does not know yet, including any activation.",
@@ -31,13 +32,13 @@ internal sealed class NameMetrics
 
     static NameMetrics()
     {
-        Meter.CreateObservableUpDownCounter(
+        Meter.UpDownCounter(
             "paxtor.name.running",
             static () => Measure(static n => n.Metrics.Running),
             "{name}",
             "Virtual actors running on this node."
         );
-        Meter.CreateObservableGauge(
+        Meter.Gauge(
             "paxtor.name.failing",
             static () => Measure(static n => n.Permanents.Failing.Count),
             "{name}",
@@ -138,7 +139,7 @@ internal sealed class NameMetrics
     public void ReminderAbandoned() => Interlocked.Increment(ref remindersAbandoned);
 
     private static void Counter(string name, string unit, string description, Func<NameMetrics, long> read) =>
-        Meter.CreateObservableCounter(name, () => Measure(n => read(n.Metrics)), unit, description);
+        Meter.Counter(name, () => Measure(n => read(n.Metrics)), unit, description);
 
     private static IEnumerable<Measurement<long>> Measure(Func<NameService, long> read)
     {

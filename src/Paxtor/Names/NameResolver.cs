@@ -306,7 +306,10 @@ internal sealed class NameResolver(NameService service)
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            throw new ContractException($"The placement rule of the actor {spec} threw an exception: {e.Message}", e);
+            throw new ContractException(
+                $"The placement rule of the actor {spec} threw an exception: {FaultInfo.MessageOf(e)}",
+                e
+            );
         }
 
         return candidates.Contains(chosen)

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Boundary;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Node;
 
@@ -44,8 +46,8 @@ internal static partial class FirstQuorum
         ) =>
             // Not on the loop, since the output may be blocked.
             ThreadPool.UnsafeQueueUserWorkItem(
-                static line => Console.Error.WriteLine(line),
-                formatter(state, exception),
+                static line => ApplicationCode.Run(ApplicationCode.Log, Console.Error.WriteLine, line),
+                VisibleText.Lines(formatter(state, exception)),
                 preferLocal: false
             );
     }

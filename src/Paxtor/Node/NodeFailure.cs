@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Node;
 
@@ -52,16 +53,24 @@ internal sealed partial class NodeFailure
         Log(cause);
         if (onFatal is null)
             Environment.FailFast($"The Paxtor node {node} cannot continue: {cause.Message}", cause);
+        else if (SerialLoop.IsAnyCurrent)
+            // Other nodes of this process may need the loop's thread. If the callback throws, the process aborts.
+            new Thread(() => onFatal(cause)) { IsBackground = true, Name = "Paxtor failure" }.UnsafeStart();
         else
             onFatal(cause);
     }
 
     /// <summary>
-    /// Logs the failure on another thread, because a logger may wait for an output that nobody reads.
+    /// Logs the failure on another thread, because a logger may wait for an output that nobody reads. It overtakes
+    /// earlier messages that are still queued.
     /// </summary>
     private void Log(Exception cause)
     {
-        Thread thread = new(() => LogFatal(logger, cause, node)) { IsBackground = true, Name = "Paxtor failure log" };
+        Thread thread = new(() => LogFatal(GuardedLoggerFactory.Bypass(logger, patience / 2), cause, node))
+        {
+            IsBackground = true,
+            Name = "Paxtor failure log",
+        };
         thread.Start();
         thread.Join(patience);
     }
@@ -97,7 +106,7 @@ internal static class LastResort
             IsBackground = true,
             Name = "Paxtor last resort",
             Priority = ThreadPriority.Highest,
-        }.Start();
+        }.UnsafeStart();
 
     /// <summary>Starts the thread, unless it runs. Thread-safe.</summary>
     public static void Prepare() => _ = Self.Id;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Node;
 
@@ -42,32 +43,32 @@ internal static class NodeGauges
             "Entries in the voter's log that are not known to be committed.",
             static (_, v) => v is null ? null : v.LastIndex - v.CommitIndex
         );
-        Meter.CreateObservableGauge(
+        Meter.Gauge(
             "paxtor.session.witnessed",
             static () => Nodes.Select(static n => new Measurement<int>(n.Key.IsWitnessed ? 1 : 0, n.Value)),
             "{node}",
             "1 while a crash witness would notify other nodes immediately if this process crashed, otherwise 0."
         );
-        Meter.CreateObservableGauge(
+        Meter.Gauge(
             "paxtor.quorum.spare",
             static () => MeasureVoters(static n => n.SpareVoters),
             "{node}",
             "Voters that can still fail without losing the quorum. Reported only by the leader of a cluster with "
                 + "several voters."
         );
-        Meter.CreateObservableGauge(
+        Meter.Gauge(
             "paxtor.quorum.voters.down",
             static () => MeasureVoters(static n => n.DownVoters),
             "{node}",
             "Voters that do not answer the leader. Reported only by the leader of a cluster with several voters."
         );
-        Meter.CreateObservableGauge(
+        Meter.Gauge(
             "paxtor.certificate.remaining",
             MeasureCertificates,
             "d",
             "Days until the node's certificate expires. Not reported by nodes that use a secret."
         );
-        Meter.CreateObservableGauge(
+        Meter.Gauge(
             "paxtor.quorum.disk.free",
             MeasureDisks,
             "By",
@@ -87,7 +88,7 @@ internal static class NodeGauges
         string unit,
         string description,
         Func<PaxtorNodeStatus, PaxtorVoterStatus?, long?> read
-    ) => Meter.CreateObservableGauge(name, () => Measure(read), unit, description);
+    ) => Meter.Gauge(name, () => Measure(read), unit, description);
 
     private static IEnumerable<Measurement<long>> MeasureDisks()
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Locks;
@@ -392,6 +393,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         embeddedEngine?.Voter?.Start();
         services.Start(endpoint);
         Publish();
+        ApplicationCode.Failed += LogCallbackFailed;
         NodeGauges.Add(this, settings.Name, settings.Cluster);
         ProcessGauges.Add(Processes, settings.Cluster);
         NameMetrics.Add(Names, settings.Cluster);
@@ -428,11 +430,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     {
         // A node that is alone can only be slow.
         if (Status is { HasQuorum: false, SessionValid: false } status && embeddedEngine?.IsAlone != true)
-            FirstQuorum.Report(
-                settings,
-                status.Problem,
-                settings.HasNoLog ? new VisibleLogger(new FirstQuorum.ConsoleLog()) : logger
-            );
+            FirstQuorum.Report(settings, status.Problem, settings.HasNoLog ? new FirstQuorum.ConsoleLog() : logger);
     }
 
     /// <summary>
@@ -562,6 +560,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
     private async Task StopAsync()
     {
+        ApplicationCode.Failed -= LogCallbackFailed;
         NodeGauges.Remove(this);
         if (services is not null)
         {
@@ -608,6 +607,14 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         if (store is { } open)
             await open.DisposeAsync().ConfigureAwait(false);
     }
+
+    [LoggerMessage(
+        EventId = 271,
+        Level = LogLevel.Warning,
+        Message = "A {Kind} was dropped, because the application's listener or scheduler threw. Further ones within a "
+            + "minute are only counted, in paxtor.callback.dropped."
+    )]
+    private partial void LogCallbackFailed(string kind, Exception error);
 
     [LoggerMessage(EventId = 202, Level = LogLevel.Information, Message = "The node {Node} has stopped.")]
     private static partial void LogStopped(ILogger logger, string node);

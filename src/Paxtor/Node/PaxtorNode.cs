@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Node;
@@ -20,9 +21,11 @@ namespace Paxtor;
 [DebuggerDisplay("{Status}")]
 public sealed class PaxtorNode : IAsyncDisposable
 {
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Lock gate = new();
     private readonly NodeSettings settings;
-    private readonly ILoggerFactory loggers;
+    private readonly GuardedLoggerFactory loggers;
     private readonly IServiceProvider? services;
     private readonly DeferredLocks deferredLocks;
     private readonly DeferredProcesses deferredProcesses = new();
@@ -37,7 +40,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     {
         this.services = services;
         this.settings = settings;
-        this.loggers = new GuardedLoggerFactory(loggers);
+        this.loggers = GuardedLoggerFactory.Of(loggers);
         deferredNames = new NodeNames(settings.Declarations, deferredProcesses);
         deferredLocks = new DeferredLocks(this.loggers.CreateLogger("Paxtor.Node"));
         Admin = new ClusterAdmin(this, settings, () => Started, this.loggers);
@@ -266,6 +269,12 @@ public sealed class PaxtorNode : IAsyncDisposable
         await begun.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (Runtime is { } running)
             await running.DisposeAsync().ConfigureAwait(false);
+        // The application may dispose its providers, or exit, next.
+        if (!first)
+            return;
+        loggers.Flush(FlushTimeout);
+        Spans.Flush(FlushTimeout);
+        Metric.Flush();
     }
 
     /// <summary>Starts the node. Later calls await the same start.</summary>
@@ -276,7 +285,7 @@ public sealed class PaxtorNode : IAsyncDisposable
             ObjectDisposedException.ThrowIf(disposed, this);
             // Not on the caller's thread, because recovery reads the disk. When the start fails or is cancelled, it
             // closes what it has opened.
-            return starting ??= Task.Run(() => RunAsync(cancellationToken), CancellationToken.None);
+            return starting ??= Detached.RunAsync(() => RunAsync(cancellationToken));
         }
     }
 
@@ -338,59 +347,8 @@ public sealed class PaxtorNode : IAsyncDisposable
             deferredLocks.Fail(e);
             deferredProcesses.Fail(e);
             deferredNames.Fail(e);
+            loggers.Flush(FlushTimeout);
             throw;
-        }
-    }
-}
-
-/// <summary>
-/// Makes loggers that do not throw. When a log provider of the application throws, the line is lost. Without this
-/// class, the exception would end the node's loop. Thread-safe.
-/// </summary>
-internal sealed class GuardedLoggerFactory(ILoggerFactory inner) : ILoggerFactory
-{
-    public ILogger CreateLogger(string categoryName) => new GuardedLogger(VisibleLogger.Create(inner, categoryName));
-
-    public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
-
-    /// <summary>Does nothing, because the loggers belong to the application.</summary>
-    public void Dispose() { }
-
-    private sealed class GuardedLogger(ILogger inner) : ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => inner.BeginScope(state);
-
-        public bool IsEnabled(LogLevel logLevel)
-        {
-            try
-            {
-                return inner.IsEnabled(logLevel);
-            }
-#pragma warning disable CA1031 // As below.
-            catch (Exception)
-#pragma warning restore CA1031
-            {
-                return false;
-            }
-        }
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        )
-        {
-            try
-            {
-                inner.Log(logLevel, eventId, state, exception, formatter);
-            }
-#pragma warning disable CA1031 // There is no other place to report it.
-            catch (Exception)
-#pragma warning restore CA1031
-            { }
         }
     }
 }

@@ -110,4 +110,7 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
             return $"(reading it threw {e.GetType().FullName})";
         }
     }
+
+    /// <summary>Reads the message of an exception of the application, whose getter may throw.</summary>
+    internal static string MessageOf(Exception exception) => Text(exception, static e => e.Message) ?? "";
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Sessions;
 
@@ -8,20 +9,20 @@ internal static class SessionMetrics
 {
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
-    private static readonly Histogram<double> RenewalDuration = Meter.CreateHistogram(
+    private static readonly Metric RenewalDuration = Meter.Histogram(
         "paxtor.session.renewal.duration",
         "s",
         "Round-trip time of a session renewal.",
         advice: PaxtorTelemetry.Seconds
     );
 
-    private static readonly Counter<long> SessionsLost = Meter.CreateCounter<long>(
+    private static readonly Metric SessionsLost = Meter.Counter(
         "paxtor.session.lost",
         "{session}",
         "Sessions that this node lost unexpectedly."
     );
 
-    private static readonly Counter<long> SessionsRevoked = Meter.CreateCounter<long>(
+    private static readonly Metric SessionsRevoked = Meter.Counter(
         "paxtor.session.revoked",
         "{session}",
         "Sessions of crashed nodes that this node has revoked."

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Store;
 
@@ -8,7 +9,7 @@ internal static class AdmissionMetrics
 {
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
-    public static readonly UpDownCounter<int> Queued = Meter.CreateUpDownCounter<int>(
+    public static readonly Metric Queued = Meter.UpDownCounter<int>(
         "paxtor.client.requests.queued",
         "{request}",
         "Requests queued on this node because the store already has as many as it can answer in time."

@@ -12,6 +12,7 @@ await (
     args[0] switch
     {
         "crash" => CrashWorker.RunAsync(rest),
+        "extension" => ExtensionWorker.RunAsync(rest),
         "lock" => LockWorker.RunAsync(rest),
         "master" => MasterWorker.RunAsync(rest),
         "name" => NameWorker.RunAsync(rest),

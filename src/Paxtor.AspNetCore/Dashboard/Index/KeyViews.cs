@@ -199,7 +199,8 @@ internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
             if (opening is { IsFaulted: false })
                 return opening;
             isOpen = true;
-            timer ??= time.CreateTimer(_ => DropUnused(), null, IdleTime / 3, IdleTime / 3);
+            using (ExecutionContext.SuppressFlow())
+                timer ??= time.CreateTimer(_ => DropUnused(), null, IdleTime / 3, IdleTime / 3);
             return opening = OpenAsync();
         }
     }

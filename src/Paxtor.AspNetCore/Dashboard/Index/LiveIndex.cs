@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Loop;
 using Paxtor.Store;
 
@@ -65,7 +66,7 @@ internal sealed class LiveIndex : IDisposable
         this.pageKeys = pageKeys;
         list = create();
         CancellationToken stopping = end.Token;
-        running = Task.Run(() => RunAsync(stopping), CancellationToken.None);
+        running = Detached.RunAsync(() => RunAsync(stopping));
         Begun = Task.WhenAny(begun.Task, running).Unwrap();
     }
 

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Locks;
 using Paxtor.Loop;
 
@@ -28,7 +29,7 @@ internal sealed class WaitingLocks : IDisposable
         this.locks = locks;
         this.time = time;
         CancellationToken stopping = end.Token;
-        _ = Task.Run(() => RunAsync(stopping), CancellationToken.None);
+        _ = Detached.RunAsync(() => RunAsync(stopping));
     }
 
     /// <summary>The locks for which requests wait, and what their callers hold.</summary>

@@ -40,7 +40,7 @@ internal sealed class JobScheduler : TaskScheduler, IDisposable
         Processors = slots;
         this.threadsMax = Math.Max(Processors, threadsMax);
         keeper = new Thread(Keep) { IsBackground = true, Name = "paxtor jobs" };
-        keeper.Start();
+        keeper.UnsafeStart();
     }
 
     /// <summary>How many jobs run at the same time.</summary>
@@ -107,7 +107,7 @@ internal sealed class JobScheduler : TaskScheduler, IDisposable
     {
         Thread thread = new(Work) { IsBackground = true, Name = $"paxtor job {++started}" };
         threads.Add(thread);
-        thread.Start();
+        thread.UnsafeStart();
     }
 
     private void Work()

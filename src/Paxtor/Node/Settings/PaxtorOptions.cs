@@ -138,7 +138,7 @@ public sealed class PaxtorOptions
     /// is also the least <see cref="RequestTimeout"/> and <see cref="ProcessOptions.CallTimeout"/>. Zero, except in
     /// Paxtor's own tests, which share a busy machine.
     /// </summary>
-    internal TimeSpan StallAllowance { get; set; } = TimingSetting.ReadStallAllowance();
+    internal TimeSpan StallAllowance { get; set; } = Foundation.Loop.EventLoop.ReadStallAllowance();
 
     /// <summary>How often the files with credentials are read again. Set by tests.</summary>
     internal TimeSpan CredentialInterval { get; set; } = TimeSpan.FromSeconds(10);

@@ -5,8 +5,6 @@ namespace Paxtor.Node;
 /// <summary>Checks the times in <see cref="PaxtorOptions"/>, one by one and together.</summary>
 internal static class TimingSetting
 {
-    public const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";
-
     /// <summary>The longest time to live of a session, and of its lease.</summary>
     public static readonly TimeSpan LargestTimeToLive = TimeSpan.FromHours(1);
 
@@ -104,15 +102,6 @@ internal static class TimingSetting
         TimeSpan third = options.SessionTimeToLive / 3;
         return options.SessionRenewal ?? (third < half ? third : half);
     }
-
-    /// <summary>
-    /// Returns the default of <see cref="PaxtorOptions.StallAllowance"/>. It comes from the environment, so that it
-    /// also reaches the nodes that a test does not configure: those of pools, commands, samples and other programs.
-    /// </summary>
-    public static TimeSpan ReadStallAllowance() =>
-        byte.TryParse(Environment.GetEnvironmentVariable(StallVariable), CultureInfo.InvariantCulture, out byte seconds)
-            ? TimeSpan.FromSeconds(seconds)
-            : TimeSpan.Zero;
 
     private static void Require(bool holds, string setting, TimeSpan value, string sentence)
     {

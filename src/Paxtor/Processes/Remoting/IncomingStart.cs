@@ -56,7 +56,7 @@ internal sealed class IncomingStart(
             address.NotStarted(
                 e as ContractException
                     ?? new ContractException(
-                        $"{className} cannot be started with these arguments: {e.Message}"
+                        $"{className} cannot be started with these arguments: {FaultInfo.MessageOf(e)}"
                             + (e is WireFormatException ? " Do both nodes have the same version of the class?" : ""),
                         e
                     )

@@ -203,7 +203,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
     private static Exception Described(Exception e, ContractMethod method) =>
         e is PaxtorException
             ? e
-            : new ContractException($"The arguments of {method} cannot be serialized: {e.Message}", e);
+            : new ContractException($"The arguments of {method} cannot be serialized: {FaultInfo.MessageOf(e)}", e);
 }
 
 /// <summary>A stream from a process of another node. Each enumeration starts another stream.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Processes;
 
@@ -11,7 +12,7 @@ internal static class RemotingMetrics
     /// <summary>
     /// Without tags. A call takes about a microsecond, and a tag with the method's name would cost more than that.
     /// </summary>
-    public static readonly Histogram<double> CallDuration = Meter.CreateHistogram<double>(
+    public static readonly Metric CallDuration = Meter.Histogram<double>(
         "paxtor.process.call.duration",
         "s",
         "Time from calling an actor on another node to its reply. Only answered calls are recorded.",

@@ -41,7 +41,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
         {
             Faulted(
                 new ContractException(
-                    $"The call was handled, but its result cannot be serialized: {method}: {e.Message}",
+                    $"The call was handled, but its result cannot be serialized: {method}: {FaultInfo.MessageOf(e)}",
                     e
                 ),
                 pid

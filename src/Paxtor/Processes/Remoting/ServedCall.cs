@@ -159,7 +159,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
             return true;
         try
         {
-            trace?.Begin(served.Method, ActivityKind.Server, cell);
+            trace?.Begin(served.Method, ActivityKind.Server);
             ValueTask<TResult> task = cell.Runtime.Filters is { } filters
                 ? filters.CallAsync<TContract, TRequest, TResult>(cell, target, request, Token(cell))
                 : request.InvokeAsync(target, Token(cell));

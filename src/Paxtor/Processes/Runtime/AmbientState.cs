@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -14,6 +16,14 @@ internal readonly struct AmbientState()
 
     /// <summary>Whether nothing flows into code in this state, as on a fresh thread-pool thread.</summary>
     public bool IsClean => ReferenceEquals(flow, Nothing) && place is null;
+
+    /// <summary>Drops the caller's log scopes and async locals, but not its culture. Only in an async method.</summary>
+    public static void Leave()
+    {
+        var cultures = (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture);
+        ExecutionContext.Restore(Nothing!);
+        (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = cultures;
+    }
 
     public void Restore()
     {

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Boundary;
+
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -125,12 +127,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         {
             if (disposed)
                 return;
-            timer ??= scheduler.Time.CreateTimer(
-                static s => ((CallTimeoutSweeper)s!).OnTimer(),
-                this,
-                Timeout.InfiniteTimeSpan,
-                Timeout.InfiniteTimeSpan
-            );
+            timer ??= Detached.CreateTimer(scheduler.Time, static s => ((CallTimeoutSweeper)s!).OnTimer(), this);
             timer.Change(Interval, Timeout.InfiniteTimeSpan);
         }
     }

@@ -1,4 +1,5 @@
 using System.Threading.Tasks.Sources;
+using Paxtor.Loop;
 
 namespace Paxtor.Processes;
 
@@ -18,12 +19,7 @@ internal static class ContinuationContext
             (flags & ValueTaskSourceOnCompletedFlags.UseSchedulingContext)
             == ValueTaskSourceOnCompletedFlags.UseSchedulingContext
         )
-        {
-            if (SynchronizationContext.Current is { } context && context.GetType() != typeof(SynchronizationContext))
-                place = context;
-            else if (TaskScheduler.Current != TaskScheduler.Default)
-                place = TaskScheduler.Current;
-        }
+            place = CallerQueue.Place;
 
         return
             (flags & ValueTaskSourceOnCompletedFlags.FlowExecutionContext)
@@ -46,27 +42,35 @@ internal static class ContinuationContext
             case null:
                 scheduler.Queue(item);
                 break;
-            case SynchronizationContext context:
-#pragma warning disable VSTHRD001 // An await does the same. The awaiter has asked for its context.
-                context.Post(static s => ((IThreadPoolWorkItem)s!).Execute(), item);
-#pragma warning restore VSTHRD001
-                break;
-            case TaskScheduler tasks:
-                _ = Task.Factory.StartNew(
-                    static s => ((IThreadPoolWorkItem)s!).Execute(),
-                    item,
-                    CancellationToken.None,
-                    TaskCreationOptions.DenyChildAttach,
-                    tasks
-                );
-                break;
             case Flowing flowing:
                 flowing.Item = item;
                 Post(flowing.Place, flowing, scheduler);
                 break;
             default:
-                throw new InvalidOperationException("An answer's continuation has a place of no known kind.");
+                if (place is OwnContext || scheduler.IsDeterministic)
+                    PostNow(place, item);
+                else
+                    Relay(place, item);
+                break;
         }
+    }
+
+    private static void Relay(object place, IThreadPoolWorkItem item) =>
+        CallerQueue.Of(place).Post(() => PostNow(place, item));
+
+    private static void PostNow(object place, IThreadPoolWorkItem item)
+    {
+        if (place is SynchronizationContext context)
+#pragma warning disable VSTHRD001 // An await does the same. The awaiter has asked for its context.
+            context.Post(static s => ((IThreadPoolWorkItem)s!).Execute(), item);
+#pragma warning restore VSTHRD001
+        else
+            _ = Task.Factory.StartNew(
+                item.Execute,
+                CancellationToken.None,
+                TaskCreationOptions.DenyChildAttach,
+                (TaskScheduler)place
+            );
     }
 
     private sealed class Flowing(object? place, ExecutionContext flow) : IThreadPoolWorkItem

@@ -98,7 +98,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
                     own.Cancel(handlerUse);
             }
 
-            Trace?.Begin(TRequest.Method, ActivityKind.Server, cell);
+            Trace?.Begin(TRequest.Method, ActivityKind.Server);
             ValueTask<TResult> task = cell.Runtime.Filters is { } filters
                 ? filters.CallAsync<TContract, TRequest, TResult>(cell, target, request, cancellationToken)
                 : request.InvokeAsync(target, cancellationToken);

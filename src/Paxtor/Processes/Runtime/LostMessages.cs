@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Processes;
 
@@ -66,11 +67,11 @@ internal sealed class LostMessages(ProcessRuntime runtime)
             if (open.Count >= MaxLines && !open.ContainsKey(key))
                 (key, reason) = ((line, "other actors", ""), "there are too many recipients to list individually");
             open[key] = open.TryGetValue(key, out var known) ? (known.Reason, known.Count + 1) : (reason, 1);
-            timer ??= runtime.Scheduler.Time.CreateTimer(
+            timer ??= Detached.CreateTimer(
+                runtime.Scheduler.Time,
                 static s => ((LostMessages)s!).Flush(),
                 this,
-                Interval,
-                Timeout.InfiniteTimeSpan
+                Interval
             );
         }
     }

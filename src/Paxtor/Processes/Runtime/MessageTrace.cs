@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
 
@@ -29,7 +29,6 @@ internal sealed class MessageTrace
     private string? state;
     private int chars;
     private Activity? span;
-    private ILogger? log;
 
     private MessageTrace(ActivityContext parent) => this.parent = parent;
 
@@ -93,16 +92,15 @@ internal sealed class MessageTrace
     }
 
     /// <summary>Starts the handler's span, and makes it and the call context current. In the turn.</summary>
-    public void Begin(ContractMethod method, ActivityKind kind, ProcessCell cell)
+    public void Begin(ContractMethod method, ActivityKind kind)
     {
         Context?.Enter(continuesChains: kind == ActivityKind.Server);
         if (!IsTraced)
             return;
-        log = cell.Runtime.Log;
         string name = method.ToString();
         ActivityContext context = new(parent.TraceId, parent.SpanId, parent.TraceFlags, state, parent.IsRemote);
         // If no listener wants the span, logs and further calls still need the trace and its sampling decision.
-        span = PaxtorTelemetry.Activities.CreateActivity(name, kind, context)
+        span = Spans.Create(name, kind, context)
             ?? new Activity(name) { TraceStateString = state }.SetParentId(
                 parent.TraceId,
                 parent.SpanId,
@@ -111,7 +109,7 @@ internal sealed class MessageTrace
         // An activity lists the newest item first.
         for (int i = (baggage?.Count ?? 0) - 1; i >= 0; i--)
             span.AddBaggage(baggage![i].Key, baggage[i].Value);
-        span.Start();
+        Spans.Start(span);
     }
 
     /// <summary>Makes the span and the call context current again, in a later message of its stream.</summary>
@@ -129,22 +127,13 @@ internal sealed class MessageTrace
         span = null;
         if (error is not null)
             ending.SetStatus(ActivityStatusCode.Error, FaultInfo.Text(error, static e => e.Message));
-        try
-        {
-            ending.Dispose();
-        }
-#pragma warning disable CA1031 // The application's listeners run here, after the handler, whose outcome must stand.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            ProcessLogMessages.ListenerFailed(log!, e, ending.OperationName);
-        }
+        Spans.End(ending);
     }
 
     /// <summary>Runs the handler of a one-way message in its span.</summary>
     public async ValueTask HandleAsync(ContractMethod method, Func<ProcessCell, ValueTask> handle, ProcessCell cell)
     {
-        Begin(method, ActivityKind.Consumer, cell);
+        Begin(method, ActivityKind.Consumer);
         try
         {
             await handle(cell).ConfigureAwait(OwnContext.IsCurrent);

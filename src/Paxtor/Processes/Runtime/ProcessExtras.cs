@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Sessions;
@@ -139,12 +140,7 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
         this.cell = cell;
         this.callback = callback;
         this.period = period;
-        timer = cell.Runtime.Scheduler.Time.CreateTimer(
-            static s => ((ProcessTimer)s!).Due(),
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        timer = Detached.CreateTimer(cell.Runtime.Scheduler.Time, static s => ((ProcessTimer)s!).Due(), this);
     }
 
     public override bool IsLimited => false;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Processes;
 
@@ -14,7 +15,7 @@ internal static class ProcessGauges
     private static readonly ConcurrentDictionary<ProcessRuntime, KeyValuePair<string, object?>[]> Nodes = new();
 
     /// <summary>Not observed, because a node loses messages also in its last moment.</summary>
-    private static readonly Counter<long> LostCounter = Meter.CreateCounter<long>(
+    private static readonly Metric LostCounter = Meter.Counter(
         "paxtor.process.messages.lost",
         "{message}",
         "One-way messages that this node has dropped."
@@ -22,13 +23,13 @@ internal static class ProcessGauges
 
     static ProcessGauges()
     {
-        Meter.CreateObservableUpDownCounter(
+        Meter.UpDownCounter(
             "paxtor.process.mailbox.size",
             static () => Measure(static r => r.Budget.Total),
             "By",
             "Estimated memory used by the calls and messages queued on this node."
         );
-        Meter.CreateObservableUpDownCounter(
+        Meter.UpDownCounter(
             "paxtor.process.alive",
             static () => Measure(static r => r.Table.Count),
             "{process}",
@@ -56,7 +57,7 @@ internal static class ProcessGauges
             "Calls from this node that failed because they would deadlock.",
             static r => r.Cycles.Broken
         );
-        Meter.CreateObservableCounter(
+        Meter.Counter(
             "paxtor.process.exits",
             static () => MeasureExits(),
             "{process}",
@@ -85,7 +86,7 @@ internal static class ProcessGauges
     }
 
     private static void Counter(string name, string unit, string description, Func<ProcessRuntime, long> read) =>
-        Meter.CreateObservableCounter(name, () => Measure(read), unit, description);
+        Meter.Counter(name, () => Measure(read), unit, description);
 
     private static IEnumerable<Measurement<long>> Measure(Func<ProcessRuntime, long> read)
     {

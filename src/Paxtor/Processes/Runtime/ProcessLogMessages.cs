@@ -55,9 +55,6 @@ internal static partial class ProcessLogMessages
     )]
     public static partial void LeftOutOfException(ILogger log, Exception error, string part, Type type);
 
-    [LoggerMessage(EventId = 310, Level = LogLevel.Warning, Message = "A trace listener failed on the span {Span}.")]
-    public static partial void ListenerFailed(ILogger log, Exception error, string span);
-
     [LoggerMessage(
         EventId = 380,
         Level = LogLevel.Warning,

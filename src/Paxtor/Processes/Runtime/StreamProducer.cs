@@ -224,7 +224,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     {
         try
         {
-            Trace?.Begin(TRequest.Method, ActivityKind.Server, Cell!);
+            Trace?.Begin(TRequest.Method, ActivityKind.Server);
             IAsyncEnumerable<TItem> stream = Cell!.Runtime.Filters is { } filters
                 ? filters.StreamAsync<TContract, TRequest, TItem>(Cell, target, TakeRequest(), Source!.Token)
                 : TakeRequest().Invoke(target, Source!.Token);

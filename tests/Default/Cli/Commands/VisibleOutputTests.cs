@@ -105,7 +105,7 @@ public sealed class VisibleOutputTests
     {
         TestLog log = new();
         LockKey key = "a\u202eb";
-        using GuardedLoggerFactory loggers = new(log);
+        using GuardedLoggerFactory loggers = GuardedLoggerFactory.Of(log);
         Paxtor.Names.NameLogMessages.NotMarked(loggers.CreateLogger("Paxtor.Names"), key, "r\e[2J", "none");
         TestLog.Entry entry = Assert.Single(log.Entries);
         Assert.Contains("""'r\u001b[2J' of "a\u202eb" was""", entry.Line, StringComparison.Ordinal);

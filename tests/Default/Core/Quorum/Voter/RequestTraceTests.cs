@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Quorum.Tests.Voter.Kit;
 using Paxtor.Quorum.Wire;
 using Paxtor.Testing;
@@ -45,9 +46,10 @@ public sealed class RequestTraceTests
         );
         run.Until(() => peer.Responses.Any(), "an answer");
         Assert.Null(Activity.Current);
+        Spans.Flush(Wait.Limit);
         Activity[] spans = [.. ended];
         Assert.Equal([run.Leader!.Name, follower.Name], spans.Select(static s => s.GetTagItem("paxtor.node.name")));
-        Assert.Equal((parent.SpanId, spans[1].SpanId), (spans[1].ParentSpanId, spans[0].ParentSpanId));
+        Assert.All(spans, s => Assert.Equal(parent.SpanId, s.ParentSpanId));
         Assert.Equal(run.Leader.Name, spans[1].GetTagItem("paxtor.quorum.forwarded_to"));
         Assert.All(spans, static s =>
             Assert.Equal((ActivityKind.Server, "write"), (s.Kind, (string?)s.GetTagItem("paxtor.quorum.operation")))
@@ -91,6 +93,7 @@ public sealed class RequestTraceTests
             )
         );
         run.Until(() => peer.Responses.Any(), "an answer");
+        Spans.Flush(Wait.Limit);
         Assert.Equal((ResponseStatus.Ok, 2), (peer.Responses.Single().Status, thrown));
         Assert.Null(Activity.Current);
     }

@@ -1,0 +1,80 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Paxtor.Foundation.Boundary;
+using Paxtor.Foundation.Loop;
+
+namespace Paxtor.Loop;
+
+/// <summary>
+/// Passes answers, in order, to one synchronization context or task scheduler of the application. Posting to those is
+/// the application's code: it may throw, block, or run the continuation inline. Thread-safe.
+/// </summary>
+internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
+{
+    private static readonly ConditionalWeakTable<object, CallerQueue> Queues = [];
+
+    /// <summary>Competes with the thread pool, since the callers may have blocked all of that on these answers.</summary>
+    private static readonly Outlet<CallerQueue> Standby = new(
+        "Paxtor answers",
+        65_536,
+        static q => q.Execute(),
+        TimeProvider.System
+    );
+
+    private readonly ConcurrentQueue<Action> waiting = new();
+    private bool isRunning;
+
+    /// <summary>The context or scheduler on which an await of the calling code continues, or null.</summary>
+    public static object? Place =>
+        SynchronizationContext.Current is { } context && context.GetType() != typeof(SynchronizationContext) ? context
+        : Current != Default ? Current
+        : null;
+
+    public static CallerQueue Of(object place) => Queues.GetValue(place, static _ => new CallerQueue());
+
+    /// <summary>Returns a task that the calling code may await in place of one that a loop completes.</summary>
+    public static Task<T> RelayAsync<T>(EventLoop loop, Task<T> answer)
+    {
+        if (OfCaller(loop) is not { } queue)
+            return answer;
+        TaskCompletionSource<T> relayed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = answer.ContinueWith(relayed.SetFromTask, queue);
+        return relayed.Task;
+    }
+
+    /// <inheritdoc cref="RelayAsync{T}"/>
+    public static Task RelayAsync(EventLoop loop, Task answer)
+    {
+        if (answer.IsCompleted || OfCaller(loop) is not { } queue)
+            return answer;
+        TaskCompletionSource relayed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = answer.ContinueWith(relayed.SetFromTask, queue);
+        return relayed.Task;
+    }
+
+    public void Post(Action post)
+    {
+        waiting.Enqueue(post);
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        _ = Standby.TryAdd(this);
+    }
+
+    public void Execute()
+    {
+        while (!waiting.IsEmpty && !Interlocked.Exchange(ref isRunning, true))
+        {
+            while (waiting.TryDequeue(out Action? post))
+                ApplicationCode.Run(ApplicationCode.Continuation, static p => p(), post);
+            Interlocked.Exchange(ref isRunning, false);
+        }
+    }
+
+    protected override void QueueTask(Task task) => Post(() => TryExecuteTask(task));
+
+    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
+
+    protected override IEnumerable<Task>? GetScheduledTasks() => null;
+
+    private static CallerQueue? OfCaller(EventLoop loop) =>
+        Place is { } place and not OwnContext && loop is SerialLoop ? Of(place) : null;
+}

@@ -1,0 +1,31 @@
+namespace Paxtor.Cli.Tests.Processes;
+
+/// <summary>In a process of their own, since listeners are global and an unhandled exception aborts it.</summary>
+public sealed class ExtensionPointTests
+{
+    private const string Points =
+        "logger log-level measurement sampler span-start span-stop lost-callback placement constructor handler "
+        + "serializer deserializer incoming-filter outgoing-filter store-open store-save context/call scheduler/call "
+        + "scheduler/acquire scheduler/query scheduler/upgrade scheduler/release scheduler/owner";
+
+    // .NET itself aborts the process if a synchronization context throws for the continuation of any Task.
+    [Theory]
+    [InlineData("block", "context/acquire context/release")]
+    [InlineData("throw", "exception-message")]
+    public Task BrokenExtension_LocksActorsAndJobsKeepWorking(string fault, string more) =>
+        RunAsync(fault, $"{Points} {more}".Split(' '));
+
+    [Fact]
+    public Task ListenerThatRefusesInstruments_NodesWork() => RunAsync("throw", ["instrument"]);
+
+    private static async Task RunAsync(string fault, string[] points)
+    {
+        await using ChildProcess nodes = ChildProcess.Start(
+            "TestWorker",
+            ["extension", $"{OwnPorts.Take(1)[0]}", fault, .. points]
+        );
+        foreach (string point in points)
+            Assert.Equal(point, await nodes.LineAsync());
+        Assert.Equal(0, await nodes.ExitAsync());
+    }
+}
