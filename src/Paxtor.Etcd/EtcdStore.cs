@@ -141,7 +141,9 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
             throw new LeaseExistsException(lease);
         if (answer.Verdict != CallVerdict.Done)
             throw Refused(answer);
-        return TimeSpan.FromSeconds(LeaseCodec.Read(answer.Body).TimeToLiveSeconds);
+        return LeaseCodec.Read(answer.Body) is { TimeToLiveSeconds: > 0 } granted && granted.Lease == lease
+            ? TimeSpan.FromSeconds(granted.TimeToLiveSeconds)
+            : throw new OutcomeUnknownException("etcd may have granted the lease, but its response does not show it.");
     }
 
     /// <inheritdoc/>
@@ -305,7 +307,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         {
             throw writes
                 ? new OutcomeUnknownException(
-                    $"etcd executed the transaction, but its response is malformed: {e.Message}.",
+                    $"etcd may have executed the transaction, but its response is malformed: {e.Message}.",
                     e
                 )
                 : new NoQuorumException($"etcd's response is malformed: {e.Message}.", e);

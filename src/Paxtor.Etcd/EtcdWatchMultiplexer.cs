@@ -148,6 +148,11 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
             answer = codec.Read(message, id =>
                 watches.TryGetValue(id, out EtcdWatch? of) && !KeySpace.IsEmpty(of.Range) ? of.Next : long.MaxValue
             );
+            if (
+                answer.WatchId > lastId
+                || answer.Events.Exists(e => !watches[answer.WatchId].Range.Contains(e.Item.Key.Span))
+            )
+                throw new InvalidDataException("it sent a message that no watch has asked for");
         }
         catch (Exception e) when (e is WireFormatException or InvalidDataException)
         {

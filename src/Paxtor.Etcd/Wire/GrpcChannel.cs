@@ -112,18 +112,7 @@ internal sealed class GrpcChannel : IDisposable
                     $"{endpoint} responded without a gRPC status (HTTP {(int)response.StatusCode})",
                     sent: true
                 );
-            if (status.Code == GrpcCode.Ok)
-            {
-                if (body is null)
-                    return GrpcReply.Broken($"{endpoint} sent no message", sent: true);
-                AnswerCheck.Run(method, body);
-            }
-
-            return GrpcReply.Of(status.Code, status.Message, body ?? []);
-        }
-        catch (WireFormatException e)
-        {
-            return GrpcReply.Broken($"the response of {endpoint} is malformed: {e.Message}", sent: true);
+            return AnswerCheck.Run(endpoint, method, GrpcReply.Of(status.Code, status.Message, []), body);
         }
         catch (GrpcTooLargeException e)
         {
@@ -307,32 +296,39 @@ internal static class GrpcMethod
 /// <remarks>Only the header of a transaction's response is checked here. Its reader checks the rest.</remarks>
 internal static class AnswerCheck
 {
-    /// <summary>Checks the response to a method.</summary>
-    /// <exception cref="WireFormatException">The response is malformed.</exception>
-    public static void Run(string method, ReadOnlySpan<byte> answer)
+    /// <summary>Returns the end of a call with its message, or a broken reply if that cannot be the response.</summary>
+    public static GrpcReply Run(Uri endpoint, string method, GrpcReply end, byte[]? body)
     {
-        switch (method)
+        if (!end.IsOk)
+            return end;
+        if (body is null)
+            return GrpcReply.Broken($"{endpoint} sent no message", sent: true);
+        try
         {
-            case GrpcMethod.Authenticate:
-                MaintenanceCodec.ReadToken(answer);
-                ResponseHeader.Of(answer);
-                break;
-            case GrpcMethod.Status:
-                MaintenanceCodec.ReadStatus(answer);
-                break;
-            case GrpcMethod.Alarm:
-                MaintenanceCodec.ReadAlarms(answer);
-                break;
-            case GrpcMethod.MemberList:
-                MaintenanceCodec.ReadMembers(answer);
-                ResponseHeader.Of(answer);
-                break;
-            case GrpcMethod.LeaseGrant or GrpcMethod.LeaseTimeToLive:
-                LeaseCodec.Read(answer);
-                break;
-            default:
-                ResponseHeader.Of(answer);
-                break;
+            return IsComplete(method, ResponseHeader.Of(body), body)
+                ? end with
+                {
+                    Body = body,
+                }
+                : throw new WireFormatException("it is empty or incomplete");
+        }
+        catch (WireFormatException e)
+        {
+            return GrpcReply.Broken($"the response of {endpoint} is malformed: {e.Message}", sent: true);
         }
     }
+
+    /// <summary>Protobuf reads a missing field as zero, which would pass for "no such key", or for a restore.</summary>
+    private static bool IsComplete(string method, ResponseHeader header, byte[] answer) =>
+        method switch
+        {
+            GrpcMethod.Authenticate => MaintenanceCodec.ReadToken(answer).Length > 0,
+            GrpcMethod.Status => header.Revision > 0 && MaintenanceCodec.ReadStatus(answer).Version.Length > 0,
+            // Without alarms, etcd 3.4 sends an empty message. No version sends a revision with the members.
+            GrpcMethod.Alarm => MaintenanceCodec.ReadAlarms(answer) is not null,
+            GrpcMethod.MemberList => MaintenanceCodec.ReadMembers(answer).Count > 0,
+            GrpcMethod.LeaseGrant or GrpcMethod.LeaseTimeToLive => header.Revision > 0
+                && !LeaseCodec.Read(answer).Lease.IsNone,
+            _ => header.Revision > 0,
+        };
 }

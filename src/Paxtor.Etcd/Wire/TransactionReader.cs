@@ -17,7 +17,7 @@ internal sealed class TransactionReader(KeySpace keys)
             return new TransactionResult(
                 true,
                 ResponseHeader.Of(answer).Revision,
-                [ReadResult(transaction.Then[0].Kind, answer, answer)]
+                [ReadResult(transaction.Then[0], answer, answer)]
             );
         bool succeeded = false;
         long revision = 0;
@@ -44,13 +44,13 @@ internal sealed class TransactionReader(KeySpace keys)
         }
 
         Operation[] operations = succeeded ? transaction.Then : transaction.Else;
-        if (count < operations.Length)
+        // The writer adds a read to a transaction without operations.
+        if (count != (succeeded && transaction is { Then: [], Else: [] } ? 1 : operations.Length))
             throw new InvalidDataException($"etcd returned {count} results for {operations.Length} operations");
-        return new TransactionResult(
-            succeeded,
-            revision,
-            operations.Length == 0 ? [] : ReadResults(operations, answer)
-        );
+        OperationResult[] results = operations.Length == 0 ? [] : ReadResults(operations, answer);
+        if (!succeeded && AllHold(transaction, results))
+            throw new InvalidDataException("etcd reported a failure, although no condition failed");
+        return new TransactionResult(succeeded, revision, results);
     }
 
     /// <summary>Reads a key with its value.</summary>
@@ -91,8 +91,32 @@ internal sealed class TransactionReader(KeySpace keys)
             }
         }
 
+        if (modified <= 0)
+            throw new InvalidDataException("etcd returned a key without a revision");
         return new KeyValue(keys.Inner(key), SliceOf(answer, value), created, modified, version, new LeaseId(lease));
     }
+
+    /// <summary>Whether what a failed transaction has read before its first write proves all its conditions.</summary>
+    private static bool AllHold(Transaction failed, OperationResult[] results) =>
+        Array.TrueForAll(failed.Compares, compare =>
+        {
+            int at = Array.FindIndex(failed.Else, o => o.Kind != OperationKind.Get || o.Range == compare.Range);
+            if (at < 0 || results[at].Kind != OperationKind.Get || compare.Operator != CompareOperator.Equal)
+                return false;
+            return results[at] is { Count: 1, First: { } item }
+                ? compare.Target == CompareTarget.ModRevision && compare.Number == item.ModRevision
+                : results[at].Count == 0 && compare is { Target: not CompareTarget.Value, Number: 0 };
+        });
+
+    /// <summary>Whether a number of items fits the count of a result, which ignores the limit and the filter.</summary>
+    private static bool Fits(in Operation operation, int items, long count) =>
+        operation switch
+        {
+            { Kind: OperationKind.Put } => items <= 1,
+            { CountOnly: true } or { Kind: OperationKind.Delete, ReturnPrevious: false } => items == 0 && count >= 0,
+            { MaxCreateRevision: not 0 } => items <= count,
+            _ => items == (operation.Limit > 0 ? Math.Min(operation.Limit, count) : count),
+        };
 
     private static ReadOnlyMemory<byte> SliceOf(byte[] answer, ReadOnlySpan<byte> value)
     {
@@ -116,28 +140,29 @@ internal sealed class TransactionReader(KeySpace keys)
                 continue;
             }
 
-            OperationKind kind = operations[next].Kind;
-            results[next++] = ReadOperation(kind, reader.Bytes(), answer);
+            Operation operation = operations[next];
+            results[next++] = ReadOperation(operation, reader.Bytes(), answer);
         }
 
         return results;
     }
 
-    private OperationResult ReadOperation(OperationKind kind, ReadOnlySpan<byte> bytes, byte[] answer)
+    private OperationResult ReadOperation(in Operation operation, ReadOnlySpan<byte> bytes, byte[] answer)
     {
         ProtoReader reader = new(bytes);
         while (reader.Next(out int field))
         {
-            if (field == (int)kind)
-                return ReadResult(kind, reader.Bytes(), answer);
+            if (field == (int)operation.Kind)
+                return ReadResult(operation, reader.Bytes(), answer);
             reader.Skip();
         }
 
-        throw new InvalidDataException($"etcd returned no result for the operation {kind}");
+        throw new InvalidDataException($"etcd returned no result for the operation {operation.Kind}");
     }
 
-    private OperationResult ReadResult(OperationKind kind, ReadOnlySpan<byte> bytes, byte[] answer)
+    private OperationResult ReadResult(in Operation operation, ReadOnlySpan<byte> bytes, byte[] answer)
     {
+        OperationKind kind = operation.Kind;
         // Get: items in field 2, count in 4. Put: previous item in 2. Delete: count in 2, previous items in 3.
         int itemField = kind == OperationKind.Delete ? 3 : 2;
         int countField = kind switch
@@ -166,7 +191,17 @@ internal sealed class TransactionReader(KeySpace keys)
             }
         }
 
-        return new OperationResult(kind, items == 0 ? [] : ReadItems(bytes, itemField, items, answer), count);
+        // Each result within a transaction has a header of its own, with the revision.
+        if (ResponseHeader.Of(bytes).Revision <= 0 || !Fits(operation, items, count))
+            throw new InvalidDataException($"etcd returned an incomplete result for the operation {kind}");
+        KeyValue[] found = items == 0 ? [] : ReadItems(bytes, itemField, items, answer);
+        foreach (KeyValue item in found)
+        {
+            if (!operation.Range.Contains(item.Key.Span) || item.CreateRevision <= 0)
+                throw new InvalidDataException($"etcd returned the key {item.Key}, which does not fit the request");
+        }
+
+        return new OperationResult(kind, found, count);
     }
 
     private KeyValue[] ReadItems(ReadOnlySpan<byte> bytes, int itemField, int count, byte[] answer)

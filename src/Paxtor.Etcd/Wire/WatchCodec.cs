@@ -100,6 +100,9 @@ internal sealed class WatchCodec(KeySpace keys, TransactionReader items)
             }
         }
 
+        // It may stand in the place of changes. A compaction has no revision, and a proxy confirms with the id 0.
+        if (!created && (id == 0 || (!canceled && header.Revision <= 0)))
+            throw new WireFormatException("a message of a watch is empty or incomplete");
         List<WatchEvent> events = [];
         long first = any ? firstRevisionOf(id) : long.MaxValue;
         if (first < long.MaxValue)
@@ -137,8 +140,8 @@ internal sealed class WatchCodec(KeySpace keys, TransactionReader items)
                 }
             }
 
-            if (item is null)
-                throw new WireFormatException("a change has no key");
+            if (item is null || kind is not (WatchEventKind.Put or WatchEventKind.Delete))
+                throw new WireFormatException("a change has no key, or an unknown type");
             if (item.ModRevision >= first)
                 events.Add(new WatchEvent(kind, item));
         }

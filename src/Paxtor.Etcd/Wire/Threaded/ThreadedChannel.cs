@@ -1,5 +1,3 @@
-using Paxtor.Foundation.Wire;
-
 namespace Paxtor.Etcd.Wire;
 
 /// <summary>
@@ -28,7 +26,13 @@ internal sealed class ThreadedChannel(Uri address, EtcdTls? tls) : IDisposable
         // Asynchronous continuations would wait for the pool.
         TaskCompletionSource<GrpcReply> result = new(TaskCreationOptions.None);
         byte[]? body = null;
-        Http2Call call = new(method, token, maxBytes, m => body = m, end => result.SetResult(Check(method, end, body)))
+        Http2Call call = new(
+            method,
+            token,
+            maxBytes,
+            m => body = m,
+            end => result.SetResult(AnswerCheck.Run(address, method, end, body))
+        )
         {
             IsUnary = true,
         };
@@ -77,22 +81,5 @@ internal sealed class ThreadedChannel(Uri address, EtcdTls? tls) : IDisposable
         lock (gate)
             disposed = true;
         connection?.Retire();
-    }
-
-    private GrpcReply Check(string method, GrpcReply end, byte[]? body)
-    {
-        if (!end.IsOk)
-            return end;
-        if (body is null)
-            return GrpcReply.Broken($"{address} sent no message", sent: true);
-        try
-        {
-            AnswerCheck.Run(method, body);
-            return end with { Body = body };
-        }
-        catch (WireFormatException e)
-        {
-            return GrpcReply.Broken($"the response of {address} is malformed: {e.Message}", sent: true);
-        }
     }
 }

@@ -13,7 +13,7 @@ internal static class EtcdParsers
     private static readonly Transaction One = Transaction.Of(Operation.Get(KeyRange.Prefix(Key)));
     private static readonly Transaction Many = new(
         [Compare.CreateIs(Key, 1)],
-        [Operation.Get(Key), Operation.Put(Key, default), Operation.Delete(Key)],
+        [Operation.Get(Key), Operation.Put(Key, default), Operation.Delete(Key, returnPrevious: true)],
         [Operation.Get(Key)]
     );
 
@@ -126,9 +126,14 @@ internal static class EtcdParsers
         Header(writer);
         writer.Bool(2, true);
         Message(writer, 3, static w => Message(w, 1, Range));
-        Message(writer, 3, static w => Message(w, 2, static p => Message(p, 2, Item)));
+        Message(writer, 3, static w => Message(w, 2, static p =>
+            {
+                Header(p);
+                Message(p, 2, Item);
+            }));
         Message(writer, 3, static w => Message(w, 3, static d =>
             {
+                Header(d);
                 d.Int64(2, 1);
                 Message(d, 3, Item);
             }));

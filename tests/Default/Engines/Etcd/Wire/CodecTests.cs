@@ -138,9 +138,9 @@ public sealed class CodecTests
     public void Answer_IsReadAsGenerated_AndKeysLoseThePrefix()
     {
         Transaction transaction = Transaction.Of(
-            Operation.Get(KeyRange.Prefix(Key("a"))),
+            Operation.Get(KeyRange.Prefix(Key("a")), limit: 1),
             Operation.Put(Key("b"), default, returnPrevious: true),
-            Operation.Delete(Key("c"), returnPrevious: true)
+            Operation.Delete(KeyRange.Prefix(Key("a")), returnPrevious: true)
         );
         Proto.KeyValue item = new()
         {
@@ -172,10 +172,15 @@ public sealed class CodecTests
                         More = true,
                     },
                 },
-                new ResponseOp { ResponsePut = new PutResponse() },
+                new ResponseOp { ResponsePut = new PutResponse { Header = new() { Revision = 8 } } },
                 new ResponseOp
                 {
-                    ResponseDeleteRange = new DeleteRangeResponse { Deleted = 2, PrevKvs = { item, item } },
+                    ResponseDeleteRange = new DeleteRangeResponse
+                    {
+                        Header = new() { Revision = 8 },
+                        Deleted = 2,
+                        PrevKvs = { item, item },
+                    },
                 },
             },
         };
@@ -238,9 +243,22 @@ public sealed class CodecTests
             {
                 new ResponseOp
                 {
-                    ResponseRange = new RangeResponse { Kvs = { new Proto.KeyValue { Key = Bytes("q/a") } } },
+                    ResponseRange = new RangeResponse
+                    {
+                        Header = new() { Revision = 8 },
+                        Count = 1,
+                        Kvs =
+                        {
+                            new Proto.KeyValue
+                            {
+                                Key = Bytes("q/a"),
+                                CreateRevision = 2,
+                                ModRevision = 2,
+                            },
+                        },
+                    },
                 },
-                new ResponseOp { ResponseRange = new RangeResponse() },
+                new ResponseOp { ResponseRange = new RangeResponse { Header = new() { Revision = 8 } } },
             },
             Succeeded = true,
         };

@@ -9,6 +9,8 @@ namespace Paxtor.Etcd.Tests.Wire;
 /// </summary>
 public sealed class MalformedAnswerTests
 {
+    private const string OnlyHeader = "0A080801100118012001";
+
     private static readonly byte[] Settings = [0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 4, 1, 0, 0, 0, 0];
     private static readonly byte[] Status200 = [0, 0, 1, 1, 4, 0, 0, 0, 1, 0x88];
     private static readonly byte[] GrpcOk = [0, 0, 15, 1, 5, 0, 0, 0, 1, 0, 11, .. "grpc-status"u8, 1, (byte)'0'];
@@ -20,6 +22,12 @@ public sealed class MalformedAnswerTests
     [InlineData(GrpcMethod.LeaseGrant, "18FFFFFFFFFFFFFFFF7F")] // longer than a TimeSpan
     [InlineData(GrpcMethod.LeaseRevoke, "0A0118")]
     [InlineData(GrpcMethod.Range, "0801")]
+    [InlineData(GrpcMethod.Authenticate, "")]
+    [InlineData(GrpcMethod.Authenticate, OnlyHeader)]
+    [InlineData(GrpcMethod.Status, OnlyHeader)]
+    [InlineData(GrpcMethod.MemberList, OnlyHeader)]
+    [InlineData(GrpcMethod.LeaseTimeToLive, OnlyHeader)]
+    [InlineData(GrpcMethod.Compact, "")]
     public async Task Answer_ThatIsNone_IsABrokenCall(string method, string answer)
     {
         using TcpListener listener = new(IPAddress.Loopback, 0);
