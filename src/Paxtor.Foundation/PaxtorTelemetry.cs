@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.Foundation;
 
@@ -8,8 +9,12 @@ internal static class PaxtorTelemetry
 {
     private const string Name = "Paxtor";
 
-    /// <summary>The source of all activities, for traces.</summary>
-    public static readonly ActivitySource Activities = new(Name);
+    /// <summary>The source of all activities, for traces. Null if a listener has prevented its creation.</summary>
+    public static readonly ActivitySource? Activities = ApplicationCode.Get(
+        ApplicationCode.Span,
+        static name => new ActivitySource(name),
+        Name
+    );
 
     /// <summary>The meter of all instruments. Each class of instruments has it in a field of its own.</summary>
     public static readonly Meter Meter = new(Name);

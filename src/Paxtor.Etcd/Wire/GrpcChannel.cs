@@ -118,7 +118,9 @@ internal sealed class GrpcChannel : IDisposable
         {
             return GrpcReply.TooLarge(e.Message);
         }
-        catch (Exception e) when (IsTransport(e))
+#pragma warning disable CA1031 // The call fails. HttpClient also passes on what the application's listeners throw.
+        catch (Exception e)
+#pragma warning restore CA1031
         {
             return GrpcReply.Broken(Describe(e), content.Begun);
         }
@@ -135,17 +137,6 @@ internal sealed class GrpcChannel : IDisposable
         string? token,
         CancellationToken cancellationToken
     ) => invoker.SendAsync(Request(method, content, token), cancellationToken);
-
-    /// <summary>Whether an exception means that the call failed, and is no fault of this program.</summary>
-    public static bool IsTransport(Exception e) =>
-        e
-            is HttpRequestException
-                or IOException
-                or OperationCanceledException
-                or InvalidDataException
-                or SocketException
-                or ObjectDisposedException
-                or System.Security.Authentication.AuthenticationException;
 
     /// <summary>An exception and its cause, in one line.</summary>
     public static string Describe(Exception e) =>

@@ -110,7 +110,9 @@ internal sealed class GrpcStream
         {
             end = GrpcReply.TooLarge(e.Message);
         }
-        catch (Exception e) when (GrpcChannel.IsTransport(e))
+#pragma warning disable CA1031 // The call fails. HttpClient also passes on what the application's listeners throw.
+        catch (Exception e)
+#pragma warning restore CA1031
         {
             end = GrpcReply.Broken(GrpcChannel.Describe(e), sent: true);
         }

@@ -25,8 +25,9 @@ internal static class VersionPage
             );
             return page.RootElement.GetProperty("etcdserver").GetString() ?? Unknown;
         }
-        catch (Exception e)
-            when (GrpcChannel.IsTransport(e) || e is JsonException or KeyNotFoundException or InvalidOperationException)
+#pragma warning disable CA1031 // The version only adorns a message, which says that it is unknown.
+        catch (Exception)
+#pragma warning restore CA1031
         {
             return Unknown;
         }

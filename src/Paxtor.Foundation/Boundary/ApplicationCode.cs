@@ -27,11 +27,23 @@ internal static class ApplicationCode
     public static void Drop(string kind) => Dropped.AddOrUpdate(kind, 1, static (_, count) => count + 1);
 
     /// <summary>Runs the code on this thread. Never throws.</summary>
-    public static void Run<TState>(string kind, Action<TState> code, TState state)
+    public static void Run<TState>(string kind, Action<TState> code, TState state) =>
+        Get(
+            kind,
+            static s =>
+            {
+                s.code(s.state);
+                return true;
+            },
+            (code, state)
+        );
+
+    /// <summary>Runs the code on this thread, and returns the default if it throws.</summary>
+    public static T? Get<TState, T>(string kind, Func<TState, T> code, TState state)
     {
         try
         {
-            code(state);
+            return code(state);
         }
 #pragma warning disable CA1031 // It is counted and logged.
         catch (Exception e)
@@ -40,9 +52,10 @@ internal static class ApplicationCode
             Drop(kind);
             long now = TimeProvider.System.GetTimestamp();
             if (Failed is not { } report || now < QuietUntil.GetValueOrDefault(kind))
-                return;
+                return default;
             QuietUntil[kind] = now + TimeProvider.System.ToTimestamp(ReportInterval);
             report(kind, e);
+            return default;
         }
     }
 }

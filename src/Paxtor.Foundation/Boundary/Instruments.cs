@@ -30,10 +30,6 @@ internal static class Instruments
             where T : struct => Create(() => meter.CreateObservableUpDownCounter(name, read, unit, text));
     }
 
-    private static Metric Create(Func<Instrument> create)
-    {
-        Instrument? created = null;
-        ApplicationCode.Run(ApplicationCode.Measurement, c => created = c(), create);
-        return new Metric(created);
-    }
+    private static Metric Create(Func<Instrument> create) =>
+        new(ApplicationCode.Get(ApplicationCode.Measurement, static c => c(), create));
 }

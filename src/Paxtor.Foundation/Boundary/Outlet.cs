@@ -17,14 +17,14 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
     /// <summary>Items gather for this long, since waking a thread for each would cost more than delivering it.</summary>
     private const int GatherMilliseconds = 10;
     private const int IdleMilliseconds = 5_000;
+    private const int MaxBatch = 256;
 
     /// <summary>Callers of <see cref="CatchUp"/> together wait for one part in this many of the time.</summary>
     private const int Share = 100;
 
-    private readonly bool isPatient = EventLoop.ReadStallAllowance() > TimeSpan.Zero;
     private readonly object gate = new();
-    private List<T> waiting = [];
-    private List<T> batch = [];
+    private readonly Queue<T> waiting = new();
+    private readonly List<T> batch = [];
     private Thread? thread;
     private bool isAsleep;
 
@@ -37,8 +37,11 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
     /// <summary>The timestamp by which the waits so far are within their share.</summary>
     private long paidAt;
 
+    /// <summary>Lengthens the waits, for tests on a busy machine.</summary>
+    public bool IsPatient { get; init; } = EventLoop.ReadStallAllowance() > TimeSpan.Zero;
+
     /// <summary>The longest wait of <see cref="CatchUp"/>.</summary>
-    public TimeSpan Patience => TimeSpan.FromMilliseconds(isPatient ? 1_000 : 50);
+    public TimeSpan Patience => TimeSpan.FromMilliseconds(IsPatient ? 1_000 : 50);
 
     /// <summary>Queues an item, or returns false if the queue is full.</summary>
     public bool TryAdd(in T item)
@@ -52,15 +55,15 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
             isAsleep = false;
             if (added - delivered >= capacity)
                 return false;
-            waiting.Add(item);
+            waiting.Enqueue(item);
             added++;
             return true;
         }
     }
 
     /// <summary>
-    /// Briefly waits for a receiver that keeps up, so that an application sees the log and the metrics of a request
-    /// before its answer, and a crash loses no line. A slow or blocked receiver is not waited for.
+    /// Briefly waits for a receiver that keeps up, so that the log and the metrics of a request usually precede its
+    /// answer. A slow or blocked receiver is not waited for.
     /// </summary>
     public void CatchUp()
     {
@@ -68,12 +71,13 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
         if (done == Volatile.Read(ref added) || done < Volatile.Read(ref missed))
             return;
         long begun = time.GetTimestamp();
-        if (!isPatient && Volatile.Read(ref paidAt) - begun > time.ToTimestamp(Patience) * Share)
+        long credit = time.ToTimestamp(Patience) * Share;
+        if (!IsPatient && Volatile.Read(ref paidAt) - begun >= credit)
             return;
         Flush(Patience);
-        long waited = Math.Min(time.GetTimestamp() - begun, time.ToTimestamp(Patience));
+        long now = time.GetTimestamp();
         lock (gate)
-            paidAt = Math.Max(paidAt, begun) + (waited * Share);
+            paidAt = Math.Min(Math.Max(paidAt, begun) + ((now - begun) * Share), now + (2 * credit));
     }
 
     /// <summary>Waits until the items so far are delivered, or the limit has passed.</summary>
@@ -122,15 +126,17 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
             delivered += batch.Count;
             batch.Clear();
             Monitor.PulseAll(gate);
-            if (wanted <= delivered)
+            if (wanted <= delivered && waiting.Count < MaxBatch)
                 Monitor.Wait(gate, GatherMilliseconds);
             isAsleep = waiting.Count == 0;
             if (isAsleep)
                 Monitor.Wait(gate, IdleMilliseconds);
-            (batch, waiting) = (waiting, batch);
+            while (batch.Count < MaxBatch && waiting.TryDequeue(out T? item))
+                batch.Add(item);
             if (batch.Count > 0)
                 return true;
-            (thread, batch.Capacity, waiting.Capacity) = (null, 0, 0);
+            thread = null;
+            waiting.TrimExcess();
             return false;
         }
     }

@@ -12,17 +12,15 @@ internal static class Spans
         TimeProvider.System
     );
 
+    public static bool HasListeners => PaxtorTelemetry.Activities?.HasListeners() == true;
+
     /// <summary>Creates a span, unless the sampler declines or throws. Not on a thread of a node.</summary>
-    public static Activity? Create(string name, ActivityKind kind = default, ActivityContext parent = default)
-    {
-        Activity? span = null;
-        ApplicationCode.Run(
+    public static Activity? Create(string name, ActivityKind kind = default, ActivityContext parent = default) =>
+        ApplicationCode.Get(
             ApplicationCode.Span,
-            s => span = s.CreateActivity(name, kind, parent),
-            PaxtorTelemetry.Activities
+            static s => PaxtorTelemetry.Activities?.CreateActivity(s.name, s.kind, s.parent),
+            (name, kind, parent)
         );
-        return span;
-    }
 
     /// <summary>Starts a span and makes it current. Not on a thread of a node.</summary>
     public static Activity? Start(Activity? span)
@@ -34,8 +32,14 @@ internal static class Spans
     /// <summary>Ends a span now. Its exporters run on another thread.</summary>
     public static void End(Activity? span)
     {
-        if (span is null)
-            return;
+        if (span?.Source.HasListeners() == true)
+            Export(span);
+        else
+            span?.Stop();
+    }
+
+    private static void Export(Activity span)
+    {
         span.SetEndTime(TimeProvider.System.GetUtcNow().UtcDateTime);
         ExecutionContext? flow = ExecutionContext.Capture();
         if (Activity.Current == span)

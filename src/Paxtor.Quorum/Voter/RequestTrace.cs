@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Paxtor.Foundation;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Quorum.Wire;
 
@@ -28,7 +27,7 @@ internal sealed class RequestTrace(ActivityContext parent, RequestOperation oper
     /// <summary>Ends the span, because the request was answered.</summary>
     public void End(ResponseStatus status, string? message)
     {
-        if (hasEnded || !PaxtorTelemetry.Activities.HasListeners())
+        if (hasEnded || !Spans.HasListeners)
             return;
         hasEnded = true;
         DateTime ended = TimeProvider.System.GetUtcNow().UtcDateTime;

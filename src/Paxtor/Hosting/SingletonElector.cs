@@ -43,7 +43,6 @@ internal sealed partial class SingletonElector
         asks = new LockOptions { OnLost = registration.Options.OnLost, IsStandby = true };
         journal = new JobJournal(locks.Store, registration, wake, log);
         rules = new JobRules(registration.Options, locks.Loop.Random);
-        SingletonMetrics.Publish(registration);
     }
 
     public EventLoop Loop => locks.Loop;

@@ -80,6 +80,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
             );
         LockService service = Node.LockService!;
         service.Check(registration.Key, null);
+        SingletonMetrics.Publish(registration);
         await service
             .Loop.RunOnLoopAsync(() =>
             {

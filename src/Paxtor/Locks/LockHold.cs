@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
-using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
@@ -115,7 +115,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
             return new ValueTask(CallerQueue.RelayAsync(acquisition.Loop, earlier.Task));
         WaiveFailFast();
         // While a listener blocks this caller, the lock is still held, and the handle says so.
-        Activity? span = PaxtorTelemetry.Activities.HasListeners() ? Trace = LockSpan.Begin(this) : null;
+        Activity? span = Spans.HasListeners ? Trace = LockSpan.Begin(this) : null;
         MarkDisposed();
         Release release = Spares<Release>.Take() ?? new Release();
         release.Hold = this;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
-using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Loop;
 using Paxtor.Store;
 
@@ -151,7 +151,7 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
         if (cancellationToken.IsCancellationRequested)
             return Task.FromCanceled<T>(cancellationToken);
         request.NoteCaller();
-        if (PaxtorTelemetry.Activities.HasListeners())
+        if (Spans.HasListeners)
             LockSpan.Begin(request);
         Task<T> answer = CallerQueue.RelayAsync(service.Loop, request.Task);
         request.Post(cancellationToken);

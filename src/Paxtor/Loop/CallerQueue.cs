@@ -22,7 +22,7 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
     );
 
     private readonly ConcurrentQueue<Action> waiting = new();
-    private bool isRunning;
+    private Thread? runner;
 
     /// <summary>The context or scheduler on which an await of the calling code continues, or null.</summary>
     public static object? Place =>
@@ -61,11 +61,11 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
 
     public void Execute()
     {
-        while (!waiting.IsEmpty && !Interlocked.Exchange(ref isRunning, true))
+        while (!waiting.IsEmpty && Interlocked.CompareExchange(ref runner, Thread.CurrentThread, null) is null)
         {
             while (waiting.TryDequeue(out Action? post))
                 ApplicationCode.Run(ApplicationCode.Continuation, static p => p(), post);
-            Interlocked.Exchange(ref isRunning, false);
+            Interlocked.Exchange(ref runner, null);
         }
     }
 
@@ -76,5 +76,8 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
     protected override IEnumerable<Task>? GetScheduledTasks() => null;
 
     private static CallerQueue? OfCaller(EventLoop loop) =>
-        Place is { } place and not OwnContext && loop is SerialLoop ? Of(place) : null;
+        Place is not ({ } place and not IOwnPlace) || loop is not SerialLoop ? null
+        // An inline continuation that blocks on the answer would hold up its own queue.
+        : Of(place) is var queue && queue.runner != Thread.CurrentThread ? queue
+        : new CallerQueue();
 }

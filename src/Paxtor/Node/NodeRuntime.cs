@@ -286,6 +286,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         CallFilters? filters
     )
     {
+        ApplicationCode.Failed += LogCallbackFailed;
         store = embeddedEngine?.CreateStore(loop, network)
             ?? settings.Engine!.CreateStore(
                 new StoreEngineContext(loop, settings.Cluster, settings.RequestTimeout, loggers) { Node = this }
@@ -393,7 +394,6 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         embeddedEngine?.Voter?.Start();
         services.Start(endpoint);
         Publish();
-        ApplicationCode.Failed += LogCallbackFailed;
         NodeGauges.Add(this, settings.Name, settings.Cluster);
         ProcessGauges.Add(Processes, settings.Cluster);
         NameMetrics.Add(Names, settings.Cluster);

@@ -239,8 +239,8 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>
     /// Leaves the cluster in order. The node releases its locks and names, so that others get them at once, hands over
     /// leadership, and closes its connections. It takes at most <see cref="PaxtorOptions.StopTimeout"/>, and a little
-    /// more for files and sockets. A handler with <see cref="OnLost.FailFast"/> that still runs then gets the lost
-    /// signal and one <see cref="PaxtorOptions.SessionMargin"/> to return. If it does not,
+    /// more for files, sockets and logs. A handler with <see cref="OnLost.FailFast"/> that still runs then gets the
+    /// lost signal and one <see cref="PaxtorOptions.SessionMargin"/> to return. If it does not,
     /// <see cref="PaxtorOptions.OnFatal"/> is called before this method returns.
     /// </summary>
     public async ValueTask DisposeAsync()
@@ -267,14 +267,18 @@ public sealed class PaxtorNode : IAsyncDisposable
 
         // The caller of the start got its exception.
         await begun.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (Runtime is { } running)
-            await running.DisposeAsync().ConfigureAwait(false);
-        // The application may dispose its providers, or exit, next.
-        if (!first)
-            return;
-        loggers.Flush(FlushTimeout);
-        Spans.Flush(FlushTimeout);
-        Metric.Flush();
+        try
+        {
+            if (Runtime is { } running)
+                await running.DisposeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            // The application may dispose its providers, or exit, next.
+            loggers.Flush(FlushTimeout);
+            Spans.Flush(FlushTimeout);
+            Metric.Flush();
+        }
     }
 
     /// <summary>Starts the node. Later calls await the same start.</summary>

@@ -12,7 +12,7 @@ namespace Paxtor.Pool.Jobs;
 /// Continuations of a job come back here unless they say <c>ConfigureAwait(false)</c>. A job's process begins here too,
 /// so that one which does not await goes from its start to its end on one thread.
 /// </summary>
-internal sealed class JobScheduler : TaskScheduler, IDisposable
+internal sealed class JobScheduler : TaskScheduler, IOwnPlace, IDisposable
 {
     private const int PollMs = 10;
     private const int StuckPolls = 50;

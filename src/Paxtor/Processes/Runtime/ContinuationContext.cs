@@ -47,7 +47,7 @@ internal static class ContinuationContext
                 Post(flowing.Place, flowing, scheduler);
                 break;
             default:
-                if (place is OwnContext || scheduler.IsDeterministic)
+                if (place is IOwnPlace || scheduler.IsDeterministic)
                     PostNow(place, item);
                 else
                     Relay(place, item);

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Paxtor.Foundation;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
@@ -52,9 +51,7 @@ internal sealed class MessageTrace
     /// <summary>Returns the trace of the calling code, or null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static MessageTrace? Capture() =>
-        PaxtorTelemetry.Activities.HasListeners() || CallContext.IsUsed
-            ? Resumed.Value ?? With(OfCaller(), CallContext.Current)
-            : null;
+        Spans.HasListeners || CallContext.IsUsed ? Resumed.Value ?? With(OfCaller(), CallContext.Current) : null;
 
     /// <summary>
     /// Makes the calling async method send in the trace of a message that it delivers late. The sender's activity may
@@ -66,9 +63,7 @@ internal sealed class MessageTrace
     /// <exception cref="WireFormatException">The call context is malformed.</exception>
     public static MessageTrace? Of(in CallFrame frame) =>
         With(
-            !frame.Trace.IsEmpty
-            && PaxtorTelemetry.Activities.HasListeners()
-            && TraceBytes.TryRead(frame.Trace, out ActivityContext context)
+            !frame.Trace.IsEmpty && Spans.HasListeners && TraceBytes.TryRead(frame.Trace, out ActivityContext context)
                 ? Read(context, frame.Baggage)
                 : null,
             frame.Context.IsEmpty ? null : CallContext.Read(frame.Context)
@@ -156,10 +151,7 @@ internal sealed class MessageTrace
 
     private static MessageTrace? OfCaller()
     {
-        if (
-            !PaxtorTelemetry.Activities.HasListeners()
-            || Activity.Current is not { IdFormat: ActivityIdFormat.W3C } current
-        )
+        if (!Spans.HasListeners || Activity.Current is not { IdFormat: ActivityIdFormat.W3C } current)
             return null;
         MessageTrace trace = new(current.Context);
         trace.SetState(current.TraceStateString);

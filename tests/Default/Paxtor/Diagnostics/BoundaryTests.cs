@@ -94,6 +94,26 @@ public sealed class BoundaryTests : IDisposable
     }
 
     [Fact]
+    public void SlowReceiver_IsWaitedFor_OnlyWithinItsShare()
+    {
+        SteppedClock clock = new();
+        Outlet<Task> outlet = new("test", 10, static read => read.Wait(), clock) { IsPatient = false };
+        int waits = 0;
+        for (int i = 0; i < 100; i++)
+        {
+            (clock.Read, clock.Readings) = (new(), 0);
+            outlet.TryAdd(clock.Read.Task);
+            outlet.CatchUp();
+            // Deciding against a wait reads the clock only once.
+            waits += clock.Readings > 1 ? 1 : 0;
+            outlet.Flush(Wait.Limit);
+        }
+
+        // 50 ms in advance, and 1% of the few seconds that all take.
+        Assert.InRange(waits, 1, 10);
+    }
+
+    [Fact]
     public async Task OnFatal_OfAFailedLoop_RunsOnAnotherThread()
     {
         TaskCompletionSource<bool> onLoop = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -150,6 +170,23 @@ public sealed class BoundaryTests : IDisposable
     {
         blocked.TrySetResult();
         open.Task.Wait();
+    }
+
+    /// <summary>Each reading takes 10 ms.</summary>
+    private sealed class SteppedClock : TimeProvider
+    {
+        private long now;
+
+        public int Readings { get; set; }
+
+        public TaskCompletionSource Read { get; set; } = new();
+
+        public override long GetTimestamp()
+        {
+            Readings++;
+            Read.TrySetResult();
+            return now += TimestampFrequency / 100;
+        }
     }
 
     private sealed class Logger(Action<string> write) : ILoggerFactory, ILogger

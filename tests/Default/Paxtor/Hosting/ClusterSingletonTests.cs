@@ -193,9 +193,9 @@ public sealed class ClusterSingletonTests
             s.AddClusterSingleton<Actor>("measured", static o => o.BackOff = TimeSpan.FromMilliseconds(10))
         );
         await stage.ActAsync(2);
-        Assert.Equal((1, 2, 1), (Of("running"), Of("starts"), Of("faults")));
+        await Wait.UntilAsync(() => (Of("running"), Of("starts"), Of("faults")) == (1, 2, 1));
         await host.StopAsync();
-        Assert.Equal((0, 2, 1), (Of("running"), Of("starts"), Of("faults")));
+        await Wait.UntilAsync(() => (Of("running"), Of("starts"), Of("faults")) == (0, 2, 1));
 
         void Add(string name, long value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
         {

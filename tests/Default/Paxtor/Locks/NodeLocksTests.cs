@@ -248,7 +248,7 @@ public sealed class NodeLocksTests : IAsyncLifetime
         LockHandle handle = await locks.AcquireAsync("observed");
         await handle.DisposeAsync();
         Assert.Same(before, Activity.Current);
-        // Spans end on the pool, and the caller does not wait for that.
+        // Spans end on another thread, and the caller does not wait for that.
         Activity[] told = [];
         await Wait.UntilAsync(() =>
         {
@@ -260,14 +260,12 @@ public sealed class NodeLocksTests : IAsyncLifetime
         Assert.Equal(["paxtor.lock.acquire", "paxtor.lock.release"], told.Select(static s => s.OperationName));
         Assert.All(told, s => Assert.Equal(handle.Token, s.GetTagItem("paxtor.lock.token")));
         Assert.Single(told, s => s.TraceId == told[0].TraceId && s.ParentSpanId == told[0].SpanId);
-        lock (measured)
-            Assert.Superset(
-                new HashSet<string>(
-                    ["paxtor.lock.wait.duration", "paxtor.lock.hold.duration", "paxtor.lock.waiters"],
-                    StringComparer.Ordinal
-                ),
-                measured.ToHashSet(StringComparer.Ordinal)
-            );
+        string[] expected = ["paxtor.lock.wait.duration", "paxtor.lock.hold.duration", "paxtor.lock.waiters"];
+        await Wait.UntilAsync(() =>
+        {
+            lock (measured)
+                return expected.All(measured.Contains);
+        });
 
         void Add(string name, bool sensible)
         {

@@ -322,7 +322,7 @@ public sealed class MailForwardingTests
         Send(node.Processes.Get<IPostbox>(ProcessRef.Named("nobody")), 0, 7);
         await node.DisposeAsync();
 
-        Assert.Equal(97, counted);
+        await Wait.UntilAsync(() => Volatile.Read(ref counted) == 97);
         Assert.Equal(
             1,
             nodes.Log.CountOf(

@@ -66,7 +66,7 @@ public sealed class ClusterActivityTests
             static read => read.Missing.Length == 0
         );
         Assert.InRange(activity.WaitMs.Max() ?? 0, 60_000, 600_000);
-        Assert.Contains(waits, static seconds => seconds >= 3_660);
+        await Wait.UntilAsync(() => waits.Any(static seconds => seconds >= 3_660));
     }
 
     [Fact]

@@ -56,7 +56,7 @@ internal sealed class Sabotage : IDisposable
         ActivitySource.AddActivityListener(
             new ActivityListener
             {
-                ShouldListenTo = static source => source.Name == "Paxtor",
+                ShouldListenTo = static source => source.Name == "Paxtor" && At("instrument", result: true),
                 Sample = static (ref ActivityCreationOptions<ActivityContext> span) =>
                 {
                     At("sampler", mayBlock: span.Name == "paxtor.quorum.request");

@@ -207,9 +207,9 @@ public sealed class LossTests
         }
 
         // Other tests run beside this one and count as well.
-        Assert.True(Volatile.Read(ref frames) >= 100);
-        Assert.True(Volatile.Read(ref bytes) >= 100 * 11);
-        Assert.True(Volatile.Read(ref failures) >= 1);
+        await Wait.UntilAsync(() => Volatile.Read(ref frames) >= 100);
+        await Wait.UntilAsync(() => Volatile.Read(ref bytes) >= 100 * 11);
+        await Wait.UntilAsync(() => Volatile.Read(ref failures) >= 1);
     }
 
     private sealed class Deadly : INetworkHandler
