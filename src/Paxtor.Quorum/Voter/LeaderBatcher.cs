@@ -229,7 +229,8 @@ internal sealed class LeaderBatcher
             SealWrites(router);
     }
 
-    private void SealWrites(RequestRouter router)
+    /// <summary>Proposes the commands so far, also if they could wait.</summary>
+    public void SealWrites(RequestRouter router)
     {
         if (batch.Origins.Length == 0)
             return;

@@ -21,7 +21,8 @@ namespace Paxtor.Quorum.Voter;
 internal sealed partial class MembershipLeader(
     QuorumVoterOptions options,
     TimeProvider clock,
-    RaftNode raft,
+    RaftDriver driver,
+    RequestRouter router,
     PeerConnections connections,
     FormationProtocol formation,
     Responder responder,
@@ -41,6 +42,7 @@ internal sealed partial class MembershipLeader(
 
     private static readonly TimeSpan InvitePause = TimeSpan.FromSeconds(1);
 
+    private readonly RaftNode raft = driver.Raft;
     private readonly List<(ulong Index, ulong Term, RequestOrigin Origin)> unanswered = [];
     private readonly Dictionary<ulong, long> heardAt = [];
     private ulong ledTerm;
@@ -420,7 +422,7 @@ internal sealed partial class MembershipLeader(
             .ThenByDescending(id => raft.GetProgress(id)!.Value.Match)
             .FirstOrDefault();
         lastTarget = target;
-        if (target != 0 && raft.TransferLeadership(target))
+        if (target != 0 && driver.HandOver(target, router))
             LogStep(logger, connections.Voter(target)?.Name ?? "", "takes over as leader before this node is removed");
     }
 

@@ -47,25 +47,24 @@ internal sealed class PendingReads(Responder responder)
     }
 
     /// <summary>
-    /// Takes the oldest round, if it is confirmed and its read index is applied. The caller answers its requests, and
-    /// returns it to the pool.
+    /// Takes the oldest round, if it is confirmed and outdated or its read index is applied. The caller answers or
+    /// routes its requests, and returns it to the pool.
     /// </summary>
     public ReadIndexRound? TakeReady(ulong applied) =>
         queue.TryPeek(out ReadIndexRound? front)
         && front.IsConfirmed
-        && front.Index <= applied
-        && front.AtLeast <= applied
+        && (front.IsOutdated || Math.Max(front.Index, front.AtLeast) <= applied)
             ? Dequeue()
             : null;
 
     /// <summary>
-    /// Records that this voter no longer leads. The entries that it had told clients of may be lost, so no round waits
-    /// for them any more.
+    /// Records that this voter no longer leads. The entries that it had told clients of may be lost, or applied here
+    /// only much later. So the next leader must answer the rounds.
     /// </summary>
     public void StopLeading()
     {
         foreach (ReadIndexRound round in queue)
-            round.AtLeast = 0;
+            round.IsOutdated = true;
     }
 
     /// <summary>Takes a round that the core has abandoned, or null. The caller returns it to the pool.</summary>
@@ -160,6 +159,9 @@ internal sealed class ReadIndexRound
     /// <summary>An entry that must be applied too, because a client was told that later requests see it.</summary>
     public ulong AtLeast { get; set; }
 
+    /// <summary>Whether this voter has stopped leading since the round began.</summary>
+    public bool IsOutdated { get; set; }
+
     /// <summary>The earliest deadline of the requests.</summary>
     public long FirstDeadline { get; set; } = long.MaxValue;
 
@@ -181,7 +183,7 @@ internal sealed class ReadIndexRound
     {
         items.Clear();
         requests.Clear();
-        IsConfirmed = false;
+        IsConfirmed = IsOutdated = false;
         FirstDeadline = long.MaxValue;
     }
 }

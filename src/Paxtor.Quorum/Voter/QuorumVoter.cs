@@ -349,7 +349,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
             Restored = SetAppliedMembers,
             BeforeFirstList = formation.KeepOldProgramsOut,
         };
-        membership = new MembershipLeader(options, clock, raft, connections, formation, responder, logger);
+        membership = new(options, clock, driver, router, connections, formation, responder, logger);
         RefreshMembers();
         if (joins)
             VoterLogMessages.Joined(logger, clusterId, string.Join(", ", Names(Members!)));
@@ -519,7 +519,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         if (
             driver is { Raft.Role: RaftRole.Leader }
             && driver.Successor(beyond: 0) is { } target
-            && driver.Raft.TransferLeadership(target.VoterId)
+            && driver.HandOver(target.VoterId, router)
         )
             VoterLogMessages.Leaving(logger, target.Name);
         wake.Post();
@@ -554,7 +554,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         driver?.Room = room;
     }
 
-    private bool IsLeaving => leaveDone is not null;
+    internal bool IsLeaving => leaveDone is not null;
 
     /// <summary>
     /// Waits, within the time limit, until another voter leads and all requests are answered. Then it stops.

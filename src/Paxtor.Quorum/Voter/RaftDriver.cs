@@ -186,7 +186,7 @@ internal sealed class RaftDriver
             awakeSince = now; // the reports of the disk may be waiting
         }
 
-        CheckDisk(now);
+        CheckDisk(now, router);
         CheckLogs();
         SnapshotsOut.Tick();
         Writes.Sweep(now);
@@ -265,6 +265,16 @@ internal sealed class RaftDriver
     /// <inheritdoc cref="LeaderBatcher.StopWaiting"/>
     public void StopWaiting() => batcher.StopWaiting();
 
+    /// <summary>
+    /// Begins to transfer the leadership. Use it instead of the core's method: clients were told that later requests
+    /// see the batch that waits, so it must be in the log that the successor takes over.
+    /// </summary>
+    public bool HandOver(ulong successor, RequestRouter router)
+    {
+        batcher.SealWrites(router);
+        return Raft.TransferLeadership(successor);
+    }
+
     /// <summary>Answers the revocations of large leases, because this voter is stopping.</summary>
     public void FailRevocations(string message) => leaseCommands.Stop(message);
 
@@ -297,7 +307,7 @@ internal sealed class RaftDriver
     /// is one. Otherwise it would lead for ever, because it still hears its followers. They would commit entries that
     /// it never applies.
     /// </summary>
-    private void CheckDisk(long now)
+    private void CheckDisk(long now, RequestRouter router)
     {
         DiskStalls =
             persisting.TryPeek(out var oldest)
@@ -307,7 +317,7 @@ internal sealed class RaftDriver
             DiskStalls
             && CanAccept
             && Successor(beyond: Raft.DurableIndex + 1) is { } successor
-            && Raft.TransferLeadership(successor.VoterId)
+            && HandOver(successor.VoterId, router)
         )
             VoterLogMessages.DiskStalls(
                 logger,
@@ -508,7 +518,7 @@ internal sealed class RaftDriver
                 if (!item.Origin.IsWaiting)
                     continue;
                 ReadOnlySpan<byte> request = round.Request(item);
-                if (item.Operation == RequestOperation.KeepAlive && !leases.IsLeading)
+                if (round.IsOutdated || (item.Operation == RequestOperation.KeepAlive && !leases.IsLeading))
                     router.Route(item.Origin, item.Operation, request);
                 else
                     Serve(item, request, router);

@@ -104,7 +104,8 @@ internal sealed class RequestRouter
             ClientOf(from, frame)
         )
         {
-            TellOrder = frame.TellOrder,
+            // A leader without a successor serves until it stops, and then drops what is not committed.
+            TellOrder = frame.TellOrder && !voter.IsLeaving,
             MayWait = MayWait(frame),
         };
         if (frame.Operation == RequestOperation.Status)
