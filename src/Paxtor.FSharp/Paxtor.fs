@@ -118,7 +118,7 @@ module Paxtor =
         |> toResult
 
     /// <summary>
-    /// Acquires the lock if it is free. Does not wait for its owner. Without a quorum, returns <c>NoQuorum</c> within
+    /// Acquires the lock if it is free. Never waits, and never queues. Without a quorum, returns <c>NoQuorum</c> within
     /// 2 s.
     /// </summary>
     /// <param name="key">The key.</param>

@@ -98,16 +98,12 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         while (IsWanted && !session.IsLost)
         {
             bool waits = AnyoneWaits;
-            bool follows = !waits && Ticket?.State == TryState.InBatch;
             long used = session.Fence.Value;
             long askedAt = Loop.Time.GetTimestamp();
             FencedResult commit;
             try
             {
-                Transaction transaction =
-                    waits ? EnterLast(session)
-                    : follows ? EnterBehindTries(session)
-                    : EnterIfEmpty(session);
+                Transaction transaction = waits ? EnterLast(session) : EnterIfEmpty(session);
                 commit = session.Fence.Judge(await Service.Store.CommitAsync(transaction).ConfigureAwait(false), used);
                 if (waits)
                     Service.Transactions.Return(transaction);
@@ -126,7 +122,9 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
             {
                 case FencedOutcome.Committed:
                     createRevision = commit.Result!.Revision;
-                    return Found(waits || follows ? commit.Result.Results[0].First : null, createRevision);
+                    if (!waits)
+                        Ticket?.FoundRoom(free: 1, areAll: true);
+                    return Found(waits ? commit.Result.Results[0].First : null, createRevision);
 
                 case FencedOutcome.Refused when waits:
                     throw new InvalidOperationException(
@@ -141,7 +139,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
                         );
                     LockRivals rivals = new(holder, [head]);
                     AnswerBusy(rivals, askedAt);
-                    Ticket?.Found(free: 0, rivals, askedAt);
+                    Ticket?.FoundFull(rivals);
                     break;
 
                 case FencedOutcome.NoQuorum:
@@ -295,25 +293,6 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         };
 
     /// <summary>
-    /// Only tries stand before the entry, so whoever it keeps out is kept out by an exclusive owner. Counter-example
-    /// without the condition: the try waits behind a reader and gives up, but has made the try of another reader fail.
-    /// </summary>
-    private Transaction EnterBehindTries(Session session)
-    {
-        Transaction alone = EnterIfEmpty(session);
-        return alone with
-        {
-            Compares =
-            [
-                session.Fence.Compare,
-                Compare.CreateIs(entryKey, 0),
-                .. LockQueueKeys.HasOnlyTries(queue, session.Lease),
-            ],
-            Then = [QueueTransactions.ReadEnd(queue, last: true), .. alone.Then],
-        };
-    }
-
-    /// <summary>
     /// The result of <see cref="ReadAsync"/>: the entry, the last entry up to the create revision, and the revision of
     /// the store.
     /// </summary>
@@ -325,8 +304,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     private void TakeSlot(Session session)
     {
         slot = Service.Slots.Take(Key, this);
-        long flag = Ticket is null ? 0 : LockQueueKeys.TryFlag;
-        entryKey = Service.QueueKeys.EntryIn(Key, queue, session.Lease, slot | flag);
+        entryKey = Service.QueueKeys.EntryIn(Key, queue, session.Lease, slot);
         createRevision = 0;
         isPassedOn = false;
         SlotTaken();
@@ -383,7 +361,8 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         RetryBackoff backoff = new(Loop.Random);
         bool mayComeLate = false;
         KeyValue? first = null;
-        while (!session.IsLost && Withdrawal != Withdrawal.Done)
+        long begunAt = Loop.Time.GetTimestamp();
+        for (int attempt = 0; !session.IsLost && Withdrawal != Withdrawal.Done; attempt++)
         {
             try
             {
@@ -398,8 +377,10 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
             catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 mayComeLate |= e is OutcomeUnknownException;
-                firstTry?.TrySetResult(false);
                 BecomeLeftover();
+                if (attempt == 0 && IsCutOff(e, begunAt))
+                    continue;
+                firstTry?.TrySetResult(false);
                 await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }
         }

@@ -77,7 +77,7 @@ public interface ILocks
     /// <summary>Acquires the lock if it is free, or becomes free within a time.</summary>
     /// <param name="key">The key of the lock.</param>
     /// <param name="timeout">
-    /// How long to wait in the queue at most. Zero, the default: do not wait.
+    /// How long to wait in the queue at most. Zero, the default: do not wait and do not queue.
     /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The handle, or null when another owner held the lock during the call, or was next in line.</returns>
@@ -88,8 +88,6 @@ public interface ILocks
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     /// <remarks>
     /// <para>If several callers try a free lock at once, one of them gets it, however short their timeouts are.</para>
-    /// <para>If many callers of one node try the same lock in a loop, the node delays their refusals by up to 350 ms,
-    /// and grants them the lock if their turn comes meanwhile.</para>
     /// <para>A waiting request keeps its place even if it later gives up. A waiting writer therefore makes later
     /// readers fail, and a waiting request for several locks does so for each of its keys, even one that has no
     /// owner.</para>

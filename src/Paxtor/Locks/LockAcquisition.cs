@@ -325,7 +325,7 @@ internal abstract class LockAcquisition : SessionResource
     /// removed from the store.
     /// </summary>
     /// <returns>
-    /// Completes when all later requests will find the entry removed, or when the first attempt has failed and the
+    /// Completes when all later requests will find the entry removed, or when the store has not answered and the
     /// removal goes on in the background.
     /// </returns>
     public ValueTask ReleaseAsync(LockHold hold)
@@ -485,8 +485,8 @@ internal abstract class LockAcquisition : SessionResource
 
     protected bool IsWanted => phase != Phase.Ending;
 
-    /// <summary>Its place among the other tries of this node. Null as long as a request waits.</summary>
-    protected TryTicket? Ticket { get; private set; }
+    /// <summary>Its place among the other tries of this node. Null if it is no try, or has its answer.</summary>
+    protected TryLine.Ticket? Ticket { get; private set; }
 
     /// <summary>Whether <see cref="AnswerTriesAsync"/> is due.</summary>
     protected bool MustAnswerTries { get; private set; }
@@ -529,7 +529,7 @@ internal abstract class LockAcquisition : SessionResource
             await service.Leftovers.WaitAsync(this, WakeUp).ConfigureAwait(false);
         while (IsWanted)
         {
-            Ticket?.End();
+            LeaveTries();
             if (service.Sessions.Valid is not { } session)
             {
                 if (service.Sessions.Denial is { } denial)
@@ -540,8 +540,10 @@ internal abstract class LockAcquisition : SessionResource
             }
 
             Session = session;
-            Ticket = AnyoneWaits ? null : TryTicket.Take(this);
-            if (Ticket is { HasTurn: false } && !await Ticket.WaitAsync(WakeUp).ConfigureAwait(false))
+            Ticket = AnyoneWaits ? null : TryLine.Join(this);
+            while (Ticket is { IsWaiting: true } && IsWanted && !IsLost && !AnyoneWaits)
+                await WakeUp.WaitAsync().ConfigureAwait(false);
+            if (Ticket is { Turn: null })
                 continue;
             if (!service.Admission.TryEnter() && !await WaitForAdmissionAsync().ConfigureAwait(false))
                 continue;
@@ -550,7 +552,7 @@ internal abstract class LockAcquisition : SessionResource
             Entered? found = await EnterAsync(session).ConfigureAwait(false);
             service.Admission.Leave();
             if (found == Entered.AsWaiter)
-                Ticket?.Queued();
+                LeaveTries();
             if (found is { } entered)
             {
                 bool isTurn =
@@ -576,7 +578,7 @@ internal abstract class LockAcquisition : SessionResource
                 BackToContacting();
         }
 
-        Ticket?.End();
+        LeaveTries();
         service.Remove(this);
     }
 
@@ -605,9 +607,13 @@ internal abstract class LockAcquisition : SessionResource
 
     /// <summary>Removes the entries from the store, and tries again until that is certain. Frees their slots.</summary>
     /// <param name="session">The session of the entries.</param>
-    /// <param name="firstTry">Completed after the first attempt, or null.</param>
+    /// <param name="firstTry">Completed when the caller of the release need not wait any longer, or null.</param>
     /// <param name="trace">The activity of the release, or null.</param>
     protected abstract ValueTask RemoveAsync(Session session, LoopCompletion<bool>? firstTry, Activity? trace = null);
+
+    /// <summary>Whether a removal lost its connection so early that the caller can wait for another attempt.</summary>
+    protected bool IsCutOff(StoreException error, long sentAt) =>
+        error is OutcomeUnknownException && Loop.Time.GetElapsedTime(sentAt) < service.QuorumTimeout / 4;
 
     /// <summary>Frees the slots. The entries are removed from the store, or will be with their session.</summary>
     /// <param name="mayComeLate">Whether a copy of their removal may still arrive.</param>
@@ -620,23 +626,10 @@ internal abstract class LockAcquisition : SessionResource
     /// <param name="results">The results of <see cref="ReadBlockers"/>.</param>
     public abstract KeyValue[]? FindBlockers(OperationResult[] results);
 
-    /// <summary>Finds out how long its tries may still get the lock before they are withdrawn.</summary>
-    protected TimeSpan FindTimeLeft() =>
-        AnyoneWaits ? TimeSpan.Zero : (Ticket ??= TryTicket.TakeOverdue(this, enteredAt)).TimeLeft;
-
-    /// <summary>Answers the tries, or pauses if they have time left. The turn can come meanwhile.</summary>
     protected async ValueTask AnswerTriesAsync()
     {
-        if (FindTimeLeft() is { Ticks: > 0 } left)
-        {
-            await WakeUp.WaitAsync(left).ConfigureAwait(false);
-            return;
-        }
-
         MustAnswerTries = false;
         Withdrawal = await LockWithdrawal.RunAsync(this, service.Store, WakeUp).ConfigureAwait(false);
-        if (AnyoneWaits)
-            Ticket?.End();
     }
 
     /// <summary>Makes later tries of this node wait until the entries are removed, if it has any.</summary>
@@ -744,10 +737,16 @@ internal abstract class LockAcquisition : SessionResource
             Give(request);
         calls?.Dispose();
         requests = service.RequestLists.Return(requests);
-        if (Ticket?.Granted() == false)
-            Ticket = null;
+        Ticket?.Granted();
+        LeaveTries();
         if (Loop.Time.GetElapsedTime(enteredAt) >= RecordedWait)
             RecordOwnership(NewRecord() with { AcquiredAtMs = Loop.Time.GetUtcNow().ToUnixTimeMilliseconds() });
+    }
+
+    private void LeaveTries()
+    {
+        Ticket?.Leave();
+        Ticket = null;
     }
 
     private void Give(LockRequest request)
@@ -786,7 +785,6 @@ internal abstract class LockAcquisition : SessionResource
     private void RecordHeld()
     {
         HoldEnded();
-        Ticket?.Released(Loop.Time.GetElapsedTime(heldSince));
         LockMetrics.HeldChanged(-1);
         LockMetrics.Held(Loop.Time.GetElapsedTime(heldSince).TotalSeconds);
     }

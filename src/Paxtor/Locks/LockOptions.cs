@@ -13,8 +13,8 @@ public sealed record LockOptions
     public LockMode Mode { get; init; }
 
     /// <summary>
-    /// Whether to wait in the queue while another owner has the lock. When false, the request is queued only
-    /// briefly, in a race with other such requests. Default true.
+    /// Whether to wait in the queue while another owner has the lock. When false, the request is answered at once.
+    /// Default true.
     /// </summary>
     public bool Block { get; init; } = true;
 

@@ -97,7 +97,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
         record = NewRecord();
         byte[] value = Service.Encode(record);
         RetryBackoff backoff = new(Loop.Random);
-        bool mayBeFree = Ticket?.State == TryState.HasPlace;
+        bool mayBeFree = mode.Limit > 0 && Ticket is { HasPlace: true };
         while (IsWanted && !session.IsLost)
         {
             bool waits = AnyoneWaits || mayBeFree;
@@ -116,19 +116,19 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
 
             switch (commit.Outcome)
             {
+                case FencedOutcome.Committed when !waits:
+                    createRevision = modRevision = commit.Result!.Revision;
+                    Ticket?.FoundRoom(FreePlaces([]), areAll: true);
+                    return Entered.AsOwner;
+
                 case FencedOutcome.Committed:
                     createRevision = modRevision = commit.Result!.Revision;
-                    bool isSure = true;
-                    KeyValue? before = waits ? FindBlocking(commit.Result.Results, out isSure).FirstOrDefault() : null;
-                    // If it is no longer wanted, it leaves its place to the next one.
-                    bool isFull = IsWanted && isSure && mode.Limit - 1 == (waits ? commit.Result.Results[1].Count : 0);
-                    Ticket?.Found(
-                        waits ? 0 : mode.Limit - 1,
-                        (before ?? (isFull ? EntryOf(session, value) : null)) is { } blocker
-                            ? new LockRivals(blocker, waits ? commit.Result.Results[..(2 * keys.Length)] : [])
-                            : null,
-                        askedAt
-                    );
+                    OperationResult[] ahead = commit.Result.Results[..(2 * keys.Length)];
+                    KeyValue? before = FindBlocking(ahead, out bool isSure).FirstOrDefault();
+                    if (before is not null)
+                        Ticket?.FoundFull(new LockRivals(before, ahead));
+                    else if (IsWanted && isSure && FreePlaces(ahead) == 1)
+                        Ticket?.FoundFull(new LockRivals(Ticket.OwnEntry(), keys.Length == 1 ? ahead : []));
                     return before is null && isSure ? Entered.AsOwner : Entered.AsWaiter;
 
                 case FencedOutcome.Refused when waits:
@@ -138,12 +138,15 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
 
                 case FencedOutcome.Refused:
                     OperationResult[] seen = commit.Result!.Results[1..];
-                    LockRivals? rivals = FindBlocking(seen, out _) is [var first, ..] ? new(first, seen) : null;
-                    if (rivals is not null)
-                        AnswerBusy(rivals.Value, askedAt);
-                    else
-                        mayBeFree = true;
-                    Ticket?.Found(mode.Limit - 1 - seen[1].Count, rivals, askedAt);
+                    if (FindBlocking(seen, out _) is [var first, ..])
+                    {
+                        AnswerBusy(new LockRivals(first, seen), askedAt);
+                        Ticket?.FoundFull(new LockRivals(first, seen));
+                        break;
+                    }
+
+                    mayBeFree = true;
+                    Ticket?.FoundRoom(FreePlaces(seen), areAll: false);
                     break;
 
                 case FencedOutcome.NoQuorum:
@@ -178,7 +181,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     {
         BeginToWait();
         // A try that has lost the race for a place needs no view.
-        if (MustAnswerTries && FindTimeLeft() <= TimeSpan.Zero)
+        if (MustAnswerTries)
             await AnswerTriesAsync().ConfigureAwait(false);
         if (!IsInLine)
             return false;
@@ -229,7 +232,8 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             Trace = trace,
             Ordered = firstTry,
         };
-        while (!session.IsLost && Withdrawal != Withdrawal.Done)
+        long begunAt = Loop.Time.GetTimestamp();
+        for (int attempt = 0; !session.IsLost && Withdrawal != Withdrawal.Done; attempt++)
         {
             try
             {
@@ -239,8 +243,10 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 mayComeLate |= e is OutcomeUnknownException;
-                firstTry?.TrySetResult(false);
                 BecomeLeftover();
+                if (attempt == 0 && IsCutOff(e, begunAt))
+                    continue;
+                firstTry?.TrySetResult(false);
                 await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
             }
         }
@@ -259,8 +265,16 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
         }
     }
 
-    private KeyValue EntryOf(Session session, byte[] value) =>
-        new(entries[0], value, createRevision, createRevision, Version: 1, session.Lease);
+    /// <summary>Counts how many more owners of this mode fit beside entries that do not exclude it.</summary>
+    private long FreePlaces(OperationResult[] reads)
+    {
+        if (mode.Limit == 0)
+            return mode.IsShared ? long.MaxValue : 1;
+        long taken = 0;
+        for (int i = 1; i < reads.Length; i += 2)
+            taken = Math.Max(taken, reads[i].Count);
+        return mode.Limit - taken;
+    }
 
     private void Leave(int i)
     {

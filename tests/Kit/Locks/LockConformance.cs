@@ -34,6 +34,22 @@ public abstract class LockConformance : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5)]
+    [InlineData(200)]
+    public async Task Tries_OnTwoNodesAtOnce_TakeExactlyTheFreePlaces(int places)
+    {
+        LockKey key = ("burst", places);
+        LockMode mode = places == 1 ? Exclusive : LockMode.Semaphore(places);
+        LockHandle?[] answers = await Task.WhenAll(
+            Enumerable.Range(0, 200).Select(i => (i % 2 == 0 ? A : B).TryAcquireAsync(key, mode))
+        );
+        Assert.Equal(places, answers.Count(static a => a is not null));
+        Assert.Equal(places, (await A.GetQueueAsync(key)).Count);
+        await Task.WhenAll(answers.OfType<LockHandle>().Select(static h => h.DisposeAsync().AsTask()));
+    }
+
     [Fact]
     public async Task Try_GetsTheLockIfItsOwnerAllowsThat_AndOtherwiseLeavesNoEntry()
     {

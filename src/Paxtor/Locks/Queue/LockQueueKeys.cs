@@ -12,11 +12,6 @@ namespace Paxtor.Locks;
 /// </summary>
 internal static class LockQueueKeys
 {
-    /// <summary>
-    /// Set in the key of an exclusive try, beside its slot. So the tries of a session are a range of the queue too.
-    /// </summary>
-    public const long TryFlag = 1L << 62;
-
     private static ReadOnlySpan<byte> Root => WellKnownKeys.Locks.Span;
 
     /// <summary>The prefix of all queues.</summary>
@@ -58,17 +53,10 @@ internal static class LockQueueKeys
         return shared ? KeyRange.Between(middle, queue.End) : KeyRange.Between(queue.Start, middle);
     }
 
-    /// <summary>Returns the conditions that a queue has no entries but exclusive tries of one session.</summary>
-    public static Compare[] HasOnlyTries(KeyRange queue, LeaseId lease) =>
-        [
-            Compare.NoneIn(KeyRange.Between(queue.Start, EntryIn(queue, lease, TryFlag))),
-            Compare.NoneIn(KeyRange.Between(EntryIn(queue, lease, long.MaxValue), queue.End)),
-        ];
-
     /// <summary>Returns the slot of an entry of a session; null for an entry of another session.</summary>
     public static long? SlotIn(StoreKey entry, LeaseId lease) =>
         entry.Length > 16 && BinaryPrimitives.ReadInt64BigEndian(entry.Span[^16..]) == lease.Value
-            ? BinaryPrimitives.ReadInt64BigEndian(entry.Span[^8..]) & ~TryFlag
+            ? BinaryPrimitives.ReadInt64BigEndian(entry.Span[^8..])
             : null;
 
     /// <summary>Whether a key ends like that of the exclusive entry with a lease and a slot.</summary>

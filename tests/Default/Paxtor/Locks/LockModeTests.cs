@@ -390,7 +390,7 @@ public class LockModeTests
             world.Run(0.000_001);
             Asked[] all = [first, world.A.Ask("k", one), world.A.Ask("k", one)];
             owner.BeginRelease();
-            world.Until(() => world.A.Store.Commits == before + 2);
+            world.Until(() => world.A.Store.Commits == before + 2 || first.IsAcquired);
             all[1].Cancel();
             world.Done(all);
             if (all[2].IsAcquired)

@@ -29,24 +29,11 @@ public class TryLoopTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_grant_costs_about_the_two_writes_of_a_waiter(bool hasTimeout)
-    {
-        Start(world.A, Callers, hasTimeout ? Briefly : Try);
-        world.Until(() => grants >= 2 * Callers, 1);
-        (int commits, int before) = (world.A.Store.Commits, grants);
-        world.Until(() => grants >= 6 * Callers, 1);
-        Assert.InRange((world.A.Store.Commits - commits) / (double)(grants - before), 1.5, 2.5);
-        Stop();
-    }
-
-    [Theory]
     [InlineData("exclusive")]
     [InlineData("shared")]
     [InlineData("upgradeable")]
     [InlineData("semaphore")]
-    public void Refusals_are_paced_and_share_their_questions(string kind)
+    public void Refusals_share_their_questions_and_are_not_delayed(string kind)
     {
         LockMode mode = kind switch
         {
@@ -58,11 +45,10 @@ public class TryLoopTests
         Asked owner = Hold(world.B);
         world.A.Store.ServiceTime = TimeSpan.FromMilliseconds(1);
         Start(world.A, 100, Try with { Mode = mode });
-        world.Run(0.15);
-        (int commits, refusals) = (world.A.Store.Commits, 0);
-        world.Run(0.1);
-        Assert.InRange(refusals, 500, 1_300);
-        Assert.InRange(world.A.Store.Commits - commits, 1, refusals / 5);
+        int commits = world.A.Store.Commits;
+        world.Run(0.05);
+        Assert.InRange(longestCall.TotalMilliseconds, 1, 2.5);
+        Assert.InRange(world.A.Store.Commits - commits, 1, refusals / 25);
         Assert.Single(world.LockEntries);
         Assert.Equal(0, grants);
         owner.BeginRelease();
@@ -70,17 +56,45 @@ public class TryLoopTests
         Stop();
     }
 
-    [Fact]
-    public void Timeouts_behind_an_owner_are_paced()
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 1)]
+    [InlineData(6, 1)]
+    [InlineData(6, 2)]
+    public void As_many_callers_as_a_semaphore_has_places_are_never_refused(int limit, int nodes)
     {
-        Asked owner = Hold(world.B);
-        Start(world.A, Callers, Briefly);
-        world.Run(0.2);
-        refusals = 0;
-        world.Run(0.2);
-        Assert.InRange(refusals, Callers, 1_300);
-        owner.Release();
+        foreach (FakeNode node in world.Nodes.Take(nodes))
+        {
+            node.Store.ServiceTime = TimeSpan.Zero;
+            Start(node, limit / nodes, Try with { Mode = LockMode.Semaphore(limit) });
+        }
+
+        world.Until(() => grants > 300, 10);
+        Assert.Equal(0, refusals);
         Stop();
+    }
+
+    [Fact]
+    public void The_place_of_a_cancelled_try_goes_to_another()
+    {
+        LockOptions options = Try with { Mode = LockMode.Semaphore(3) };
+        Asked[] burst = [.. Enumerable.Range(0, 4).Select(_ => world.A.Ask("k", options))];
+        world.Done(burst[0]);
+        burst[2].Cancel();
+        world.Done(burst);
+        Assert.Equal([true, true, false, true], burst.Select(static a => a.IsAcquired));
+    }
+
+    [Fact]
+    public void Tries_of_several_semaphores_enter_only_the_places_of_the_fullest()
+    {
+        LockOptions options = new() { Mode = LockMode.Semaphore(3), Timeout = TimeSpan.Zero };
+        world.Done(world.B.Ask("l", options), world.B.Ask("l", options));
+        long before = world.Data.Revision;
+        Asked[] burst = [.. Enumerable.Range(0, 9).Select(_ => world.A.AskAll(["k", "l"], options))];
+        world.Done(burst);
+        Assert.All(burst[1..], static a => Assert.IsType<TimeoutException>(a.Error));
+        Assert.Equal(before + 1, world.Data.Revision);
     }
 
     [Fact]
@@ -94,39 +108,6 @@ public class TryLoopTests
         Assert.InRange(burst.Max(static a => a.AnsweredAt) - askedAt, TimeSpan.Zero, TimeSpan.FromMilliseconds(1));
     }
 
-    [Fact]
-    public void A_batch_withdraws_when_an_owner_keeps_the_lock()
-    {
-        Start(world.A, Callers, Try);
-        world.Until(() => world.A.Service.Slots.Find("k", slot: 100) is not null, 1);
-        holdTime = TimeSpan.FromSeconds(1);
-        world.Run(0.3);
-        Assert.Single(world.LockEntries);
-        Assert.InRange(longestCall, TimeSpan.Zero, TryLine.MaxPatience);
-        holdTime = TimeSpan.Zero;
-        Stop();
-    }
-
-    [Fact]
-    public void Tries_never_queue_behind_a_reader()
-    {
-        Start(world.A, Callers, Try);
-        world.Until(() => grants > 2 * Callers, 1);
-        LockOptions shared = new() { Mode = LockMode.Shared };
-        for (int i = 0; i < 10; i++)
-        {
-            Asked reader = world.B.Ask("k", shared);
-            world.Done(reader);
-            Asked second = world.B.Ask("k", shared with { Block = false });
-            world.Done(second);
-            Assert.True(second.IsAcquired);
-            second.Release();
-            reader.Release();
-        }
-
-        Stop();
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -135,7 +116,7 @@ public class TryLoopTests
         foreach (FakeNode node in world.Nodes)
             node.Store.ServiceTime = TimeSpan.Zero;
         Start(world.A, 50, Try);
-        world.Until(() => grants > 200, 10);
+        world.Until(() => grants > 20, 10);
         Asked other;
         int tries = 0;
         do
@@ -169,19 +150,6 @@ public class TryLoopTests
         Asked list = world.A.Ask(LockKeySet.NameOf(keys), Try);
         world.Until(() => list.IsDone && all[1].IsDone);
         Assert.True(list.Handle.IsHeld);
-    }
-
-    [Fact]
-    public void Tries_of_a_batch_end_in_time_when_the_store_stalls()
-    {
-        Start(world.A, 100, Try);
-        world.Until(() => grants > 200 && world.LockEntries.Length > 20, 5);
-        stopped = true;
-        holdTime = TimeSpan.FromSeconds(30);
-        world.Run(0.005);
-        world.A.Store.ServiceTime = TimeSpan.FromSeconds(30);
-        world.Until(() => running <= 1, 2.5);
-        Assert.Equal(0, world.A.Service.Waiting);
     }
 
     [Theory]

@@ -22,7 +22,7 @@ internal sealed class TryRun(int seed) : QueueRun(seed)
             _ => [LockMode.Exclusive, LockMode.Shared, LockMode.Shared, LockMode.Upgradeable],
         };
         SimulatedNode[] nodes = [.. Enumerable.Range(0, Random.Next(2, 8)).Select(_ => AnyNode())];
-        // In the last rounds, one node has enough callers for their tries to enter the queue in batches.
+        // In the last rounds, one node has many callers, whose tries share their answers.
         if (++round > 17)
             nodes = [.. nodes, .. Enumerable.Repeat(nodes[0], 10)];
         Finish([.. nodes.Select(n => n.Run(() => CallAsync(n, key, modes)))]);
