@@ -55,7 +55,6 @@ public static class PaxtorDashboardEndpointExtensions
                     : $"No node is registered for the cluster '{options.Cluster}'. "
                         + $"Call builder.AddPaxtor(\"{options.Cluster}\")."
             );
-        node.FollowMembers();
         DashboardPage page = new(
             new DashboardAccess(options, node, services.GetService<IHostEnvironment>()),
             new DashboardFeed(

@@ -88,12 +88,6 @@ public sealed class SimulatedCluster
     /// <summary>See <see cref="PaxtorOptions.StallAllowance"/>.</summary>
     internal TimeSpan StallAllowance { get; init; }
 
-    /// <summary>
-    /// See <see cref="Processes.MemberList.SuspendsAbove"/>; for clients. Default null, because code in the simulator
-    /// cannot block in its first read of the list.
-    /// </summary>
-    internal int? SuspendsMembersAbove { get; init; }
-
     /// <summary>Gets what the locks, names and processes of all nodes log. For checks.</summary>
     internal ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 

@@ -369,7 +369,6 @@ public sealed class SimulatedNode
                 Declarations = (Program ?? cluster.Options.Processes) is { } declared
                     ? new ProcessDeclarations(declared)
                     : null,
-                SuspendsMembersAbove = Votes ? null : cluster.SuspendsMembersAbove,
                 CopiesMessages = true,
                 Loggers = cluster.Loggers,
             }

@@ -319,8 +319,6 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                 IsKeptByQuorum = name => isKept(name) || pausingMembers?.Keeps(name) == true,
                 Listens = () => network.LocalEndPoint is not null,
                 Declarations = settings.Declarations,
-                // With other engines, each node derives the cluster's events from the list.
-                SuspendsMembersAbove = embeddedEngine is { Voter: null } ? MemberList.SmallCluster : null,
                 Locks = settings.Locks,
                 ReleasesCollectedLocks = true,
                 Access = settings.Security.Access,

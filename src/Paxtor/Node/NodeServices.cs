@@ -47,10 +47,7 @@ internal sealed class NodeServices
         Locks = new NodeLocks(LockService);
         if (options.Declarations is not { } declarations)
             return;
-        Members = new MemberList(store, loggers.CreateLogger("Paxtor.Members"))
-        {
-            SuspendsAbove = declarations.UsesActors ? null : options.SuspendsMembersAbove,
-        };
+        Members = new MemberList(store, loggers.CreateLogger("Paxtor.Members"));
         Processes = new ProcessRuntime(
             options.Name,
             options.Incarnation,
@@ -192,9 +189,6 @@ internal sealed record NodeServicesOptions
 
     /// <summary>The process classes that can be started here. Null for a node without processes and names.</summary>
     public required ProcessDeclarations? Declarations { get; init; }
-
-    /// <summary>See <see cref="MemberList.SuspendsAbove"/>. It counts only on a node that declares no actors.</summary>
-    public int? SuspendsMembersAbove { get; init; }
 
     public LockServiceOptions Locks { get; init; } = new();
 

@@ -32,7 +32,6 @@ public sealed class PaxtorNode : IAsyncDisposable
     private readonly NodeNames deferredNames;
     private NodeRuntime? runtime;
     private Task? starting;
-    private bool followsMembers;
     private bool disposed;
 
     /// <summary>Makes a node that has not started. It disposes what <paramref name="settings"/> opened.</summary>
@@ -318,16 +317,6 @@ public sealed class PaxtorNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Keeps <see cref="Members"/> up to date before its first use, which may come without a quorum.</summary>
-    internal void FollowMembers()
-    {
-        lock (gate)
-        {
-            followsMembers = true;
-            Runtime?.Names.Members.Follow();
-        }
-    }
-
     private async Task RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -335,13 +324,7 @@ public sealed class PaxtorNode : IAsyncDisposable
             NodeRuntime started = await NodeStart
                 .RunAsync(settings, loggers, services, cancellationToken)
                 .ConfigureAwait(false);
-            lock (gate)
-            {
-                Volatile.Write(ref runtime, started);
-                if (followsMembers)
-                    started.Names.Members.Follow();
-            }
-
+            Volatile.Write(ref runtime, started);
             deferredLocks.Begin(started.Locks);
             deferredProcesses.Begin(started.Processes);
             deferredNames.Begin(started.Names);

@@ -107,10 +107,6 @@ public interface IProcesses
     bool Unregister(string name);
 
     /// <summary>The nodes that have a session, this node included, as far as this node knows.</summary>
-    /// <remarks>
-    /// Without a quorum the list does not change, and existing connections keep working. In a cluster of more than 64
-    /// nodes, a client that declares no actors loads the list on first use. That read blocks for up to 5 s, and the
-    /// list is empty until there is a quorum.
-    /// </remarks>
+    /// <remarks>Without a quorum the list does not change, and existing connections keep working.</remarks>
     IReadOnlyList<ClusterMember> Members { get; }
 }

@@ -40,9 +40,6 @@ internal sealed class StoreMirror(
     /// </summary>
     public Operation? LastRead { get; init; }
 
-    /// <summary>Called before a second page is read. The observer may dispose the mirror instead.</summary>
-    public Action? OnFullPage { get; init; }
-
     /// <summary>Begins to read and to watch. Needs no quorum.</summary>
     public void Start() => LoopTasks.Run(store.Loop, ReadAsync());
 
@@ -112,9 +109,7 @@ internal sealed class StoreMirror(
         Keep(page.Items);
         if (page.Rest is null)
             return (items, revision);
-        if (!disposed)
-            OnFullPage?.Invoke();
-        while (!disposed && page.Rest is { } rest)
+        while (page.Rest is { } rest)
         {
             page = await StorePage.ReadAsync(store, rest, page.Limit).ConfigureAwait(false);
             Keep(page.Items);

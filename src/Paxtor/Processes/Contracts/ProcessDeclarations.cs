@@ -96,9 +96,6 @@ internal sealed class ProcessDeclarations
     /// </summary>
     public bool HostsNames => byType.Keys.Any(static t => t != typeof(Supervisor));
 
-    /// <summary>Whether the application declares a class, or a contract of actors that run elsewhere.</summary>
-    public bool UsesActors => HostsNames || clients.Count > 0;
-
     /// <summary>Finds the declaration of a class. Returns null when it is not declared.</summary>
     public ProcessDeclaration? Find(Type type) => byType.GetValueOrDefault(type);
 

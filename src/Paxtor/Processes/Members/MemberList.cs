@@ -12,21 +12,14 @@ namespace Paxtor.Processes;
 /// members that say otherwise.
 /// </summary>
 /// <remarks>
-/// <para>It may be out of date, and without a quorum it does not change. Code that must be certain asks the store, or
-/// the node itself.</para>
-/// <para>If every node followed every join, a join would cost as much as the cluster is large. So a list that nothing
-/// has read is suspended above <see cref="SuspendsAbove"/> sessions. It is then empty and not loaded, as at the node's
-/// start, until its first read.</para>
+/// It may be out of date, and without a quorum it does not change. Code that must be certain asks the store, or the
+/// node itself. Every node follows it from its start, because its first use may come when there is no quorum.
 /// </remarks>
-internal sealed partial class MemberList
+internal sealed class MemberList
 {
-    /// <summary>The value of <see cref="SuspendsAbove"/> on a node that may never read the list.</summary>
-    public const int SmallCluster = 64;
-
     private readonly ICoordinationStore store;
-    private readonly ILogger log;
     private readonly ForeignRecordLog foreign;
-    private readonly MemberDemand demand;
+    private readonly StoreMirror mirror;
     private readonly Dictionary<StoreKey, (long Revision, Member? Member)> sessions = [];
 
     /// <summary>The members. Only the loop changes them, under this dictionary's lock, for the snapshots.</summary>
@@ -45,41 +38,27 @@ internal sealed partial class MemberList
 
     /// <summary>Null after a change of a member with classes, until they are read.</summary>
     private Member[]? hosts;
-    private StoreMirror? mirror;
-    private bool isLoaded;
-    private bool closed;
+    private volatile bool isLoaded;
 
     public MemberList(ICoordinationStore store, ILogger log)
     {
         this.store = store;
-        this.log = log;
         foreign = new ForeignRecordLog(store.Loop, log);
-        demand = new MemberDemand(store.Loop, Start);
+        mirror = new StoreMirror(store, SessionRecord.Prefix, foreign, Replace, OnEvents);
     }
 
-    /// <summary>The number of sessions above which the list is suspended unless it was read. Null for never.</summary>
-    public int? SuspendsAbove { get; init; }
-
-    /// <summary>The members, by name. Any thread; see <see cref="MemberDemand.NeedNow"/>.</summary>
+    /// <summary>The members, by name. Any thread.</summary>
     public IReadOnlyList<ClusterMember> Now
     {
         get
         {
-            demand.NeedNow();
             lock (byName)
                 return now ??= Array.ConvertAll(Sorted(), static m => m.Public);
         }
     }
 
-    /// <summary>Whether the list was read: before, an unknown node may well be a member.</summary>
-    public bool IsLoaded
-    {
-        get
-        {
-            demand.Need();
-            return isLoaded;
-        }
-    }
+    /// <summary>Whether the list was read: before, an unknown node may well be a member. Thread-safe.</summary>
+    public bool IsLoaded => isLoaded;
 
     /// <summary>Called on the loop with each member that has joined since the list was read.</summary>
     public Action<Member>? OnJoined { get; set; }
@@ -92,38 +71,19 @@ internal sealed partial class MemberList
     {
         get
         {
-            demand.NeedNow();
             lock (byName)
                 return Sorted();
         }
     }
 
     /// <summary>The members that take names, by name. The instance stays while only other nodes come and go.</summary>
-    public IReadOnlyCollection<Member> Hosts
-    {
-        get
-        {
-            demand.Need();
-            return hosts ??= ByName(byName.Values.Where(static m => m.Classes.Count > 0));
-        }
-    }
+    public IReadOnlyCollection<Member> Hosts => hosts ??= ByName(byName.Values.Where(static m => m.Classes.Count > 0));
 
     /// <summary>The members, and earlier incarnations of them whose sessions have not ended.</summary>
-    public IEnumerable<Member> AllSessions
-    {
-        get
-        {
-            demand.Need();
-            return sessions.Values.Select(static s => s.Member).OfType<Member>();
-        }
-    }
+    public IEnumerable<Member> AllSessions => sessions.Values.Select(static s => s.Member).OfType<Member>();
 
     /// <summary>Finds a member by its name. Of two incarnations of a node, it returns the later one.</summary>
-    public Member? Find(string name)
-    {
-        demand.Need();
-        return Known(name);
-    }
+    public Member? Find(string name) => byName.TryGetValue(name, out Member? member) ? member : null;
 
     /// <summary>Whether a member takes only names that no other node takes, for its maintenance.</summary>
     public bool KeepsOutNames(string name) => Find(name) is { KeepsOutNames: true };
@@ -135,9 +95,6 @@ internal sealed partial class MemberList
     public Member? OwnerOf(Pid pid) =>
         Find(pid.Node) is { } member && member.Incarnation == pid.Incarnation ? member : null;
 
-    /// <summary>Keeps the list up to date from now on, as a read would. Thread-safe.</summary>
-    public void Follow() => demand.Need();
-
     /// <summary>Registers an observer that is called, on the loop, whenever the list has changed.</summary>
     /// <returns>Dispose it, on the loop, to end the registration.</returns>
     public IDisposable Observe(Action observer)
@@ -148,54 +105,9 @@ internal sealed partial class MemberList
     }
 
     /// <summary>Begins to read and to watch. Needs no quorum.</summary>
-    public void Start()
-    {
-        if (closed)
-            return;
-        mirror?.Dispose();
-        int? limit = demand.IsNeeded ? null : SuspendsAbove;
-        mirror = new StoreMirror(store, SessionRecord.Prefix, foreign, Replace, OnEvents)
-        {
-            PageKeys = limit + 1 ?? StoreMirror.DefaultPageKeys,
-            OnFullPage = limit is null ? null : OnLargeCluster,
-        };
-        mirror.Start();
-    }
+    public void Start() => mirror.Start();
 
-    public void Close()
-    {
-        closed = true;
-        mirror?.Dispose();
-        demand.EndWaits();
-    }
-
-    private Member? Known(string name) => byName.TryGetValue(name, out Member? member) ? member : null;
-
-    private void OnLargeCluster()
-    {
-        // It has been read since its start, and needs full pages.
-        if (!TrySuspend())
-            Start();
-    }
-
-    private bool TrySuspend()
-    {
-        if (demand.IsNeeded || !demand.TrySuspend())
-            return false;
-        mirror!.Dispose();
-        isLoaded = false;
-        sessions.Clear();
-        joined.Clear();
-        left.Clear();
-        lock (byName)
-        {
-            byName.Clear();
-            Changed(isOfHost: true);
-        }
-
-        LogSuspended(log, SuspendsAbove!.Value);
-        return true;
-    }
+    public void Close() => mirror.Dispose();
 
     private void OnEvents(IReadOnlyList<WatchEvent> events)
     {
@@ -213,8 +125,6 @@ internal sealed partial class MemberList
             Member? member = isDeleted ? null : Read(item);
             lock (byName)
                 changed |= isDeleted ? Remove(item.Key) : Put(item, member);
-            if (sessions.Count > SuspendsAbove && TrySuspend())
-                return;
         }
 
         Notify(changed);
@@ -224,7 +134,6 @@ internal sealed partial class MemberList
     {
         bool isFirst = !isLoaded;
         bool changed = isFirst;
-        isLoaded = true;
         (KeyValue Item, Member? Member)[] items = [.. read.Values.Select(i => (i, Read(i)))];
         lock (byName)
         {
@@ -236,7 +145,7 @@ internal sealed partial class MemberList
 
         if (isFirst)
             joined.Clear();
-        demand.EndWaits();
+        isLoaded = true;
         Notify(changed);
     }
 
@@ -282,7 +191,7 @@ internal sealed partial class MemberList
         sessions[item.Key] = (item.ModRevision, member);
         if (member is not null)
             joined.Add(member);
-        if (member is null || Known(member.Name) is { } other && other.Revision > member.Revision)
+        if (member is null || Find(member.Name) is { } other && other.Revision > member.Revision)
             return changed;
         Set(member);
         return true;
@@ -309,7 +218,7 @@ internal sealed partial class MemberList
             }
             : known;
         sessions[item.Key] = (item.ModRevision, updated);
-        if (!isChanged || !ReferenceEquals(Known(known.Name), known))
+        if (!isChanged || !ReferenceEquals(Find(known.Name), known))
             return false;
         Set(updated);
         return true;
@@ -322,7 +231,7 @@ internal sealed partial class MemberList
         if (!sessions.Remove(key, out (long, Member? Member) known) || known.Member is not { } gone)
             return false;
         left.Add(gone);
-        if (!ReferenceEquals(Known(gone.Name), gone))
+        if (!ReferenceEquals(Find(gone.Name), gone))
             return false;
         byName.TryRemove(gone.Name, out _);
         Changed(isOfHost: gone.Classes.Count > 0);
@@ -341,7 +250,7 @@ internal sealed partial class MemberList
 
     private void Set(Member member)
     {
-        Changed(isOfHost: member.Classes.Count > 0 || Known(member.Name) is { Classes.Count: > 0 });
+        Changed(isOfHost: member.Classes.Count > 0 || Find(member.Name) is { Classes.Count: > 0 });
         byName[member.Name] = member;
     }
 
@@ -383,14 +292,6 @@ internal sealed partial class MemberList
         foreach (Action observer in observers.ToArray())
             observer();
     }
-
-    [LoggerMessage(
-        EventId = 337,
-        Level = LogLevel.Debug,
-        Message = "The cluster has more than {Sessions} sessions, and this node has not used the list of members. It "
-            + "stops watching the list, and loads it on first use."
-    )]
-    private static partial void LogSuspended(ILogger log, int sessions);
 
     private sealed class Registration(MemberList list, Action observer) : IDisposable
     {

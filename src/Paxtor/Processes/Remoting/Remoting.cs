@@ -129,6 +129,8 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
 
     IReadOnlyList<ClusterMember> IRemoting.Members => Members.Now;
 
+    bool IRemoting.KnowsMembers => Members.IsLoaded;
+
     /// <summary>
     /// Whether the client of the quorum opens and closes the connection to a node. Then no other code does. The answer
     /// changes with the voters. On the loop.

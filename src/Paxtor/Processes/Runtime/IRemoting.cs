@@ -12,6 +12,12 @@ internal interface IRemoting
     /// <summary>The nodes that have a session, this node included.</summary>
     IReadOnlyList<ClusterMember> Members { get; }
 
+    /// <summary>Whether <see cref="Members"/> has been read from the store.</summary>
+    bool KnowsMembers { get; }
+
+    /// <summary>Whether this node has stopped.</summary>
+    bool IsClosed { get; }
+
     /// <summary>Makes the endpoint of a process by its pid. It connects when it is used.</summary>
     ProcessEndpoint CreateEndpoint(Pid pid, CallOptions options);
 

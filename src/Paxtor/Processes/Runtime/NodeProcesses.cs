@@ -5,6 +5,8 @@ namespace Paxtor.Processes;
 /// <param name="self">The process. Null for code that is not a process.</param>
 internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) : IProcesses
 {
+    public ProcessRuntime Runtime => runtime;
+
     public string Node => runtime.Node;
 
     public IReadOnlyList<ClusterMember> Members =>

@@ -1,3 +1,5 @@
+using Paxtor.Processes;
+
 namespace Paxtor;
 
 /// <summary>Controls supervisors from code that is not a process.</summary>
@@ -93,6 +95,9 @@ public static class SupervisionExtensions
     /// <see cref="ExitReason.NoProcess"/>.
     /// </returns>
     /// <exception cref="ArgumentException">The child is a delegate, which cannot be sent.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// This node has never reached a quorum, nor does it within the timeout, so it does not know the other nodes.
+    /// </exception>
     public static async Task<IReadOnlyList<NodeStartAnswer>> StartChildOnNodesAsync(
         this IProcesses processes,
         string supervisor,
@@ -112,6 +117,8 @@ public static class SupervisionExtensions
                 nameof(child)
             );
         HashSet<string> left = [.. except ?? []];
+        await WaitForMembersAsync(processes, (options ?? CallOptions.Default).Timeout, cancellationToken)
+            .ConfigureAwait(OwnContext.IsCurrent);
         // This node may have started just now and not know its own session yet.
         string[] nodes =
         [
@@ -130,6 +137,24 @@ public static class SupervisionExtensions
         for (int i = 0; i < nodes.Length; i++)
             answers[i] = new NodeStartAnswer(nodes[i], await asked[i].ConfigureAwait(OwnContext.IsCurrent));
         return answers;
+    }
+
+    private static async Task WaitForMembersAsync(IProcesses processes, TimeSpan timeout, CancellationToken token)
+    {
+        ProcessRuntime? runtime = processes is DeferredProcesses deferred
+            ? await deferred.StartedAsync(token).ConfigureAwait(OwnContext.IsCurrent)
+            : (processes as NodeProcesses)?.Runtime;
+        // It polls, because a task with a timeout would continue on the thread pool, outside the simulator.
+        TimeSpan pause = TimeSpan.FromMilliseconds(20);
+        for (TimeSpan waited = default; runtime is { Remoting.KnowsMembers: false }; waited += pause)
+        {
+            if (runtime.Remoting.IsClosed || (waited >= timeout && timeout != Timeout.InfiniteTimeSpan))
+                throw new QuorumUnavailableException(
+                    $"The child was not started: {runtime.Node} has not reached a quorum, so it does not know the "
+                        + "other nodes."
+                );
+            await Task.Delay(pause, runtime.Scheduler.Time, token).ConfigureAwait(OwnContext.IsCurrent);
+        }
     }
 
     private static async ValueTask<StartAnswer> AskAsync(

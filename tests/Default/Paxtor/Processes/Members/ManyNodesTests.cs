@@ -1,11 +1,10 @@
-using Paxtor.Processes;
 using Paxtor.Quorum.Wire;
 using Paxtor.Sessions;
 using Paxtor.Testing;
 
 namespace Paxtor.Tests.Processes.Members;
 
-/// <summary>What a join, a lock and an idle node cost does not depend on the number of nodes.</summary>
+/// <summary>A lock and an idle node cost the same with any number of nodes, and a join one frame for each.</summary>
 public sealed class ManyNodesTests(ITestOutputHelper output)
 {
     private const int LateNodes = 10;
@@ -19,7 +18,7 @@ public sealed class ManyNodesTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Run", "Long")]
-    public void Costs_With5000Clients_AreWithinTheFixedBounds() => Check(5_000);
+    public void Costs_With1000Clients_AreWithinTheFixedBounds() => Check(1_000);
 
     private void Check(int count)
     {
@@ -38,9 +37,9 @@ public sealed class ManyNodesTests(ITestOutputHelper output)
         Costs failover = crowd.Measure(crowd.KillLeader);
         Assert.Equal(sessions, crowd.Clients.Select(Crowd.SessionOf));
 
-        // A node reads or watches the members until it has seen a small cluster's worth, or one batch of changes.
-        AssertAtMost("start with all others", start / count, frames: 70, bytes: 32_000);
-        AssertAtMost("later join", (joins - idle) / LateNodes, frames: 26, bytes: 12_000);
+        // A new node reads all members, and each of them is told of it.
+        AssertAtMost("start with all others", start / count, frames: 70 + count, bytes: 200 * count);
+        AssertAtMost("later join", (joins - idle) / LateNodes, frames: 40 + count, bytes: 300 * count);
         AssertAtMost("lock and release", (pairs - calm) / Pairs, frames: 5.1, bytes: 460);
         AssertAtMost("10 s of a node with a failover", failover / count, frames: 16, bytes: 500);
         Costs second = idle / count / Window.TotalSeconds;
@@ -84,10 +83,7 @@ public sealed class ManyNodesTests(ITestOutputHelper output)
             cluster = new SimulatedCluster(
                 new Simulation(1),
                 new SimulatedClusterOptions { Clients = clients, Processes = new ProcessOptions() }
-            )
-            {
-                SuspendsMembersAbove = MemberList.SmallCluster,
-            };
+            );
             cluster.Fabric.OnDelivered = Count;
             Clients = [.. cluster.Nodes.Where(static n => !n.Votes)];
             SimulatedNode[] voters = [.. cluster.Nodes.Where(static n => n.Votes)];
