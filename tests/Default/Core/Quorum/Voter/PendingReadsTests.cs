@@ -36,8 +36,7 @@ public sealed class PendingReadsTests
         reads.Confirm(1, 10);
         reads.StopLeading();
         reads.Confirm(2, 11);
-        Assert.Null(reads.TakeReady(9));
-        Assert.Equal(1UL, reads.TakeReady(11)?.Context);
+        Assert.True(reads.TakeReady(9) is { Context: 1, IsOutdated: true });
         Assert.Equal(2UL, reads.TakeReady(11)?.Context);
     }
 
