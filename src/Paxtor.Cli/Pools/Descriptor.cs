@@ -30,18 +30,6 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
 
     public static Descriptor Errors => new(2, "standard error");
 
-    /// <summary>The most descriptors that this process may have.</summary>
-    public static long Limit
-    {
-        get
-        {
-            const int OpenFiles = 7;
-            // Two limits, which have 64 bits each in a 32-bit musl too.
-            Span<nuint> limits = stackalloc nuint[4];
-            return GetLimit(OpenFiles, limits) == 0 ? (long)Math.Min(limits[0], int.MaxValue) : 1024;
-        }
-    }
-
     /// <summary>The length of its file.</summary>
     public long Length
     {
@@ -161,7 +149,4 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
 
     [LibraryImport("libc", EntryPoint = "memfd_create", SetLastError = true)]
     private static partial int CreateInMemory(ReadOnlySpan<byte> name, uint flags);
-
-    [LibraryImport("libc", EntryPoint = "getrlimit")]
-    private static partial int GetLimit(int resource, Span<nuint> limits);
 }

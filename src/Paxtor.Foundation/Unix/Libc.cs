@@ -74,6 +74,18 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "poll")]
     public static partial int Poll(ref PollEntry entries, nuint count, int timeoutMs);
 
+    /// <summary>Returns the most descriptors that this process may have, <c>ulimit -n</c>. Also on macOS.</summary>
+    public static int MaxOpenFiles()
+    {
+        int resource = OperatingSystem.IsLinux() ? 7 : 8; // RLIMIT_NOFILE
+        // Two limits, which have 64 bits each in a 32-bit musl too.
+        Span<nuint> limits = stackalloc nuint[4];
+        return GetLimit(resource, limits) == 0 ? (int)Math.Min(limits[0], int.MaxValue) : 1024;
+    }
+
+    [LibraryImport("libc", EntryPoint = "getrlimit")]
+    private static partial int GetLimit(int resource, Span<nuint> limits);
+
     /// <summary><c>struct pollfd</c>.</summary>
     [StructLayout(LayoutKind.Sequential)]
     public struct PollEntry

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.Versioning;
 using Paxtor.Cli.Running;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 
@@ -53,7 +54,7 @@ internal sealed class ShellSlot : IDisposable
         {
             const int PerSlot = 12;
             const int Reserve = 32;
-            long limit = Descriptor.Limit;
+            long limit = Libc.MaxOpenFiles();
             int open =
                 limit < 1 << 16 && Directory.Exists("/proc/self/fd")
                     ? Directory.GetFileSystemEntries("/proc/self/fd").Length
