@@ -7,7 +7,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -43,6 +45,8 @@ internal sealed class LocalDashboard : IAsyncDisposable
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.Listen(IPAddress.Loopback, port));
+        builder.Services.AddSingleton<SocketTransportFactory>();
+        builder.Services.Replace(ServiceDescriptor.Singleton<IConnectionListenerFactory, GatedTransport>());
         builder.Services.AddRouting();
         builder.Services.AddSingleton(logging);
         builder.Services.AddSingleton(node);
@@ -159,6 +163,7 @@ internal sealed class LocalDashboard : IAsyncDisposable
                 StatusCodes.Status401Unauthorized,
                 "The access key is missing or no longer valid. Open the full URL printed by 'paxtor dashboard'."
             );
+        GatedTransport.Admit(context);
         // The audit log names the user.
         context.User = new ClaimsPrincipal(
             new ClaimsIdentity([new Claim(ClaimTypes.Name, Environment.UserName)], "key")

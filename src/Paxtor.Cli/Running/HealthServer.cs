@@ -3,9 +3,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Cli.Metrics;
 using Paxtor.Foundation;
 using Paxtor.Hosting;
+using Paxtor.Transport;
 
 namespace Paxtor.Cli.Running;
 
@@ -15,20 +18,22 @@ namespace Paxtor.Cli.Running;
 /// </summary>
 /// <remarks>
 /// .NET's <see cref="HttpListener"/> refuses a request whose host name is not the configured one, and on all addresses
-/// it does not listen on IPv6. ASP.NET would have to be installed besides .NET.
+/// it does not listen on IPv6. Kestrel would have to be installed besides .NET, and at its connection limit it refuses
+/// the new connection, which is the probe, instead of closing an idle one.
 /// </remarks>
 internal sealed class HealthServer : IDisposable
 {
-    private const int MaxConnections = 16;
+    private const int MaxConnections = 1024;
     private const int MaxRequestBytes = 8192;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
 
     private readonly Socket socket;
     private readonly CancellationTokenSource stopping = new();
     private readonly MetricCollector metrics = new(PaxtorTelemetry.Meter.Name);
 
     private HealthServer(Socket socket) => this.socket = socket;
+
+    public ILogger Log { get; set; } = NullLogger.Instance;
 
     /// <summary>
     /// Takes the port and begins to measure, so call it before the node starts. Connections are refused until
@@ -68,8 +73,10 @@ internal sealed class HealthServer : IDisposable
         socket.Listen();
         LiveCheck live = new(node);
         ReadyCheck ready = new(node);
-        for (int i = 0; i < MaxConnections; i++)
-            _ = RunAsync(live, ready);
+        TimeProvider time = TimeProvider.System;
+        TransportLogMessages log = new(Log, "The health port", time);
+        HandshakeGate gate = new(MaxConnections, MaxConnections, log, time);
+        _ = new Listener(socket, log).RunAsync(gate, new(log), p => ServeAsync(p, live, ready), time, stopping.Token);
     }
 
     /// <summary>Closes the port.</summary>
@@ -80,25 +87,20 @@ internal sealed class HealthServer : IDisposable
         metrics.Dispose();
     }
 
-    private async Task RunAsync(LiveCheck live, ReadyCheck ready)
+    private async Task ServeAsync(HandshakePlace place, LiveCheck live, ReadyCheck ready)
     {
-        while (!stopping.IsCancellationRequested)
+        using Socket client = place.Socket;
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
+        limit.CancelAfter(Timeout);
+        try
         {
-            try
-            {
-                using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
-                using Socket client = await socket.AcceptAsync(stopping.Token).ConfigureAwait(false);
-                limit.CancelAfter(Timeout);
-                NetworkStream stream = new(client);
-                await using (stream.ConfigureAwait(false))
-                    await AnswerAsync(stream, live, ready, limit.Token).ConfigureAwait(false);
-            }
-            catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
-            {
-                // The client has gone or is too slow, and asks again. Or there are too many open files, which may pass.
-                await Task.Delay(PauseAfterFailure, TimeProvider.System, stopping.Token)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
+            NetworkStream stream = new(client);
+            await using (stream.ConfigureAwait(false))
+                await AnswerAsync(stream, live, ready, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The client has gone or is too slow, or the gate has closed its connection. It asks again.
         }
     }
 
@@ -137,7 +139,6 @@ internal sealed class HealthServer : IDisposable
             }
             catch (AggregateException e)
             {
-                // Otherwise a broken gauge would end the loops that answer the probes, and so restart a healthy voter.
                 (status, text) = ("500 Internal Server Error", $"A metric cannot be read: {e.Message}\n");
             }
         }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Transport;
 
@@ -17,6 +18,7 @@ namespace Paxtor.Transport;
 internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMessages log, TimeProvider time)
 {
     private const int MaxKnownAddresses = 10_000;
+    private const int MinRoom = 4;
 
     private readonly Lock gate = new();
     private readonly LinkedList<HandshakePlace> strangers = [];
@@ -36,27 +38,28 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
         }
     }
 
-    /// <summary>Admits a new connection. If there are too many, closes another one.</summary>
-    public HandshakePlace Enter(Socket socket)
+    /// <summary>Admits a connection that was just accepted. If there are too many, closes others.</summary>
+    public HandshakePlace Enter(Socket socket, int received = 0)
     {
-        HandshakePlace place = new(socket);
-        HandshakePlace lost;
-        string? limit;
-        lock (gate)
+        HandshakePlace place = new(socket) { HasSpoken = received >= 16 };
+        int room = RoomBeside(socket);
+        while (true)
         {
-            strangers.AddLast(place);
-            limit = strangerPlaces.TryEnter(place.Address);
-            if (limit is null)
-                return place;
-            lost = strangerPlaces[place.Address] >= maxPerAddress ? Oldest(place.Address) : OldestOfBusiest();
-            Remove(lost, PlaceKind.Lost);
-            strangerPlaces.TryEnter(place.Address);
-        }
+            HandshakePlace lost;
+            string? limit;
+            lock (gate)
+            {
+                limit = strangers.Count >= room ? "open files (ulimit -n)" : strangerPlaces.TryEnter(place.Address);
+                if (limit is null)
+                    return strangers.AddLast(place).Value;
+                lost = strangerPlaces[place.Address] >= maxPerAddress ? Oldest(place.Address) : OldestOfBusiest();
+                Remove(lost, PlaceKind.Lost);
+            }
 
-        TransportMetrics.HandshakeFailures.Add(1);
-        log.TooManyHandshakes(lost.Remote, limit);
-        lost.Socket.Close(0);
-        return place;
+            TransportMetrics.HandshakeFailures.Add(1);
+            log.TooManyHandshakes(lost.Remote, limit);
+            lost.Socket.Close(0);
+        }
     }
 
     /// <summary>Decides whether a connection may begin a TLS handshake.</summary>
@@ -125,6 +128,15 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
         return new IPAddress(bytes);
     }
 
+    /// <summary>
+    /// Returns how many strangers may stay: a quarter of the descriptors above that of a new socket. It has got the
+    /// lowest free one, so the room shrinks as the application, members and other ports use more.
+    /// </summary>
+    private static int RoomBeside(Socket socket) =>
+        OperatingSystem.IsWindows()
+            ? int.MaxValue
+            : Math.Max(MinRoom, (Libc.MaxOpenFiles() - (int)socket.SafeHandle.DangerousGetHandle()) / 4);
+
     private string? TryAdmit(HandshakePlace place)
     {
         if (place.Kind == PlaceKind.Member)
@@ -148,7 +160,12 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
     private HandshakePlace Oldest(IPAddress address) => strangers.First(p => p.Address.Equals(address));
 
     /// <summary>Returns the oldest connection of the address with the most connections.</summary>
-    private HandshakePlace OldestOfBusiest() => strangers.MaxBy(p => strangerPlaces[p.Address])!;
+    private HandshakePlace OldestOfBusiest()
+    {
+        // Of the more frequent kind, so that silent ones which keep reconnecting replace only one another.
+        bool mostSpoke = strangers.Count(static p => p.HasSpoken) * 2 > strangers.Count;
+        return strangers.MaxBy(p => (strangerPlaces[p.Address], p.HasSpoken == mostSpoke))!;
+    }
 }
 
 /// <summary>Counts connections, in total and for each remote address. Not thread-safe.</summary>

@@ -30,6 +30,9 @@ internal sealed class HandshakePlace(Socket socket)
     /// <summary>The address for the limits; see <see cref="HandshakeGate.KeyOf"/>.</summary>
     public IPAddress Address => field ??= HandshakeGate.KeyOf(Remote);
 
+    /// <summary>Whether more than a few bytes had arrived when it was accepted.</summary>
+    public bool HasSpoken { get; init; }
+
     /// <summary>The state. Only the gate changes it.</summary>
     public PlaceKind Kind { get; set; }
 

@@ -16,7 +16,7 @@ internal sealed class Listener : IDisposable
     private readonly Socket socket;
     private readonly TransportLogMessages log;
 
-    private Listener(Socket socket, TransportLogMessages log)
+    public Listener(Socket socket, TransportLogMessages log)
     {
         this.socket = socket;
         EventThread.Use(socket);
@@ -97,7 +97,7 @@ internal sealed class Listener : IDisposable
                 continue;
             }
 
-            HandshakePlace place = gate.Enter(incoming);
+            HandshakePlace place = gate.Enter(incoming, incoming.Available);
             bool begun = work.Run(async () =>
             {
                 try
