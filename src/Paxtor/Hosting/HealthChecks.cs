@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Paxtor.Processes;
 
 namespace Paxtor.Hosting;
 
@@ -39,8 +40,8 @@ internal sealed class LiveCheck(PaxtorNode node) : IHealthCheck
 /// <summary>
 /// Healthy while the node can own locks and names, because it has a quorum and a valid session. A voter must also hear
 /// the leader and have caught up. Otherwise a rolling update would go on to the next voter, and take the majority.
-/// Degraded while permanent names fail repeatedly, the voter's disk is nearly full, or the node's certificate expires
-/// soon.
+/// Degraded while permanent names fail repeatedly, the thread pool is starved, the voter's disk is nearly full, or the
+/// node's certificate expires soon.
 /// </summary>
 internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 {
@@ -50,6 +51,7 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
     )
     {
         PaxtorNodeStatus status = node.Status;
+        string? starved = node.Starvation is { IsStarved: true } ? StarvationMonitor.Problem : null;
         IReadOnlyDictionary<string, object> data = NodeHealth.Data(status);
         if (
             !status.HasQuorum
@@ -75,7 +77,7 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 
         // With a quorum, an external engine has a problem only if it rejects writes.
         string? rejected = node.Engine is null ? null : status.Problem;
-        return (rejected ?? node.DiskProblem ?? node.SecurityProblem) is { } problem
+        return (starved ?? rejected ?? node.DiskProblem ?? node.SecurityProblem) is { } problem
             ? HealthCheckResult.Degraded(problem, exception: null, data)
             : HealthCheckResult.Healthy(
                 $"The Paxtor node {status.Name} has a quorum{(node.IsViewer ? "" : " and a session")}.",

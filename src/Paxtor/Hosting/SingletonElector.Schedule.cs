@@ -83,6 +83,9 @@ internal sealed partial class SingletonElector
                 continue;
             }
 
+            // Before the attempt is recorded, so that passing it on costs no retry.
+            if (!await CanStartAsync().ConfigureAwait(false) || !Owns())
+                break;
             if (await RunAttemptAsync(hold, writer, last, ready.Attempt, now).ConfigureAwait(false) is { } pause)
                 return pause;
             last = LastRun();

@@ -3,6 +3,7 @@ using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Locks;
 using Paxtor.Loop;
+using Paxtor.Processes;
 using Paxtor.State;
 
 namespace Paxtor.Hosting;
@@ -31,6 +32,12 @@ internal sealed partial class SingletonElector
     private bool abandoned;
     private SingletonStatus status = new(SingletonPhase.Waiting);
 
+    /// <summary>
+    /// If the ownership comes back before this timestamp, no other node has taken what this one passed on. The work
+    /// then starts however slow the pool is, or it would never run where all pools are slow.
+    /// </summary>
+    private long lastResortUntil = long.MinValue;
+
     public SingletonElector(LockService locks, SingletonRegistration registration, ISingletonWork work, ILogger log)
     {
         locks.Loop.AssertCurrent();
@@ -46,6 +53,9 @@ internal sealed partial class SingletonElector
     }
 
     public EventLoop Loop => locks.Loop;
+
+    /// <summary>Null if the work needs no thread pool.</summary>
+    public StarvationMonitor? Starvation { get; init; }
 
     /// <summary>The state of the singleton on this node. Thread-safe.</summary>
     public SingletonStatus Status => Volatile.Read(ref status);
@@ -70,6 +80,12 @@ internal sealed partial class SingletonElector
                 await hold.SignalLostAsync().ConfigureAwait(false);
             await hold.ReleaseAsync().ConfigureAwait(false);
             await PauseAsync(pause).ConfigureAwait(false);
+            if (Starvation is { IsStarved: true } pool)
+            {
+                Report(SingletonPhase.Waiting);
+                await pool.ProbeAsync(() => stopping).ConfigureAwait(false);
+                lastResortUntil = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(pool.Limit);
+            }
         }
 
         Report(SingletonPhase.Stopped);
@@ -124,11 +140,11 @@ internal sealed partial class SingletonElector
     /// <returns>The pause before the next attempt.</returns>
     private async ValueTask<TimeSpan> RunTenureAsync(LockHold hold)
     {
+        // Until work runs, the node need not end for a loss.
+        hold.WaiveFailFast();
         StateWriter? writer = null;
         if (registration.Schedule is not null || registration.State is not null)
         {
-            // Until work runs, the node need not end for a loss.
-            hold.WaiveFailFast();
             try
             {
                 writer = await OpenRecordAsync(hold).ConfigureAwait(false);
@@ -143,11 +159,24 @@ internal sealed partial class SingletonElector
             }
         }
 
+        if (!await CanStartAsync().ConfigureAwait(false))
+            return TimeSpan.Zero;
         TenureEnd? end = await RunWorkAsync(hold, writer, null).ConfigureAwait(false);
         if (end is not { Kind: TenureEndKind.Completed })
             return NotCompleted(hold, end);
         backoff.Reset();
         return await CompletedAsync(hold).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns whether the thread pool would start the work. If not, the ownership must pass on.</summary>
+    private async ValueTask<bool> CanStartAsync()
+    {
+        if (Starvation is not { } pool || (pool.IsStarved && Loop.Time.GetTimestamp() < lastResortUntil))
+            return true;
+        if (await pool.ProbeAsync(static () => true).ConfigureAwait(false))
+            return true;
+        SingletonLogMessages.PassedOn(log, registration.Key, registration.Service.Name);
+        return false;
     }
 
     /// <summary>Runs the work once.</summary>
@@ -159,7 +188,7 @@ internal sealed partial class SingletonElector
     {
         // First the demand, then the look at the clock. In the other order, a loss in between would not end the node.
         hold.DemandFailFast(registration.Options.OnLost);
-        if (writer is not null && (stopping || !hold.IsHeld))
+        if (stopping || !hold.IsHeld)
             return new TenureEnd(TenureEndKind.Stopped);
         ended = null;
         Report(SingletonPhase.Running, hold.Token);

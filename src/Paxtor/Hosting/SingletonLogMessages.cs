@@ -159,6 +159,9 @@ internal static partial class SingletonLogMessages
     )]
     public static partial void LacksServices(ILogger log, LockKey key, string cause);
 
+    [LoggerMessage(772, LogLevel.Warning, "The singleton {Key} ({Service}) is passed on: the thread pool is starved.")]
+    public static partial void PassedOn(ILogger log, LockKey key, string service);
+
     [LoggerMessage(268, LogLevel.Error, "The singleton {Key} ({Service}) cannot be acquired right now.")]
     public static partial void NotAsked(ILogger log, Exception error, LockKey key, string service);
 }

@@ -84,7 +84,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         await service
             .Loop.RunOnLoopAsync(() =>
             {
-                SingletonElector begun = new(service, registration, work, log);
+                SingletonElector begun = new(service, registration, work, log) { Starvation = Node.Starvation };
                 lock (gate)
                     elector = begun;
                 // An exception here is an error in Paxtor, and ends the node.

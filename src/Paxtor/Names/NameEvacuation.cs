@@ -7,7 +7,7 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Hands all names of this node over to others for its maintenance, and keeps new ones out until it restarts or takes
-/// names again. On the loop.
+/// names again. While the thread pool is starved, it only keeps new ones out. On the loop.
 /// </summary>
 /// <remarks>
 /// <para>The session's record tells the other nodes. They ask this one for a name only as a last resort: when no other
@@ -50,8 +50,34 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         set
         {
             service.Host.KeepsOut = value;
-            sessions.Record = sessions.Record with { KeepsOutNames = value };
+            Publish();
         }
+    }
+
+    /// <summary>Tells the other nodes whether this one keeps out names.</summary>
+    public void Publish()
+    {
+        bool isStarvedHost = service.Starvation.IsStarved && service.Runtime.Declarations.HostsNames;
+        sessions.Record = sessions.Record with { KeepsOutNames = IsOn || isStarvedHost };
+    }
+
+    /// <summary>
+    /// Waits for the thread pool before a name is claimed, since only a process that has run can release its claim.
+    /// </summary>
+    /// <returns>False if the pool is starved, and another node should be asked.</returns>
+    public ValueTask<bool> CanStartAsync(HostedName name)
+    {
+        StartNameRequest request = name.Request;
+        // These messages have no other mailbox to wait in.
+        if (name.Inheritance is not null || request is { IsLastResort: true, Mail: > 0 })
+            return new(true);
+        // As the last resort it waits, until another node joins or recovers.
+        IReadOnlyCollection<Member>? tried = request.IsLastResort ? service.Members.Hosts : null;
+        long begun = Loop.Time.GetTimestamp();
+        return service.Starvation.ProbeAsync(() =>
+            (service.Members.Hosts != tried && IsElsewhere(request.Class, request.Method, 0))
+            || (request.StartTimeout >= TimeSpan.Zero && Loop.Time.GetElapsedTime(begun) >= request.StartTimeout)
+        );
     }
 
     /// <summary>Begins to hand the names over, or looks again for names that can move now.</summary>
@@ -182,7 +208,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     }
 
     private bool IsElsewhere(string className, uint method, int stateVersion) =>
-        service.Members.All.Any(m =>
+        service.Members.Hosts.Any(m =>
             m.Name != service.Node
             && !m.KeepsOutNames
             && m.Declares(className)

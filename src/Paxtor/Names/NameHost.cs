@@ -72,6 +72,9 @@ internal sealed class NameHost
     /// </summary>
     public Func<HostedName, int, ValueTask<Pid?>>? Move { get; set; }
 
+    /// <summary>See <see cref="NameEvacuation.CanStartAsync"/>.</summary>
+    public Func<HostedName, ValueTask<bool>>? CanStart { get; set; }
+
     /// <summary>See <see cref="MethodMoves.TryMoveForReminder"/>.</summary>
     public Predicate<StatefulName>? TryMoveForReminder { get; set; }
 
@@ -286,6 +289,8 @@ internal sealed class NameHost
     /// <returns>Null when the process runs, else the reply that says why it does not.</returns>
     private async ValueTask<StartNameReply?> ClaimAndStartAsync(HostedName name, string? from)
     {
+        if (CanStart is { } canStart && !await canStart(name).ConfigureAwait(false))
+            return new StartNameReply(StartNameOutcome.Leaving, Names: Count);
         // The request is used again for later processes of the name.
         (int mail, name.Request.Mail) = (name.Request.Mail, 0);
         long specRevision = 0;

@@ -20,6 +20,7 @@ internal sealed class NameService : IClusterNames
         SessionManager sessions,
         MemberList members,
         ProcessRuntime runtime,
+        StarvationMonitor starvation,
         ILogger log
     )
     {
@@ -27,6 +28,7 @@ internal sealed class NameService : IClusterNames
         Store = store;
         Members = members;
         Runtime = runtime;
+        Starvation = starvation;
         Log = log;
         ForeignRecords = new ForeignRecordLog(store.Loop, log);
         Claims = new NameClaims(store, sessions);
@@ -43,6 +45,8 @@ internal sealed class NameService : IClusterNames
         Waker = new ReminderWaker(this);
         Balancer = new NameBalancer(this, sessions);
         Evacuation = new NameEvacuation(this, sessions);
+        starvation.OnChanged = Evacuation.Publish;
+        Host.CanStart = Evacuation.CanStartAsync;
         Host.FindSpec = Permanents.Find;
         Host.Move = new NameHandover(this).MoveAsync;
         Host.TryMoveForReminder = Moves.TryMoveForReminder;
@@ -56,6 +60,8 @@ internal sealed class NameService : IClusterNames
     public EventLoop Loop => Store.Loop;
 
     public ProcessRuntime Runtime { get; }
+
+    public StarvationMonitor Starvation { get; }
 
     public MemberList Members { get; }
 
@@ -270,7 +276,7 @@ internal sealed class NameService : IClusterNames
             writer,
             new NameCount(
                 Host.Count,
-                Host.IsLeaving || Host.KeepsOut
+                Host.IsLeaving || Host.KeepsOut || Starvation.IsStarved
                     ? new Dictionary<ulong, int>()
                     : Runtime
                         .Declarations.All.Where(static d => d.Info.StateType is not null)

@@ -84,7 +84,8 @@ internal static class NextProcessSearch
 
     private static string? Choose(NameService service, StartNameRequest request, uint[] mail, List<string> refused)
     {
-        if (service.Host is { IsLeaving: false, KeepsOut: false } && !refused.Contains(service.Node))
+        bool isOpen = service.Host is { IsLeaving: false, KeepsOut: false } && !service.Starvation.IsStarved;
+        if (isOpen && !refused.Contains(service.Node))
             return service.Node;
         List<NameCandidate> candidates = service.Versions.Successors(request, 0, mail, refused);
         return candidates.Count > 0 ? service.HostedCounts.Choose(candidates, request.Class).Member.Name : null;

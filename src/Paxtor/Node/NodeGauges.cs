@@ -50,6 +50,12 @@ internal static class NodeGauges
             "1 while a crash witness would notify other nodes immediately if this process crashed, otherwise 0."
         );
         Meter.Gauge(
+            "paxtor.node.starved",
+            static () => Nodes.Select(static n => new Measurement<int>(n.Key.Starvation.IsStarved ? 1 : 0, n.Value)),
+            "{node}",
+            "1 while the thread pool is starved, so that the node leaves new work to others, otherwise 0."
+        );
+        Meter.Gauge(
             "paxtor.quorum.spare",
             static () => MeasureVoters(static n => n.SpareVoters),
             "{node}",

@@ -73,6 +73,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
 
     public LockService LockService => services!.LockService;
 
+    public StarvationMonitor Starvation => services!.Starvation;
+
     public NodeCommands Commands => services!.Commands!;
 
     public ActivityExchange Activity => services!.Activity!;
@@ -391,6 +393,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
         embeddedEngine?.Endpoint = endpoint;
         embeddedEngine?.Voter?.Start();
         services.Start(endpoint);
+        if (network is TcpNetwork)
+            Starvation.Start();
         Publish();
         NodeGauges.Add(this, settings.Name, settings.Cluster);
         ProcessGauges.Add(Processes, settings.Cluster);

@@ -45,6 +45,7 @@ internal sealed class NodeServices
             Access = options.Access,
         };
         Locks = new NodeLocks(LockService);
+        Starvation = new StarvationMonitor(store.Loop, options.Scheduler, loggers.CreateLogger("Paxtor.Node"));
         if (options.Declarations is not { } declarations)
             return;
         Members = new MemberList(store, loggers.CreateLogger("Paxtor.Members"));
@@ -82,7 +83,7 @@ internal sealed class NodeServices
             Access = options.Access,
         };
         Processes.Remoting = Remoting;
-        Names = new NameService(LockService.Store, Sessions, Members, Processes, loggers.CreateLogger("Paxtor.Names"));
+        Names = new(LockService.Store, Sessions, Members, Processes, Starvation, loggers.CreateLogger("Paxtor.Names"));
         Names.Host.Access = options.Access;
         Remoting.Activity = Activity = new ActivityExchange(Remoting, new(LockService, Processes.Metrics));
         (store as QuorumStore)?.OnStoreSize = Names.Idle.OnStoreSize;
@@ -101,6 +102,9 @@ internal sealed class NodeServices
     public CrashNotices CrashNotices { get; }
 
     public LockService LockService { get; }
+
+    /// <summary>Started only on nodes whose thread pool can starve while that of others works.</summary>
+    public StarvationMonitor Starvation { get; }
 
     /// <summary>The locks, for any thread.</summary>
     public NodeLocks Locks { get; }
@@ -151,6 +155,7 @@ internal sealed class NodeServices
     /// <param name="inOrder">Whether to tell the other nodes that this one leaves.</param>
     public void Close(bool inOrder)
     {
+        Starvation.Close();
         Activity?.Close();
         Names?.Close();
         Remoting?.Close(inOrder);

@@ -99,6 +99,8 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The problem with the free space on the voter's disk, or null.</summary>
     internal string? DiskProblem => Runtime?.DiskProblem;
 
+    internal StarvationMonitor? Starvation => Runtime?.Starvation;
+
     /// <summary>Whether other nodes will learn at once if this process ends without notice. Thread-safe.</summary>
     internal bool IsWitnessed => Runtime?.IsWitnessed == true;
 

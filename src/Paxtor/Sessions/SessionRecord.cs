@@ -34,7 +34,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// <summary>The id of the authority of the node's certificate. Empty when the nodes use a secret.</summary>
     public string Issuer { get; init; } = "";
 
-    /// <summary>Whether the node takes no names that another node can have, for its maintenance.</summary>
+    /// <summary>Whether the node takes no names that another node can have: in maintenance, or starved.</summary>
     public bool KeepsOutNames { get; init; }
 
     /// <summary>

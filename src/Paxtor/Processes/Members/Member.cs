@@ -20,7 +20,7 @@ internal sealed record Member(ClusterMember Public, IReadOnlyList<ulong> Classes
     /// <summary>The lease of the session.</summary>
     public LeaseId Lease { get; init; }
 
-    /// <summary>Whether it takes no names that another node can have, for its maintenance.</summary>
+    /// <summary>See <see cref="SessionRecord.KeepsOutNames"/>.</summary>
     public bool KeepsOutNames { get; init; }
 
     /// <summary>See <see cref="Sessions.SessionRecord.IsLeaving"/>.</summary>

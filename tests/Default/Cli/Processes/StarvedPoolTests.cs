@@ -30,6 +30,27 @@ public sealed class StarvedPoolTests
         }
     }
 
+    [Fact]
+    public async Task StandbyBlocked_PassesTheSingletonOn()
+    {
+        using TempFolder folder = new();
+        string quorum = $"n1@127.0.0.1:{OwnPorts.Take()}";
+        string[] arguments =
+        [
+            "node",
+            "--name",
+            "n1@127.0.0.1",
+            "--quorum",
+            "single",
+            "--listen",
+            quorum["n1@".Length..],
+            "--data",
+            folder.Path,
+        ];
+        await using ChildProcess voter = ChildProcess.Start("Paxtor.Cli", arguments);
+        await StuckStandby.PassesOnAndReturnsAsync(quorum);
+    }
+
     private static ChildProcess Start(string name, string quorum, string secret) =>
         ChildProcess.StartHasty(
             "TestWorker",

@@ -23,6 +23,13 @@ public sealed class StarvedPoolTests
         Assert.StartsWith("KEPT ", await node.LineAsync(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task StandbyBlocked_PassesTheSingletonOn()
+    {
+        using EtcdCluster etcd = new(1);
+        await StuckStandby.PassesOnAndReturnsAsync(etcd.Members[0].ClientUrl);
+    }
+
     /// <summary>The two nodes wait for each other's lock, which needs their watches.</summary>
     [Fact]
     [Trait("Run", "Long")]

@@ -6,6 +6,10 @@ namespace Paxtor.PostgreSql.Tests.Faults;
 [Trait("Run", "Long")]
 public sealed class StarvedPoolTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
+    [Fact]
+    public Task StandbyBlocked_PassesTheSingletonOn() =>
+        StuckStandby.PassesOnAndReturnsAsync($"Host=127.0.0.1;Port={server.Port};Username=postgres");
+
     /// <summary>The nodes wait for each other's lock, which needs their watches, and they need new connections.</summary>
     [Theory]
     [InlineData("127.0.0.1")]
