@@ -136,6 +136,10 @@ public sealed class SimulatedNode
     /// <summary>The runtime behind <see cref="Processes"/>.</summary>
     internal ProcessRuntime? ProcessRuntime => services?.Processes;
 
+    internal StarvationMonitor? Starvation => services?.Starvation;
+
+    internal SimulatedUserContext? Context => context;
+
     internal VoterStorage? Storage { get; private set; }
 
     private SimulatedLogWorker? Worker { get; set; }

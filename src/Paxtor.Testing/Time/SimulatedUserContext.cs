@@ -8,7 +8,10 @@ namespace Paxtor.Testing;
 /// </summary>
 internal sealed class SimulatedUserContext(SimulatedLoop loop) : OwnContext
 {
-    public override void Post(SendOrPostCallback d, object? state) => loop.Post(new Work(this, d, state));
+    /// <summary>Takes the work in place of the loop, to simulate a starved thread pool.</summary>
+    public Action<LoopItem>? Divert { get; set; }
+
+    public override void Post(SendOrPostCallback d, object? state) => (Divert ?? loop.Post)(new Work(this, d, state));
 
     public override void Send(SendOrPostCallback d, object? state) =>
         throw new SimulationException("A synchronous wait for another loop would block the simulation.");

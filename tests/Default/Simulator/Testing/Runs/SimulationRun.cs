@@ -76,7 +76,11 @@ internal sealed class SimulationRun
     public static RunResult ExecuteWithDenials(int seed, Action<string>? listener = null) =>
         Execute(RunPlan.Of(seed), listener, denies: true);
 
-    private static RunResult Execute(RunPlan plan, Action<string>? listener, bool denies = false)
+    /// <summary>Runs one seed in which thread pools are also blocked.</summary>
+    public static RunResult ExecuteWithStuckNodes(int seed, Action<string>? listener) =>
+        Execute(RunPlan.Of(seed), listener, sticks: true);
+
+    private static RunResult Execute(RunPlan plan, Action<string>? listener, bool denies = false, bool sticks = false)
     {
         SimulationRun? running = null;
         try
@@ -84,6 +88,8 @@ internal sealed class SimulationRun
             running = new SimulationRun(plan, listener);
             if (denies)
                 DenyingStore.AddTo(running.run.Cluster, plan.SafetyPhase, running.run.Counts);
+            if (sticks)
+                StuckNodes.AddTo(running.run.Cluster, plan.SafetyPhase, running.run.Counts);
             running.Execute();
             return new RunResult(
                 running.run.Simulation.TraceHash,

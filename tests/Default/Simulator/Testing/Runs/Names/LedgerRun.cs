@@ -23,19 +23,19 @@ internal sealed class LedgerRun
 
     /// <summary>Whether temporary ledgers have an idle time-out, and are used so rarely that it often passes.</summary>
     private bool isIdle;
-    private readonly bool isDenied;
+    private readonly bool isHindered;
     private long lastId;
     private bool isCalm;
     private string problem = "nothing was asked";
 
-    private LedgerRun(int seed, bool hasStateStore, bool denies, Action<string>? listener)
+    private LedgerRun(int seed, bool hasStateStore, string variant, Action<string>? listener)
     {
         random = new Random(seed);
         Simulation simulation = new(seed);
         simulation.Trace.Listener = listener;
-        // Runs with denials belong to another test class, which may be at the same seed at the same time.
-        audit = new LedgerAudit(denies ? $"denied ledgers {seed}" : $"ledgers {seed}", simulation);
-        isDenied = denies;
+        // Variants belong to another test class, which may be at the same seed at the same time.
+        audit = new LedgerAudit($"{variant}ledgers {seed}", simulation);
+        isHindered = variant.Length > 0;
         states = hasStateStore ? new FaultyStates(simulation, audit) : null;
         cluster = new SimulatedCluster(
             simulation,
@@ -87,20 +87,37 @@ internal sealed class LedgerRun
     public static RunResult ExecuteWithDenials(int seed, Action<string>? listener = null) =>
         Execute(seed, seed % 3 == 0, listener, isIdle: seed % 2 == 0, denies: true);
 
+    /// <summary>Runs one seed in which thread pools are also blocked.</summary>
+    public static RunResult ExecuteWithStuckNodes(int seed, Action<string>? listener) =>
+        Execute(seed, seed % 3 == 0, listener, isIdle: seed % 2 == 0, sticks: true);
+
     private static RunResult Execute(
         int seed,
         bool hasStateStore,
         Action<string>? listener,
         bool isIdle = false,
-        bool denies = false
+        bool denies = false,
+        bool sticks = false
     )
     {
         LedgerRun? run = null;
         try
         {
-            run = new LedgerRun(seed, hasStateStore, denies, listener) { isIdle = isIdle };
+            run = new LedgerRun(
+                seed,
+                hasStateStore,
+                denies ? "denied "
+                    : sticks ? "stuck "
+                    : "",
+                listener
+            )
+            {
+                isIdle = isIdle,
+            };
             if (denies)
                 Faults.DenyingStore.AddTo(run.cluster, Safety, run.audit.Counts);
+            if (sticks)
+                Faults.StuckNodes.AddTo(run.cluster, Safety, run.audit.Counts);
             run.Execute();
             Simulation simulation = run.cluster.Simulation;
             return new RunResult(simulation.TraceHash, simulation.EventCount, simulation.Now, run.audit.Counts);
@@ -154,7 +171,7 @@ internal sealed class LedgerRun
         Await(() => audit.Records == 0, "the records of deleted ledgers to be removed");
         if (isIdle)
             audit.Counts.Add("deactivations", cluster.Nodes.Sum(static n => n.NameService?.Metrics.Deactivations ?? 0));
-        if (audit.Counts["saves acknowledged"] < (isIdle || isDenied ? 4 : 20))
+        if (audit.Counts["saves acknowledged"] < (isIdle || isHindered ? 4 : 20))
             throw new SimulationException($"Too little happened: {audit.Counts}.");
     }
 

@@ -33,7 +33,7 @@ internal sealed class NameRun
     private int answered;
     private string problem = "nothing was asked";
 
-    private NameRun(int seed, bool hasOperator, Action<string>? listener)
+    private NameRun(int seed, bool hasOperator, bool sticks, Action<string>? listener)
     {
         random = new Random(seed);
         Simulation simulation = new(seed);
@@ -77,7 +77,7 @@ internal sealed class NameRun
             restricted = settings.Next(2) == 0 ? Clients[^1] : null;
         }
 
-        tenancy = new Tenancy($"names {seed} {hasOperator}", cluster)
+        tenancy = new Tenancy($"names {seed} {hasOperator}{(sticks ? " stuck" : "")}", cluster)
         {
             Slowness = hasOperator ? simulation.CreateRandom() : null,
         };
@@ -104,12 +104,18 @@ internal sealed class NameRun
     /// <inheritdoc cref="Execute(int, Action{string}?)"/>
     public static RunResult ExecuteWithOperator(int seed, Action<string>? listener) => Execute(seed, true, listener);
 
-    private static RunResult Execute(int seed, bool hasOperator, Action<string>? listener)
+    /// <summary>Runs one seed in which thread pools are also blocked.</summary>
+    public static RunResult ExecuteWithStuckNodes(int seed, Action<string>? listener) =>
+        Execute(seed, seed % 4 == 0, listener, sticks: true);
+
+    private static RunResult Execute(int seed, bool hasOperator, Action<string>? listener, bool sticks = false)
     {
         NameRun? run = null;
         try
         {
-            run = new NameRun(seed, hasOperator, listener);
+            run = new NameRun(seed, hasOperator, sticks, listener);
+            if (sticks)
+                StuckNodes.AddTo(run.cluster, Safety, run.tenancy.Counts);
             run.Execute();
             Simulation simulation = run.cluster.Simulation;
             return new RunResult(simulation.TraceHash, simulation.EventCount, simulation.Now, run.tenancy.Counts);

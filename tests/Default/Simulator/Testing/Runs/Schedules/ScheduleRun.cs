@@ -75,7 +75,11 @@ internal sealed class ScheduleRun
     public static RunResult ExecuteWithDenials(int seed, Action<string>? listener = null) =>
         Execute(seed, listener, denies: true);
 
-    private static RunResult Execute(int seed, Action<string>? listener, bool denies)
+    /// <summary>Runs one seed in which thread pools are also blocked.</summary>
+    public static RunResult ExecuteWithStuckNodes(int seed, Action<string>? listener) =>
+        Execute(seed, listener, denies: false, sticks: true);
+
+    private static RunResult Execute(int seed, Action<string>? listener, bool denies, bool sticks = false)
     {
         ScheduleRun? run = null;
         try
@@ -83,6 +87,8 @@ internal sealed class ScheduleRun
             run = new ScheduleRun(seed, listener);
             if (denies)
                 Faults.DenyingStore.AddTo(run.cluster, Safety, run.counts);
+            if (sticks)
+                Faults.StuckNodes.AddTo(run.cluster, Safety, run.counts);
             run.Execute();
             Simulation simulation = run.cluster.Simulation;
             return new RunResult(simulation.TraceHash, simulation.EventCount, simulation.Now, run.counts);
@@ -127,7 +133,12 @@ internal sealed class ScheduleRun
 
     private void Begin(SimulatedNode node) =>
         node.Run(() =>
-            new SingletonElector(node.LockService!, job, new Work(this, node), NullLogger.Instance).RunAsync().AsTask()
+            new SingletonElector(node.LockService!, job, new Work(this, node), NullLogger.Instance)
+            {
+                Starvation = node.Starvation,
+            }
+                .RunAsync()
+                .AsTask()
         );
 
     /// <summary>Looks at the record, after a voter has applied an entry.</summary>

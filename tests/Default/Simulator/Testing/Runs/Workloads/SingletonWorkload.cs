@@ -41,7 +41,10 @@ internal sealed class SingletonWorkload(RunState run)
             Singleton,
             new Work(run, ledger, node, loop),
             NullLogger.Instance
-        );
+        )
+        {
+            Starvation = node.Starvation,
+        };
         electors.Add(loop, elector);
         run.Follow(elector.RunAsync().AsTask());
     }
