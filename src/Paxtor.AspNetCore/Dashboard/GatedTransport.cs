@@ -20,7 +20,10 @@ internal sealed class GatedTransport(SocketTransportFactory sockets, ILogger<Gat
     /// <summary>Exempts the connection of a request that has the key.</summary>
     public static void Admit(HttpContext context) => context.Features.Get<Admission>()!.Leave();
 
-    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken) =>
+    public async ValueTask<IConnectionListener> BindAsync(
+        EndPoint endpoint,
+        CancellationToken cancellationToken = default
+    ) =>
         new Gated(
             await sockets.BindAsync(endpoint, cancellationToken).ConfigureAwait(false),
             new(MaxStrangers, MaxStrangers, new(log, "The dashboard", TimeProvider.System), TimeProvider.System)
@@ -32,7 +35,7 @@ internal sealed class GatedTransport(SocketTransportFactory sockets, ILogger<Gat
     {
         public EndPoint EndPoint => inner.EndPoint;
 
-        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken)
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
             if (await inner.AcceptAsync(cancellationToken).ConfigureAwait(false) is not { } connection)
                 return null;
@@ -42,7 +45,8 @@ internal sealed class GatedTransport(SocketTransportFactory sockets, ILogger<Gat
             return connection;
         }
 
-        public ValueTask UnbindAsync(CancellationToken cancellationToken) => inner.UnbindAsync(cancellationToken);
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) =>
+            inner.UnbindAsync(cancellationToken);
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

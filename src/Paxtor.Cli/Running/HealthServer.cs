@@ -71,12 +71,10 @@ internal sealed class HealthServer : IDisposable
     public void Start(PaxtorNode node)
     {
         socket.Listen();
-        LiveCheck live = new(node);
-        ReadyCheck ready = new(node);
         TimeProvider time = TimeProvider.System;
         TransportLogMessages log = new(Log, "The health port", time);
         HandshakeGate gate = new(MaxConnections, MaxConnections, log, time);
-        _ = new Listener(socket, log).RunAsync(gate, new(log), p => ServeAsync(p, live, ready), time, stopping.Token);
+        _ = new Listener(socket, log).RunAsync(gate, new(log), p => ServeAsync(p, node), time, stopping.Token);
     }
 
     /// <summary>Closes the port.</summary>
@@ -87,7 +85,7 @@ internal sealed class HealthServer : IDisposable
         metrics.Dispose();
     }
 
-    private async Task ServeAsync(HandshakePlace place, LiveCheck live, ReadyCheck ready)
+    private async Task ServeAsync(HandshakePlace place, PaxtorNode node)
     {
         using Socket client = place.Socket;
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(stopping.Token);
@@ -96,7 +94,7 @@ internal sealed class HealthServer : IDisposable
         {
             NetworkStream stream = new(client);
             await using (stream.ConfigureAwait(false))
-                await AnswerAsync(stream, live, ready, limit.Token).ConfigureAwait(false);
+                await AnswerAsync(stream, node, limit.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
         {
@@ -104,12 +102,7 @@ internal sealed class HealthServer : IDisposable
         }
     }
 
-    private async Task AnswerAsync(
-        NetworkStream stream,
-        LiveCheck live,
-        ReadyCheck ready,
-        CancellationToken cancellationToken
-    )
+    private async Task AnswerAsync(NetworkStream stream, PaxtorNode node, CancellationToken cancellationToken)
     {
         byte[] request = new byte[MaxRequestBytes];
         int length = 0;
@@ -125,8 +118,8 @@ internal sealed class HealthServer : IDisposable
         string? path = line.ElementAtOrDefault(1)?.Split('?')[0];
         IHealthCheck? check = path switch
         {
-            "/live" => live,
-            "/ready" => ready,
+            "/live" => new LiveCheck(node),
+            "/ready" => new ReadyCheck(node),
             _ => null,
         };
         (string status, string text) = ("404 Not Found", "Not found. Use /live, /ready or /metrics.\n");
