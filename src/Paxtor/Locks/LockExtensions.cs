@@ -34,7 +34,7 @@ public static class LockExtensions
     /// <param name="key">The key of the lock.</param>
     /// <param name="mode">The mode.</param>
     /// <param name="timeout">
-    /// How long to wait in the queue at most. Zero, the default: do not wait and do not queue.
+    /// How long to wait in the queue at most. Zero, the default: do not wait.
     /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The handle, or null when other owners hold the lock.</returns>
@@ -80,7 +80,7 @@ public static class LockExtensions
     /// <param name="locks">The locks.</param>
     /// <param name="keys">The keys of the locks, at most 32.</param>
     /// <param name="timeout">
-    /// How long to wait in the queues at most. Zero, the default: do not wait and do not queue.
+    /// How long to wait in the queues at most. Zero, the default: do not wait.
     /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>One handle for all locks, or null when another owner holds one of them.</returns>

@@ -13,7 +13,7 @@ public sealed record LockOptions
     public LockMode Mode { get; init; }
 
     /// <summary>
-    /// Whether to wait in the queue while another owner has the lock. When false, the request is answered at once.
+    /// Whether to wait in the queue while another owner has the lock. When false, the request waits for no owner.
     /// Default true.
     /// </summary>
     public bool Block { get; init; } = true;

@@ -109,7 +109,7 @@ internal sealed class StoreMirror(
         Keep(page.Items);
         if (page.Rest is null)
             return (items, revision);
-        while (page.Rest is { } rest)
+        while (!disposed && page.Rest is { } rest)
         {
             page = await StorePage.ReadAsync(store, rest, page.Limit).ConfigureAwait(false);
             Keep(page.Items);
