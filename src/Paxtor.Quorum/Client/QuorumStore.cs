@@ -20,7 +20,7 @@ namespace Paxtor.Quorum.Client;
 /// answer late or never. They have authenticated, so they are trusted. If a frame is malformed all the same, its
 /// connection is closed.
 /// </remarks>
-internal sealed partial class QuorumStore : ICoordinationStore, IKeepsNoTransaction, INetworkHandler, ILocalClient
+internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IKeepsNoTransaction, INetworkHandler, ILocalClient
 {
     private readonly VoterSet voters;
     private readonly QuorumCallDispatcher calls;
@@ -131,6 +131,10 @@ internal sealed partial class QuorumStore : ICoordinationStore, IKeepsNoTransact
             return voters.Choice.Problem;
         }
     }
+
+    /// <summary>Names full disks, so that a request that they reject does not blame the quorum.</summary>
+    string IStoreStatus.Problem =>
+        HasQuorum && voters.LacksDiskSpace() ? "The disks of the voters are full, so only deletes are accepted." : "";
 
     /// <summary>Whether a voter belongs to a cluster that this client does not use, or not yet.</summary>
     public bool Refuses(VoterLink voter) => voters.Choice.Refuses(voter.Status.ClusterId);

@@ -258,6 +258,12 @@ internal sealed class VoterSet
         && voter.Status.Term < latestTerm
         && now - latestTermSince >= leftBehindTicks;
 
+    /// <summary>Whether full disks leave no majority of the connected voters with room in their logs.</summary>
+    public bool LacksDiskSpace() =>
+        voters.Any(static v => v is { IsListed: true, IsConnected: true, Status.IsLogNearlyFull: true })
+        && voters.Count(static v => v is { IsListed: true, IsConnected: true, Status.IsLogNearlyFull: false })
+            <= list.Count / 2;
+
     /// <summary>Returns the voter to use now, or null.</summary>
     public VoterLink? Choose(long now)
     {

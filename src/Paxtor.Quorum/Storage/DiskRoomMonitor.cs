@@ -25,11 +25,11 @@ internal sealed class DiskRoomMonitor(VoterStorage storage, TimeProvider time)
     public bool Check(Exception? refusal)
     {
         bool isFull = refusal is not null;
-        if (storage.IsShort != isFull && !storage.Log.NeedsSync)
+        if (storage.IsShort != isFull && storage.IsFormed && !storage.Log.NeedsSync)
             storage.SetShort(isFull);
         if (checkedAt is not { } last || time.GetElapsedTime(last) >= CheckInterval || (isFull && !Room.IsFull))
             Measure();
-        bool noSegment = isFull && storage.Log.Problem is not null;
+        bool noSegment = isFull && storage.LogProblem is not null;
         bool isLogNearlyFull = noSegment && storage.Log.IsNearlyFull,
             needsSnapshot = noSegment && storage.Log.NeedsSnapshot;
         bool same =

@@ -54,10 +54,7 @@ internal sealed class LogWorkerSteps
     /// Whether the log or the identity waits for space on a full disk. Then call <see cref="Write"/> and
     /// <see cref="Background"/> again after about a second, also without new work.
     /// </summary>
-    public bool HasRetry =>
-        takenNext < taken.Count
-        || installing.Problem is not null
-        || (storage.IsFormed && storage.Log.Problem is not null);
+    public bool HasRetry => takenNext < taken.Count || (installing.Problem ?? storage.LogProblem) is not null;
 
     /// <summary>Called when work was added, on the thread of the caller. It wakes the worker.</summary>
     public Action? Wake { get; set; }
@@ -309,9 +306,10 @@ internal sealed class LogWorkerSteps
 
     private bool BackgroundStep()
     {
+        if (storage.IsFormed || installing.Problem is not null)
+            CheckRoom();
         if (!storage.IsFormed)
             return false;
-        CheckRoom();
         SnapshotData? wanted;
         bool load;
         lock (gate)
@@ -333,7 +331,6 @@ internal sealed class LogWorkerSteps
             return true;
         }
 
-        storage.GrowReserve();
         return storage.Log.Background(hasRoom: monitor.Room.Problem is null);
     }
 
@@ -427,7 +424,7 @@ internal sealed class LogWorkerSteps
 
     private void CheckRoom()
     {
-        if (monitor.Check(storage.Log.Problem ?? installing.Problem ?? snapshotRefusal))
+        if (monitor.Check(storage.LogProblem ?? installing.Problem ?? snapshotRefusal))
             events.RoomChanged(monitor.Room);
     }
 }

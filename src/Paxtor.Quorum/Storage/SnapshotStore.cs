@@ -87,10 +87,9 @@ internal sealed class SnapshotStore
     /// Creates the file that reserves space, if the disk has enough. Without it, a full disk would have no space for
     /// the small snapshot after many deletes. Then the large snapshot before it could not be deleted, nor the log.
     /// </summary>
-    /// <param name="segmentBytes">The length of the log's current segment. The file grows with it.</param>
-    public void KeepReserve(long segmentBytes)
+    public void KeepReserve()
     {
-        int bytes = (int)Math.Min(options.ReserveBytes, segmentBytes);
+        int bytes = options.ReserveBytes;
         try
         {
             using IDiskFile file = disk.Exists(Reserve) ? disk.Open(Reserve) : disk.Create(Reserve);

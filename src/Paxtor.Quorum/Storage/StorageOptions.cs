@@ -3,14 +3,8 @@ namespace Paxtor.Quorum.Storage;
 /// <summary>The limits of a voter's storage.</summary>
 internal sealed record StorageOptions
 {
-    /// <summary>The full size of a log segment: a multiple of 4 KiB, from 16 KiB to 1 GiB. Default 64 MiB.</summary>
+    /// <summary>The size of a log segment: a multiple of 4 KiB, from 16 KiB to 1 GiB. Default 64 MiB.</summary>
     public int SegmentBytes { get; init; } = 64 << 20;
-
-    /// <summary>
-    /// The size of the first segment, unless <see cref="SegmentBytes"/> is less: a multiple of 4 KiB, at least 16 KiB.
-    /// The next ones grow to the full size. Default 2 MiB, which holds the largest request.
-    /// </summary>
-    public int FirstSegmentBytes { get; init; } = 2 << 20;
 
     /// <summary>The maximum data of an entry. It must fit a segment. Default 16 MiB.</summary>
     public int EntryBytesMax { get; init; } = 16 << 20;
@@ -23,7 +17,7 @@ internal sealed record StorageOptions
     /// </summary>
     public int BackgroundStepBytes { get; init; } = 1 << 20;
 
-    /// <summary>The space that is reserved for a snapshot on a full disk, once the segments have grown.</summary>
+    /// <summary>The space that is reserved for a snapshot on a full disk.</summary>
     public int ReserveBytes => SegmentBytes / 8;
 
     /// <summary>The clock for the pauses after a full disk has refused a write.</summary>
@@ -39,10 +33,6 @@ internal sealed record StorageOptions
         if (SegmentBytes is < 16 << 10 or > 1 << 30 || SegmentBytes % 4096 != 0)
             throw new ArgumentException(
                 $"{nameof(SegmentBytes)} is {SegmentBytes}; it must be a multiple of 4096 from 16384 to 1073741824."
-            );
-        if (FirstSegmentBytes < 16 << 10 || FirstSegmentBytes % 4096 != 0)
-            throw new ArgumentException(
-                $"{nameof(FirstSegmentBytes)} is {FirstSegmentBytes}; it must be a multiple of 4096, at least 16384."
             );
         if (EntryBytesMax < 1 || EntryBytesMax > SegmentBytes - (SegmentBytes / 64) - 4096)
             throw new ArgumentException(

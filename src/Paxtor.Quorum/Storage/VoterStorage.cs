@@ -25,9 +25,6 @@ internal sealed class VoterStorage : IDisposable
     private ulong olderSnapshot;
     private long snapshotBytes;
 
-    /// <summary>The length of the log's segment when the reserve was last checked.</summary>
-    private long reservedFor;
-
     /// <summary>
     /// Whether recovery found that the latest snapshot is damaged, and no new one was marked since. Then the older one
     /// is still needed.
@@ -83,6 +80,9 @@ internal sealed class VoterStorage : IDisposable
 
     /// <summary>Whether there is a log.</summary>
     public bool IsFormed => log is not null;
+
+    /// <summary>See <see cref="WriteAheadLog.Problem"/>. Null without a log.</summary>
+    public Exception? LogProblem => log?.Problem;
 
     /// <summary>
     /// Locks the directory, checks that it belongs to the configured node, and recovers its data. It reads everything
@@ -182,7 +182,7 @@ internal sealed class VoterStorage : IDisposable
 
             log = created;
             snapshots = new SnapshotStore(disk, options, identity.ClusterId);
-            KeepReserve();
+            snapshots.KeepReserve();
         }
         else
         {
@@ -226,14 +226,7 @@ internal sealed class VoterStorage : IDisposable
 
         // Without the log between them, the older snapshot cannot replace the newer one.
         KeepFrom(reset || IsShort ? index : before);
-        KeepReserve();
-    }
-
-    /// <summary>Lets the space that is reserved for a snapshot grow with the log's segments.</summary>
-    public void GrowReserve()
-    {
-        if (Log.SegmentBytes > reservedFor)
-            KeepReserve();
+        Snapshots.KeepReserve();
     }
 
     /// <summary>
@@ -256,12 +249,6 @@ internal sealed class VoterStorage : IDisposable
     {
         log?.Dispose();
         disk.Dispose();
-    }
-
-    private void KeepReserve()
-    {
-        reservedFor = Log.SegmentBytes;
-        Snapshots.KeepReserve(reservedFor);
     }
 
     /// <summary>Deletes the snapshots before a given one, except the latest, and the log before it.</summary>
@@ -441,7 +428,7 @@ internal sealed class VoterStorage : IDisposable
         else
             notes.Add(found.Damage);
         snapshotBytes = log.KeptFreeBytes = found.Snapshot?.LengthBytes ?? 0;
-        KeepReserve();
+        snapshots.KeepReserve();
         Recovered = new RecoveredState(found.Wal.Replay.HardState, found.Snapshot, found.Entries, notes);
     }
 

@@ -60,7 +60,7 @@ internal sealed class WriteAheadLog : IDisposable
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.fileLength = fileLength;
-        spare = new SpareSegment(disk, options, fileLength);
+        spare = new SpareSegment(disk, options);
         file = null!;
     }
 
@@ -88,15 +88,8 @@ internal sealed class WriteAheadLog : IDisposable
     /// </summary>
     public long KeptFreeBytes { get; set; }
 
-    /// <summary>The length of the current segment, in bytes.</summary>
-    public long SegmentBytes => fileLength;
-
-    /// <summary>
-    /// Whether less than a quarter of the current segment is free or, while segments are small, too little for the
-    /// largest request.
-    /// </summary>
-    public bool IsNearlyFull =>
-        Remaining < Math.Max(fileLength / 4, Math.Min(options.FirstSegmentBytes, options.SegmentBytes / 4));
+    /// <summary>Whether less than a quarter of the current segment is free.</summary>
+    public bool IsNearlyFull => Remaining < fileLength / 4;
 
     /// <summary>Whether only a newer snapshot would free a segment.</summary>
     public bool NeedsSnapshot => segments.Count > 0 && segments[0].MaxIndex >= releaseBefore;
@@ -272,7 +265,7 @@ internal sealed class WriteAheadLog : IDisposable
     /// is nothing to do.
     /// </summary>
     /// <remarks>
-    /// The next segment is prepared as the current one fills, and is ready when that is half full. Prepared at once, it
+    /// A reused file is zeroed as the current segment fills, and is ready when that is half full. Zeroed at once, it
     /// would delay every commit for as long as that takes.
     /// </remarks>
     /// <param name="hasRoom">
@@ -316,14 +309,9 @@ internal sealed class WriteAheadLog : IDisposable
             Guard(static log => log.WriteGroup());
         if (Fits(record, isMark))
             return true;
-        bool needsNext = WalFrame.GroupBytes(record) > Remaining;
-
-        // One sector is for the header, and one for the seal.
-        if (needsNext)
-            spare.Require(WalFrame.GroupBytes(record) + (2 * WalFrame.SectorBytes) + MarkReserveBytes);
         if (!spare.TryFinish())
             return false;
-        if (needsNext)
+        if (WalFrame.GroupBytes(record) > Remaining)
             Guard(static log => log.NextSegment());
         Require(WalFrame.GroupBytes(record) <= Remaining, "Any one record fits a new segment.");
         return true;

@@ -9,7 +9,7 @@ public sealed class CrashTests
         int torn = 0;
         for (int seed = 1; seed <= seeds; seed++)
         {
-            var run = new StorageRun(seed, seed % 3 == 0 ? StorageRun.Growing : null);
+            var run = new StorageRun(seed, seed % 3 == 0 ? StorageRun.Large : null);
             var random = new Random(seed * 31);
             for (int life = 0; life < 8; life++)
             {

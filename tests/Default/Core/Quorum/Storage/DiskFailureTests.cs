@@ -13,7 +13,7 @@ public sealed class DiskFailureTests
         {
             for (int operation = 0; ; operation++)
             {
-                var run = new StorageRun(seed, seed == 2 ? StorageRun.Growing : null);
+                var run = new StorageRun(seed, seed == 2 ? StorageRun.Large : null);
                 run.Disk.Faults.FailAfterOperations = operation;
                 if (run.StepUntilFailure(60))
                 {
@@ -51,7 +51,7 @@ public sealed class DiskFailureTests
             waited = 0;
         for (int free = 0; free < 120_000; free += 2777)
         {
-            var run = new StorageRun(free + 1, free % 2 == 0 ? StorageRun.Growing : null);
+            var run = new StorageRun(free + 1, free % 2 == 0 ? StorageRun.Large : null);
             run.Disk.Faults.FreeBytes = free;
             run.Disk.Faults.OthersTakeAll = othersTakeAll;
             Assert.False(run.StepUntilFailure(150));

@@ -16,10 +16,9 @@ internal sealed class StorageRun : ILogWorkerEvents
         BackgroundStepBytes = 4 << 10,
     };
 
-    /// <summary>With segments that grow, and entries that do not fit the first.</summary>
-    public static readonly StorageOptions Growing = Options with
+    /// <summary>With segments that are zeroed in several steps when they are reused.</summary>
+    public static readonly StorageOptions Large = Options with
     {
-        FirstSegmentBytes = 16 << 10,
         SegmentBytes = 128 << 10,
         EntryBytesMax = 20 << 10,
     };

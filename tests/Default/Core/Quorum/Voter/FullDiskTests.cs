@@ -37,6 +37,12 @@ public sealed class FullDiskTests
             Assert.Contains("No space left", v.Voter!.Status.Problem, StringComparison.Ordinal)
         );
 
+        Assert.Contains(
+            "disks of the voters are full",
+            run.On(run.Client, static store => Task.FromResult(((IStoreStatus)store).Problem)),
+            StringComparison.Ordinal
+        );
+
         // A restart on the full disk changes nothing.
         foreach (SimulatedNode voter in run.Voters)
         {
@@ -57,6 +63,31 @@ public sealed class FullDiskTests
             () => run.Voters.All(static v => v.Voter!.Status.Problem.Length == 0),
             "nothing to be wrong any more"
         );
+    }
+
+    [Fact]
+    public void NewVoters_WhoseDisksFillAtOnce_ContinueInTheirFiles()
+    {
+        run.For(TimeSpan.FromSeconds(1));
+        SetFree(0, othersTakeAll: true);
+
+        // More than one segment holds.
+        for (int i = 0; i < 80; i++)
+            Assert.Equal(ResponseStatus.Ok, Put(0));
+    }
+
+    [Fact]
+    public void NewVoters_WithoutRoomForTheLog_SaySo_AndBootstrapOnceThereIsRoom()
+    {
+        run = new ClusterRun();
+        SetFree(100_000, othersTakeAll: false);
+        run.Cluster.Start();
+        run.Until(
+            () => run.Voters.Any(static v => v.Voter!.Status.Problem.Contains("is full", StringComparison.Ordinal)),
+            "the report"
+        );
+        SetFree(null, othersTakeAll: false);
+        run.WaitForLeader();
     }
 
     /// <summary>The voters use their own files again, so a store that does not grow needs no room.</summary>

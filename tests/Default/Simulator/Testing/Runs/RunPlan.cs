@@ -165,7 +165,6 @@ internal sealed record RunPlan
                 seed % 2 == 0
                     ? new StorageOptions
                     {
-                        FirstSegmentBytes = 16 << 10,
                         SegmentBytes = 256 << 10,
                         EntryBytesMax = 128 << 10,
                         BackgroundStepBytes = 64 << 10,
