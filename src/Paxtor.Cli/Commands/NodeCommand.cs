@@ -53,6 +53,11 @@ internal static class NodeCommand
                 + "eligible to become a voter. Environment: PAXTOR_DATA.",
             HelpName = "directory",
         };
+        Option<bool?> directIO = new("--direct-io")
+        {
+            Description = "Whether to write the log with direct I/O. Default: true. Environment: PAXTOR_DIRECT_IO.",
+            HelpName = "true|false",
+        };
         Option<string?> health = new("--health")
         {
             Description =
@@ -71,6 +76,7 @@ internal static class NodeCommand
             listen,
             advertise,
             data,
+            directIO,
             zone,
             found,
             health,
@@ -88,6 +94,7 @@ internal static class NodeCommand
                     options.Zone = result.GetValue(zone) ?? Variables.Read("PAXTOR_ZONE");
                     options.Found = result.GetValue(found) ?? Variables.ReadSwitch("PAXTOR_FOUND") ?? true;
                     options.DataDirectory = result.GetValue(data) ?? Variables.Read(Variables.Data);
+                    options.DirectIO = result.GetValue(directIO) ?? Variables.ReadSwitch("PAXTOR_DIRECT_IO") ?? true;
                     TaskCompletionSource<Exception> fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
                     options.OnFatal = e => fatal.TrySetResult(e);
                     using ILoggerFactory logging = Logging.Factory(result.GetValue(log));

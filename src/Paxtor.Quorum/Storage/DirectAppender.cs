@@ -17,6 +17,8 @@ internal sealed class DirectAppender
     private const int BufferBytes = 64 * BlockBytes;
     private const int GetFlags = 3;
     private const int SetFlags = 4;
+    private const int InvalidArgument = 22;
+    private const int NotSupported = 95;
 
     private readonly SafeFileHandle file;
     private readonly Memory<byte> buffer = NewBuffer();
@@ -60,9 +62,9 @@ internal sealed class DirectAppender
                 return appender;
             }
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (IOException e) when (e.HResult is InvalidArgument or NotSupported)
         {
-            // A fault of the disk itself shows again at the write through the page cache.
+            // The file system refuses direct I/O. Any other error is a fault of the disk.
         }
 
         _ = Libc.ControlFile(file, SetFlags, flags);

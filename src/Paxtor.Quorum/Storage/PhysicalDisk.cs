@@ -19,10 +19,12 @@ internal sealed class PhysicalDisk : IDisk
     /// New files must belong to that user, or the node could not read them.
     /// </summary>
     private readonly FileOwner? owner;
+    private readonly bool directIO;
     private FileStream? lockFile;
 
-    private PhysicalDisk(string directory)
+    private PhysicalDisk(string directory, bool directIO)
     {
+        this.directIO = directIO;
         Directory = directory;
         if (!OperatingSystem.IsWindows())
             posix = new PosixDirectory(directory);
@@ -34,7 +36,7 @@ internal sealed class PhysicalDisk : IDisk
     public string Directory { get; }
 
     /// <summary>Opens a directory. If it does not exist, it is created durably.</summary>
-    public static PhysicalDisk OpenDirectory(string directory)
+    public static PhysicalDisk OpenDirectory(string directory, bool directIO = false)
     {
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
         var made = new List<string>();
@@ -47,7 +49,7 @@ internal sealed class PhysicalDisk : IDisk
                 DiskSync.Directory(parent);
         }
 
-        return new PhysicalDisk(full);
+        return new PhysicalDisk(full, directIO);
     }
 
     /// <inheritdoc/>
@@ -127,7 +129,7 @@ internal sealed class PhysicalDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public IDiskFile Open(string name) => new PhysicalFile(PathOf(name));
+    public IDiskFile Open(string name) => new PhysicalFile(PathOf(name), directIO);
 
     /// <inheritdoc/>
     public void Delete(string name)
@@ -154,7 +156,7 @@ internal sealed class PhysicalDisk : IDisk
 
     private string PathOf(string name) => Path.Combine(Directory, name);
 
-    private sealed class PhysicalFile(string path) : IDiskFile
+    private sealed class PhysicalFile(string path, bool directIO) : IDiskFile
     {
         private readonly SafeFileHandle handle = File.OpenHandle(
             path,
@@ -172,7 +174,7 @@ internal sealed class PhysicalDisk : IDisk
 
         public void Append(long offset, ReadOnlySpan<byte> bytes)
         {
-            if (!hasAppended)
+            if (directIO && !hasAppended)
                 direct = DirectAppender.TryBegin(handle, offset);
             hasAppended = true;
             if (direct is null)

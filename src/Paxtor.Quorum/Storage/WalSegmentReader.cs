@@ -18,8 +18,9 @@ namespace Paxtor.Quorum.Storage;
 /// <item>Each sector is as a power failure leaves it: either zero, as before the write, or correct. If the sector of a
 /// header is zero, the sectors up to the next header cannot be checked, and may have any content.</item>
 /// </list>
-/// Everything else is damage. One case cannot be detected: whole sectors of the last group become zero after its sync,
-/// and nothing was written after it.
+/// Everything else is damage. One case cannot be detected: synced sectors become zero, and no later frame survives, as
+/// when a power cut blanks the whole last block of 4 KiB. A block for each group would prevent that, but small commits
+/// would fill the log eight times as fast.
 /// </remarks>
 internal sealed class WalSegmentReader
 {

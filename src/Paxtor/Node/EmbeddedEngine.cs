@@ -74,7 +74,7 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
         try
         {
             IDisk disk = settings.DataDirectory is { } directory
-                ? PhysicalDisk.OpenDirectory(directory)
+                ? PhysicalDisk.OpenDirectory(directory, settings.DirectIO)
                 : new MemoryDisk();
             StorageOptions options = settings.DataDirectory is null
                 ? new StorageOptions { SegmentBytes = 32 << 20 }

@@ -38,6 +38,8 @@ internal sealed class NodeSettings
     /// <summary>See <see cref="PaxtorOptions.Found"/>.</summary>
     public required bool MayFound { get; init; }
 
+    public required bool DirectIO { get; init; }
+
     /// <summary>See <see cref="PaxtorOptions.EndsWithItsVoter"/>.</summary>
     public bool EndsWithItsVoter { get; init; }
 
@@ -192,6 +194,7 @@ internal sealed class NodeSettings
             Engine = options.Engine,
             IsVoter = votes,
             MayFound = options.Found,
+            DirectIO = options.DirectIO,
             Zone = SettingText.Clean(options.Zone) ?? "",
             EndsWithItsVoter = options.EndsWithItsVoter,
             DataDirectory = used,

@@ -109,6 +109,12 @@ public sealed class PaxtorOptions
     public DurabilityMode Durability { get; set; } = DurabilityMode.Disk;
 
     /// <summary>
+    /// Whether a voter on Linux writes its log with direct I/O, if the file system supports it. Otherwise it writes
+    /// through the page cache, which is as durable and a little slower. Default true.
+    /// </summary>
+    public bool DirectIO { get; set; } = true;
+
+    /// <summary>
     /// Whether the cluster ends with its voter, as that of a pool does. Then data in memory needs no warning.
     /// </summary>
     internal bool EndsWithItsVoter { get; set; }

@@ -24,7 +24,7 @@ public sealed class LogThreadTests : IDisposable
         var events = new Events();
         var path = Path.Combine(folder.Path, "deep", "er");
         using (
-            VoterStorage storage = VoterStorage.Open(PhysicalDisk.OpenDirectory(path), Options, StorageRun.Configured)
+            VoterStorage storage = VoterStorage.Open(PhysicalDisk.OpenDirectory(path, directIO: true), Options, StorageRun.Configured)
         )
         using (var thread = new LogThread(storage, events))
         {

@@ -30,7 +30,7 @@ public sealed class PhysicalDiskTests : IDisposable
     {
         Random random = new(length);
         byte[] expected = new byte[length];
-        using var disk = PhysicalDisk.OpenDirectory(folder.Path);
+        using var disk = PhysicalDisk.OpenDirectory(folder.Path, directIO: true);
         using (IDiskFile made = disk.Create("log"))
             made.Write(0, expected);
         for (int end = 0; end < length; )
