@@ -74,9 +74,11 @@ internal sealed class LogThread : ILogWorker
         {
             // What was queued before the stop is written first.
             bool isLast = stopping;
+
+            // With direct I/O, a slow disk takes its time in the write.
+            long begun = TimeProvider.System.GetTimestamp();
             if (steps.Write())
             {
-                long begun = TimeProvider.System.GetTimestamp();
                 steps.Sync();
                 QuorumMetrics.SyncDuration.Record(TimeProvider.System.GetElapsedTime(begun).TotalSeconds);
                 steps.Complete();

@@ -181,6 +181,9 @@ internal sealed partial class QuorumVoter : INetworkHandler
     /// <summary>The free space on this voter's disk. Thread-safe.</summary>
     public DiskRoom DiskRoom { get; private set; } = DiskRoom.Enough;
 
+    /// <summary>A sentence about a disk that is full or slow, or null. Thread-safe.</summary>
+    public string? DiskProblem => DiskRoom.Problem ?? driver?.Disk.Problem;
+
     /// <summary>The Raft core. Only read it. Null until the cluster is formed.</summary>
     public RaftNode? Raft => driver?.Raft;
 
@@ -415,8 +418,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         membership?.Tick();
         History.Tick();
         AskForHistory(now);
-        if (driver is not null)
-            driver.RouteChanged = true; // route held requests again at each tick
+        driver?.RouteChanged = true; // route held requests again at each tick
         GuardWatches(now);
         TickLeave();
         ticker.Arm(options.HeartbeatInterval);
@@ -454,14 +456,12 @@ internal sealed partial class QuorumVoter : INetworkHandler
 
     /// <summary>
     /// Ends all watches if this voter had no quorum for an election time-out. An ordinary change of leader ends no
-    /// watch: it takes less than that after the leader was missed. Also ends them if the disk hangs, because then this
-    /// voter applies nothing.
+    /// watch: it takes less than that after the leader was missed. Also ends them if the disk delays them.
     /// </summary>
     private void GuardWatches(long now)
     {
-        if (driver is { DiskStalls: true })
-            watches.Suspend();
-        else if (!status.Status.HasQuorum && now - quorumSeenAt > clock.ToTimestamp(options.ElectionTimeout))
+        bool isCutOff = !status.Status.HasQuorum && now - quorumSeenAt > clock.ToTimestamp(options.ElectionTimeout);
+        if (isCutOff || driver?.ShedsWatches() == true)
             watches.Suspend();
     }
 
@@ -484,14 +484,14 @@ internal sealed partial class QuorumVoter : INetworkHandler
         string problem =
             guard.Halts ? guard.Problem
             : problems.Current.Length > 0 ? problems.Current
-            : DiskRoom.Problem ?? guard.Problem;
+            : DiskProblem ?? guard.Problem;
         status.Update(driver?.Raft, formation.ClusterId, problem, DiskRoom.IsLogNearlyFull, Machine);
         if (driver is not null)
             History.SetQuorum(status.Status.HasQuorum);
         if (status.Status.HasQuorum)
         {
             quorumSeenAt = clock.GetTimestamp();
-            if (driver is not { DiskStalls: true })
+            if (driver is not { Disk.Stalls: true })
                 watches.Resume();
         }
 

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.StateMachine;
@@ -15,10 +14,6 @@ namespace Paxtor.Quorum.Voter;
 /// </summary>
 internal sealed class RaftDriver
 {
-    /// <summary>A write that takes longer is logged.</summary>
-    private static readonly TimeSpan SlowPersist = TimeSpan.FromMilliseconds(500);
-
-    private readonly QuorumVoterOptions options;
     private readonly TimeProvider clock;
     private readonly PeerConnections connections;
     private readonly Outbox outbox;
@@ -35,12 +30,10 @@ internal sealed class RaftDriver
     private readonly RaftOutput output = new();
     private readonly ProtoWriter response = new(1024);
     private readonly ProtoWriter entries = new(4096);
-    private readonly Queue<(ulong Sequence, long At)> persisting = new();
     private readonly ulong oldEntries;
     private (ulong First, int Count) encoded;
     private ulong ledTerm;
     private ulong appliedTerm;
-    private long awakeSince;
     private int leasesCounted;
 
     public RaftDriver(
@@ -57,7 +50,6 @@ internal sealed class RaftDriver
         ILogger logger
     )
     {
-        this.options = options;
         this.clock = clock;
         this.connections = connections;
         this.outbox = outbox;
@@ -68,6 +60,7 @@ internal sealed class RaftDriver
         this.history = history;
         oldEntries = raft.LastIndex;
         Raft = raft;
+        Disk = new DiskSpeed(options, clock, raft, logger);
         stalled = options.StallAllowance > TimeSpan.Zero ? new StalledVoters(raft, connections, options) : null;
         leases = new LeaseDeadlines(machine, clock);
         machine.LeaseObserver = leases;
@@ -108,11 +101,8 @@ internal sealed class RaftDriver
     /// <summary>The reads that wait for their round.</summary>
     public PendingReads Reads { get; }
 
-    /// <summary>
-    /// Whether this voter's disk has not finished a write for two election time-outs. Meanwhile this voter applies
-    /// nothing, so it answers no requests and reports no changes to watches.
-    /// </summary>
-    public bool DiskStalls { get; private set; }
+    /// <summary>The speed of this voter's disk.</summary>
+    public DiskSpeed Disk { get; }
 
     /// <summary>The free space on this voter's disk.</summary>
     public DiskRoom Room
@@ -166,6 +156,7 @@ internal sealed class RaftDriver
     {
         stalled?.Hear(from, message.Type);
         Raft.Step(message);
+        Disk.SeeCommit();
     }
 
     /// <summary>Ends a heartbeat interval.</summary>
@@ -181,12 +172,8 @@ internal sealed class RaftDriver
             TickCore(ticks);
         long now = clock.GetTimestamp();
         if (stoodStill > 0)
-        {
             leases.ExtendAll(stoodStill);
-            awakeSince = now; // the reports of the disk may be waiting
-        }
-
-        CheckDisk(now, router);
+        Disk.Tick(now, stoodStill > 0);
         CheckLogs();
         SnapshotsOut.Tick();
         Writes.Sweep(now);
@@ -232,16 +219,7 @@ internal sealed class RaftDriver
     /// <summary>Records that a batch is durable.</summary>
     public void Persisted(ulong sequence)
     {
-        long now = clock.GetTimestamp();
-        while (persisting.TryPeek(out var batch) && batch.Sequence <= sequence)
-        {
-            persisting.Dequeue();
-            TimeSpan took = clock.GetElapsedTime(batch.At, now);
-            QuorumMetrics.PersistDuration.Record(took.TotalSeconds);
-            if (took > SlowPersist)
-                VoterLogMessages.SlowPersist(logger, (long)took.TotalMilliseconds);
-        }
-
+        Disk.End(sequence);
         Raft.Persisted(sequence);
     }
 
@@ -287,6 +265,9 @@ internal sealed class RaftDriver
     /// <summary>Ends a turn: proposes the requests of the turn, and does the work of the core's output.</summary>
     public void RunTurn(RequestRouter router)
     {
+        if (Disk.Stalls || Disk.IsBehind)
+            StepAside(router);
+
         // One step a turn, so that other requests are handled between two steps.
         if (WantsTurn)
             leaseCommands.Propose(batcher, router);
@@ -303,27 +284,28 @@ internal sealed class RaftDriver
     }
 
     /// <summary>
-    /// Checks whether the disk hangs. Then a leader transfers its leadership to a follower whose disk works, if there
-    /// is one. Otherwise it would lead for ever, because it still hears its followers. They would commit entries that
-    /// it never applies.
+    /// Returns whether to end the watches, which get a change only once this voter's disk has it. Their clients open
+    /// them again, on the leader if they reach it.
     /// </summary>
-    private void CheckDisk(long now, RequestRouter router)
+    public bool ShedsWatches()
     {
-        DiskStalls =
-            persisting.TryPeek(out var oldest)
-            && now - Math.Max(oldest.At, awakeSince)
-                > clock.ToTimestamp((2 * options.ElectionTimeout) + options.StallAllowance);
-        if (
-            DiskStalls
-            && CanAccept
-            && Successor(beyond: Raft.DurableIndex + 1) is { } successor
-            && HandOver(successor.VoterId, router)
-        )
-            VoterLogMessages.DiskStalls(
-                logger,
-                (long)clock.GetElapsedTime(oldest.At, now).TotalMilliseconds,
-                successor.Name
-            );
+        if (Raft.Role == RaftRole.Leader || !Disk.IsBehind)
+            return Disk.Stalls;
+        Disk.IsBehind = false;
+        return true;
+    }
+
+    /// <summary>
+    /// Transfers leadership to the first follower that gets ahead of this voter's disk. A leader answers only what it
+    /// has written itself, and no election would replace it, because its followers still hear it.
+    /// </summary>
+    private void StepAside(RequestRouter router)
+    {
+        if (!CanAccept || Successor(beyond: Raft.DurableIndex + 1) is not { } successor)
+            return;
+        Disk.IsBehind = false;
+        if (HandOver(successor.VoterId, router))
+            VoterLogMessages.DiskBehind(logger, successor.Name);
     }
 
     /// <summary>
@@ -418,7 +400,7 @@ internal sealed class RaftDriver
     {
         if (!Raft.Configuration.Data.IsEmpty)
             BeforeFirstList();
-        persisting.Enqueue((batch.Sequence, clock.GetTimestamp()));
+        Disk.Begin(batch);
         worker.Enqueue(new PersistBatch(batch, batch.Snapshot is { } snapshot ? SnapshotsIn.For(snapshot) : null));
     }
 
@@ -428,6 +410,8 @@ internal sealed class RaftDriver
         StatusSince = clock.GetTimestamp();
         if (Raft.Role == RaftRole.Leader && Raft.Term == ledTerm)
             return;
+        if (Raft.Role == RaftRole.Leader)
+            Disk.BeginLeading();
         leases.StopLeading();
         Reads.StopLeading();
         leaseCommands.Stop("The leader was replaced while it was revoking the lease.");

@@ -28,6 +28,9 @@ internal sealed class SnapshotInstaller(
     /// <summary>Handles a part of a snapshot.</summary>
     public void OnPart(PeerConnection from, in SnapshotChunkFrame frame)
     {
+        // A disk that hangs would collect snapshots in memory. Without an answer, the leader tries again in 10 s.
+        if (whole.Count > 1)
+            return;
         RaftSnapshot meta = frame.Snapshot!;
         if (!raft.WantsSnapshot(frame.Term, meta.Index))
         {

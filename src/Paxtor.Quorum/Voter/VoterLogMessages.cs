@@ -91,9 +91,12 @@ internal static partial class VoterLogMessages
     [LoggerMessage(
         19,
         LogLevel.Warning,
-        "A disk write has been pending for {Milliseconds} ms. Transferring leadership to {Successor}."
+        "This voter's disk is slower than those of its followers. Transferring leadership to {Successor}."
     )]
-    public static partial void DiskStalls(ILogger logger, long milliseconds, string successor);
+    public static partial void DiskBehind(ILogger logger, string successor);
+
+    [LoggerMessage(26, LogLevel.Warning, "{Problem}")]
+    public static partial void DiskSlow(ILogger logger, string problem);
 
     [LoggerMessage(20, LogLevel.Warning, "{Problem}")]
     public static partial void DiskShort(ILogger logger, string problem);

@@ -116,7 +116,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     /// <summary>
     /// The problem with the free space on the disk of this node's voter. Null when there is none. Thread-safe.
     /// </summary>
-    public string? DiskProblem => embeddedEngine?.Voter?.DiskRoom.Problem;
+    public string? DiskProblem => embeddedEngine?.Voter?.DiskProblem;
 
     /// <summary>See <see cref="EmbeddedEngine.FreeDiskBytes"/>. Null when the node does not vote.</summary>
     public long? FreeDiskBytes => embeddedEngine?.FreeDiskBytes;
