@@ -9,7 +9,9 @@ internal readonly partial struct LinuxFileStatus
 {
     private const int WorkingDirectory = -100;
     private const int EmptyPath = 0x1000;
-    private const uint TypeLinksAndOwner = 0x1 | 0x4 | 0x8 | 0x10;
+
+    /// <summary>Type, links, user, group and inode. Asking for times would make NFS flush the file.</summary>
+    private const uint Fields = 0x1 | 0x4 | 0x8 | 0x10 | 0x100;
 
     /// <summary>
     /// The C library has the function since glibc 2.28 and musl 1.2.5. It is preferred to the system call, because it
@@ -32,6 +34,9 @@ internal readonly partial struct LinuxFileStatus
 
     [FieldOffset(28)]
     private readonly ushort mode;
+
+    [FieldOffset(32)]
+    public readonly ulong Inode;
 
     /// <summary>Whether it is no directory, device, pipe or socket.</summary>
     public bool IsRegularFile => (mode & 0xF000) == 0x8000;
@@ -70,8 +75,8 @@ internal readonly partial struct LinuxFileStatus
     private static int Read(int directory, string path, int flags, out LinuxFileStatus status)
     {
         nint result = HasFunction
-            ? Function(directory, path, flags, TypeLinksAndOwner, out status)
-            : SystemCall(Number, directory, path, flags, TypeLinksAndOwner, out status);
+            ? Function(directory, path, flags, Fields, out status)
+            : SystemCall(Number, directory, path, flags, Fields, out status);
         return result == 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 

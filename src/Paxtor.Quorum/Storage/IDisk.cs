@@ -37,6 +37,11 @@ internal interface IDisk : IDisposable
     /// <summary>Whether a file with this name exists.</summary>
     bool Exists(string name);
 
+    /// <summary>
+    /// Whether another program has deleted a file, or has replaced one that is open. False if that is not certain.
+    /// </summary>
+    bool HasLost(string name, IDiskFile? open = null) => false;
+
     /// <summary>Creates an empty file. The name must not exist.</summary>
     IDiskFile Create(string name);
 

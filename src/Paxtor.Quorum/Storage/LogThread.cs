@@ -11,6 +11,13 @@ internal sealed class LogThread : ILogWorker
 {
     private const int ConfirmAfterMilliseconds = 1000;
 
+    /// <summary>
+    /// The time between the loss of a file and the end of the node, in which nothing is acknowledged. A program may
+    /// delete the directory just before it stops its node, and a network file system may miss a file for a moment.
+    /// </summary>
+    private static readonly TimeSpan LossGrace = TimeSpan.FromSeconds(3);
+
+    private readonly VoterStorage storage;
     private readonly LogWorkerSteps steps;
     private readonly ILogWorkerEvents events;
     private readonly Thread thread;
@@ -19,11 +26,14 @@ internal sealed class LogThread : ILogWorker
     /// Wakes the thread. Never disposed, because the loop may still add work when the thread has ended.
     /// </summary>
     private readonly AutoResetEvent woken = new(initialState: false);
+    private readonly ManualResetEventSlim leaving = new();
     private volatile bool stopping;
+    private long allCheckedAt;
 
     /// <summary>Starts the thread.</summary>
     public LogThread(VoterStorage storage, ILogWorkerEvents events)
     {
+        this.storage = storage;
         this.events = events;
         steps = new LogWorkerSteps(storage, events) { Wake = () => woken.Set() };
         thread = new Thread(Run) { IsBackground = true, Name = "paxtor log" };
@@ -42,12 +52,16 @@ internal sealed class LogThread : ILogWorker
     /// <inheritdoc/>
     public void SaveIdentity(StoredIdentity identity) => steps.SaveIdentity(identity);
 
+    /// <summary>Records that the node has begun to stop, so deleted files no longer end it. Thread-safe.</summary>
+    public void BeginStop() => leaving.Set();
+
     /// <summary>
     /// Writes the queued batches, unless the disk has failed, and ends the thread. Does not dispose the storage. Do not
     /// call it from an event.
     /// </summary>
     public void Dispose()
     {
+        BeginStop();
         stopping = true;
         woken.Set();
         thread.Join();
@@ -81,6 +95,7 @@ internal sealed class LogThread : ILogWorker
             {
                 steps.Sync();
                 QuorumMetrics.SyncDuration.Record(TimeProvider.System.GetElapsedTime(begun).TotalSeconds);
+                RequireFiles();
                 steps.Complete();
                 steps.BackgroundIfDue();
                 continue;
@@ -93,7 +108,24 @@ internal sealed class LogThread : ILogWorker
 
             // At most about a second, because writes that a full disk refused must be repeated.
             if (!woken.WaitOne(ConfirmAfterMilliseconds))
+            {
+                RequireFiles();
                 steps.Confirm();
+            }
         }
+    }
+
+    /// <summary>Throws if files are gone. Writes to a deleted file succeed, but no restart would find them.</summary>
+    private void RequireFiles()
+    {
+        bool all = TimeProvider.System.GetElapsedTime(allCheckedAt).TotalMilliseconds >= ConfirmAfterMilliseconds;
+        if (all)
+            allCheckedAt = TimeProvider.System.GetTimestamp();
+        if (storage.FindLost(all) is not null && !leaving.Wait(LossGrace) && storage.FindLost(all) is { } name)
+            throw new IOException(
+                $"The data directory {storage.Directory}, or its file {name}, was deleted, moved or replaced while "
+                    + "this voter was running. If it was moved, move it back. Otherwise start the voter with an empty "
+                    + "directory and run 'paxtor quorum replace', or restore a backup if it is the only voter."
+            );
     }
 }

@@ -120,6 +120,19 @@ internal sealed class PhysicalDisk : IDisk
     public bool Exists(string name) => File.Exists(PathOf(name));
 
     /// <inheritdoc/>
+    /// <remarks>By path, not by the count of links: NFS and FUSE rename an open file instead of deleting it.</remarks>
+    public bool HasLost(string name, IDiskFile? open = null)
+    {
+        const int NoSuchFile = 2;
+        const int NotADirectory = 20;
+        if (!OperatingSystem.IsLinux())
+            return !Exists(name);
+        int error = LinuxFileStatus.Read(PathOf(name), out LinuxFileStatus named);
+        return error is NoSuchFile or NotADirectory
+            || (error == 0 && open is PhysicalFile { Inode: { } inode } && inode != named.Inode);
+    }
+
+    /// <inheritdoc/>
     public IDiskFile Create(string name)
     {
         const FileShare share = FileShare.ReadWrite | FileShare.Delete;
@@ -169,6 +182,8 @@ internal sealed class PhysicalDisk : IDisk
         private bool hasAppended;
 
         public long Length => RandomAccess.GetLength(handle);
+
+        public ulong? Inode => LinuxFileStatus.Read(handle, out LinuxFileStatus status) == 0 ? status.Inode : null;
 
         public void Write(long offset, ReadOnlySpan<byte> bytes) => RandomAccess.Write(handle, bytes, offset);
 

@@ -240,6 +240,13 @@ internal sealed class VoterStorage : IDisposable
             KeepFrom(Log.MarkIndex);
     }
 
+    /// <summary>Returns the name of a file that a member needs, and another program has removed; or null.</summary>
+    /// <param name="all">Whether to check more than the file that is being written.</param>
+    public string? FindLost(bool all) =>
+        log is null || Identity.IsRemoved
+            ? null
+            : log.FindLost(all) ?? (all && disk.HasLost(IdentityStore.Name) ? IdentityStore.Name : null);
+
     /// <summary>Begins to read the latest durable snapshot. Returns null if there is none.</summary>
     public SnapshotReader? BeginLoadNewest() =>
         Log.MarkIndex == 0 ? null : Snapshots.BeginLoad(Log.MarkIndex, Log.MarkTerm);

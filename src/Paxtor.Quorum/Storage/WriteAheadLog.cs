@@ -282,6 +282,16 @@ internal sealed class WriteAheadLog : IDisposable
         return true;
     }
 
+    /// <summary>Returns the name of a segment that another program has removed, or null.</summary>
+    /// <param name="all">Whether to check the older segments too.</param>
+    public string? FindLost(bool all)
+    {
+        string current = WalFileNames.Segment(sequence);
+        return disk.HasLost(current, file) ? current
+            : all ? segments.Select(static s => WalFileNames.Segment(s.Sequence)).FirstOrDefault(n => disk.HasLost(n))
+            : null;
+    }
+
     /// <summary>Closes the files, without a sync.</summary>
     public void Dispose()
     {

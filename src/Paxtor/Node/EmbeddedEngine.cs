@@ -238,6 +238,9 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
         return null;
     }
 
+    /// <inheritdoc cref="LogThread.BeginStop"/>
+    public void BeginStop() => worker?.BeginStop();
+
     void IQuorumVoterEvents.OnFatal(Exception error) => failure.Report(error);
 
     void IQuorumVoterEvents.OnRemoved() => OnChanged?.Invoke();

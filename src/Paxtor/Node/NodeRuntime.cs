@@ -219,6 +219,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
             return;
         }
 
+        embeddedEngine?.BeginStop();
         long begun = loop.Time.GetTimestamp();
         if (failure.Error is null)
         {

@@ -127,6 +127,58 @@ public sealed class LogThreadTests : IDisposable
         Assert.Equal(200ul, again.Log.LastIndex);
     }
 
+    [Theory]
+    [InlineData("directory", true)]
+    [InlineData("copy", true)]
+    [InlineData("log", false)]
+    [InlineData("meta", false)]
+    public void Thread_WhoseFilesAreGone_AcknowledgesNothingMore_AndSaysWhy(string loss, bool writes)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs inodes, and open files that can be deleted.");
+        var events = new Events();
+        using VoterStorage storage = Form();
+        using var thread = new LogThread(storage, events);
+        thread.Enqueue(Batch(1));
+        events.Wait(static e => e.Last == 1);
+        string log = folder[WalFileNames.Segment(1)];
+        if (loss == "directory")
+            folder.Dispose();
+        else if (loss == "copy")
+            new FileInfo(log).CopyTo(folder["copy"]).MoveTo(log, overwrite: true);
+        else
+            File.Delete(loss == "log" ? log : folder[IdentityStore.Name]);
+
+        if (writes)
+            thread.Enqueue(Batch(2));
+        events.Wait(static e => e.Last > 1 || e.Error is not null);
+        Assert.Equal(1ul, events.Last);
+        Assert.Contains($"{folder.Path}, or its file", events.Error!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Thread_OfANodeThatStops_FinishesInADeletedDirectory()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Needs open files that can be deleted.");
+        var events = new Events();
+        using VoterStorage storage = Form();
+        using var thread = new LogThread(storage, events);
+        thread.BeginStop();
+        folder.Dispose();
+        thread.Enqueue(Batch(1));
+        events.Wait(static e => e.Last == 1 || e.Error is not null);
+        Assert.Null(events.Error);
+    }
+
+    private VoterStorage Form()
+    {
+        var storage = VoterStorage.Open(PhysicalDisk.OpenDirectory(folder.Path), Options, StorageRun.Configured);
+        storage.SaveIdentity(StorageRun.Configured with { ClusterId = 7, State = FormationState.Formed });
+
+        // Creates the spare segment now, so that no file appears while the directory is being deleted.
+        Assert.True(storage.Log.Background());
+        return storage;
+    }
+
     private static PersistBatch Batch(ulong index)
     {
         RaftEntry[] entries = [new(index, 1, RaftEntryKind.Normal, StorageModel.DataOf(index, 1, 200))];
