@@ -30,6 +30,7 @@ internal sealed class FaultInjector
     public void Begin()
     {
         network.Begin();
+        new SlowDiskFaults(run).Begin();
         if (run.Plan.SplitsSnapshots)
             run.Cluster.Fabric.OnSnapshotPart = OnSnapshotPart;
         if (run.Plan.HasRestlessLeaders)
