@@ -11,13 +11,13 @@ namespace Paxtor.Quorum.Voter;
 /// </remarks>
 internal sealed class DiskSpeed(QuorumVoterOptions options, TimeProvider clock, RaftNode raft, ILogger logger)
 {
-    /// <summary>A write may wait for the one before it and for a background step, so equal disks differ so much.</summary>
+    /// <summary>Equal disks differ this much: a write may wait for another, and for a background step.</summary>
     private const int EqualFactor = 3;
 
     private static readonly TimeSpan HarmlessLag = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>A longer write is logged. It counts only this much, since one stall does not make a disk slow.</summary>
+    /// <summary>A longer write is logged. It counts only this much, since one stall is not a slow disk.</summary>
     private static readonly TimeSpan LongWrite = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(1_200);
     private static readonly TimeSpan ReportedFor = TimeSpan.FromSeconds(15);
@@ -31,7 +31,7 @@ internal sealed class DiskSpeed(QuorumVoterOptions options, TimeProvider clock, 
     private long slowUntil = long.MinValue;
     private long awakeSince;
 
-    /// <summary>Whether a write has been pending for two election time-outs. Meanwhile the voter applies nothing.</summary>
+    /// <summary>Whether a write has been pending for two election time-outs. Nothing is applied meanwhile.</summary>
     public bool Stalls { get; private set; }
 
     /// <summary>Whether others could serve this voter's clients sooner. The caller resets it when it acts.</summary>
@@ -65,7 +65,7 @@ internal sealed class DiskSpeed(QuorumVoterOptions options, TimeProvider clock, 
             persisting.Dequeue();
             TimeSpan took = clock.GetElapsedTime(batch.At, now);
             QuorumMetrics.PersistDuration.Record(took.TotalSeconds);
-            if (i == 0 && took > LongWrite)
+            if (i == 0 && took > LongWrite && now >= slowUntil)
                 VoterLogMessages.SlowPersist(logger, (long)took.TotalMilliseconds);
             if (sample is { } judged && judged.Sequence == batch.Sequence)
                 Judge(took, judged.Committed, now);
@@ -93,7 +93,7 @@ internal sealed class DiskSpeed(QuorumVoterOptions options, TimeProvider clock, 
         Problem = problem;
     }
 
-    /// <summary>Sums the time of bad writes, which good ones wear down. Returns true, and restarts, at a limit.</summary>
+    /// <summary>Sums the time of bad writes; good ones decay it. At a limit, restarts and returns true.</summary>
     private static bool AddsUp(ref TimeSpan sum, bool isBad, TimeSpan took, TimeSpan limit)
     {
         sum = isBad ? sum + (took < LongWrite ? took : LongWrite) : sum * 0.8;

@@ -47,6 +47,30 @@ public sealed class FailingDiskTests : IDisposable
         Assert.Equal([folder["secret"]], Directory.GetFileSystemEntries(folder.Path));
     }
 
+    // The first write under the log's name is the one that tries direct I/O, unless that is off.
+    [Theory]
+    [InlineData("EIO", "true", true)]
+    [InlineData("EINVAL", "true", false)]
+    [InlineData("EINVAL", "false", true)]
+    public async Task FirstWriteOfTheLog_EndsTheNode_UnlessItOnlyRefusesDirectIO(string error, string direct, bool ends)
+    {
+        const string log = "wal-0000000000000001.log";
+        using TempFolder disk = TempFolder.OnDisk();
+        await using ChildProcess node = ChildProcess.Start(
+            "strace",
+            [
+                .. "--follow-forks --seccomp-bpf --output=/dev/null --trace=pwrite64".Split(' '),
+                $"--inject=pwrite64:error={error}:when=1",
+                $"--trace-path={disk[log]}",
+                Path.Combine(AppContext.BaseDirectory, "Paxtor.Cli"),
+                .. $"node --quorum single --until-input-closes --direct-io {direct} --data".Split(' '),
+                disk.Path,
+            ]
+        );
+        await Wait.UntilAsync(() => node.HasExited || node.HasSaid("The leader of term"));
+        Assert.Equal(ends ? 74 : 0, (await node.EndAsync()).Code);
+    }
+
     private async Task FailsAsync(string fault, string[] paths, params string[] arguments)
     {
         (int code, string output, string errors) = await RunAsync(fault, paths, arguments);

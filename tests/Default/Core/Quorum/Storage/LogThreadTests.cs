@@ -24,7 +24,11 @@ public sealed class LogThreadTests : IDisposable
         var events = new Events();
         var path = Path.Combine(folder.Path, "deep", "er");
         using (
-            VoterStorage storage = VoterStorage.Open(PhysicalDisk.OpenDirectory(path, directIO: true), Options, StorageRun.Configured)
+            VoterStorage storage = VoterStorage.Open(
+                PhysicalDisk.OpenDirectory(path, directIO: true),
+                Options,
+                StorageRun.Configured
+            )
         )
         using (var thread = new LogThread(storage, events))
         {
@@ -75,6 +79,11 @@ public sealed class LogThreadTests : IDisposable
             var events = new Events();
             using VoterStorage storage = VoterStorage.Open(disk, Options, StorageRun.Configured);
             storage.SaveIdentity(StorageRun.Configured with { ClusterId = 7, State = FormationState.Formed });
+            while (storage.Log.Background())
+            {
+                // A fault of the spare segment would only be retried.
+            }
+
             disk.Faults.FailAfterOperations = operation;
             ulong sequence = 0;
             using (var thread = new LogThread(storage, events))

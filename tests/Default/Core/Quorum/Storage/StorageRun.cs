@@ -17,11 +17,7 @@ internal sealed class StorageRun : ILogWorkerEvents
     };
 
     /// <summary>With segments that are zeroed in several steps when they are reused.</summary>
-    public static readonly StorageOptions Large = Options with
-    {
-        SegmentBytes = 128 << 10,
-        EntryBytesMax = 20 << 10,
-    };
+    public static readonly StorageOptions Large = Options with { SegmentBytes = 128 << 10, EntryBytesMax = 20 << 10 };
 
     public static readonly StoredIdentity Configured = new()
     {
