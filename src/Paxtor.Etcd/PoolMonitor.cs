@@ -16,7 +16,7 @@ internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
     /// <summary>The number of late ticks that means starvation. One may come from a pause of the process.</summary>
     private const int StarvedAfterTicks = 2;
 
-    private const int WarnAfterTicks = 20;
+    private const int BlockedAfterTicks = 20;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
@@ -33,7 +33,7 @@ internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
     private int lateTicks;
 
     private bool wasLate;
-    private bool hasWarned;
+    private bool isBlocked;
     private long lastLateAt;
 
     /// <param name="loop">The loop.</param>
@@ -84,10 +84,9 @@ internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
 
         wasLate = isLate;
         Set(lateTicks >= StarvedAfterTicks || (IsStarved && loop.Time.GetElapsedTime(lastLateAt) < RecoveredAfter));
-        if (lateTicks >= WarnAfterTicks && !hasWarned)
+        if (lateTicks >= BlockedAfterTicks && !isBlocked)
         {
-            hasWarned = true;
-            LogStarved(logger, ThreadPool.PendingWorkItemCount);
+            isBlocked = true;
             OnBlocked?.Invoke();
         }
     }
@@ -97,17 +96,10 @@ internal sealed partial class PoolMonitor : IThreadPoolWorkItem, IDisposable
         if (isStarved == IsStarved)
             return;
         IsStarved = isStarved;
-        hasWarned = false;
+        isBlocked = false;
         LogSwitched(logger, isStarved ? "dedicated threads" : "the thread pool");
         onChanged();
     }
-
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The thread pool is starved: {Items} work items are waiting. The node keeps its session by calling "
-            + "etcd on dedicated threads. Look for code that blocks pool threads, such as Task.Wait or Task.Result."
-    )]
-    private static partial void LogStarved(ILogger logger, long items);
 
     [LoggerMessage(Level = LogLevel.Debug, Message = "Connections to etcd now run on {Threads}.")]
     private static partial void LogSwitched(ILogger logger, string threads);

@@ -104,7 +104,7 @@ internal static class NodeCommand
                         .ConfigureAwait(false);
                     await using (node.ConfigureAwait(false))
                     {
-                        probes?.Log = logging.CreateLogger("Paxtor.Transport");
+                        probes?.Log = GuardedLoggerFactory.Of(logging).CreateLogger("Paxtor.Transport");
                         probes?.Start(node);
                         Task shutdown = ShutdownSignal.WaitAsync(result.GetValue(untilInputCloses), cancellationToken);
                         if (await Task.WhenAny(shutdown, fatal.Task).ConfigureAwait(false) == shutdown)

@@ -3,6 +3,8 @@ using System.Numerics;
 
 namespace Paxtor.Cli.Metrics;
 
+#pragma warning disable RS0030 // It listens to instruments, and records on none.
+
 /// <summary>The series of one instrument. Thread-safe. A measurement of a known series allocates nothing.</summary>
 /// <remarks>The series are searched one by one: the tags of <c>paxtor node</c> have at most seven values.</remarks>
 internal sealed class MetricFamily

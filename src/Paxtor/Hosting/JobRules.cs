@@ -192,18 +192,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <summary>Returns the type and message of an exception as one line of valid Unicode, within the limit.</summary>
     private static string Describe(Exception error)
     {
-        string message;
-        try
-        {
-            message = error.Message ?? "";
-        }
-#pragma warning disable CA1031 // The property is the application's code, and this runs on the node's loop.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            message = $"(its Message threw {e.GetType().Name})";
-        }
-
+        string message = FaultInfo.MessageOf(error);
         StringBuilder text = new();
         string whole = $"{error.GetType().Name}: {message.AsSpan(0, Math.Min(message.Length, MaxErrorChars))}";
         foreach (Rune rune in whole.EnumerateRunes())

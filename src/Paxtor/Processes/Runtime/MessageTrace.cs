@@ -121,7 +121,7 @@ internal sealed class MessageTrace
             return;
         span = null;
         if (error is not null)
-            ending.SetStatus(ActivityStatusCode.Error, FaultInfo.Text(error, static e => e.Message));
+            ending.SetStatus(ActivityStatusCode.Error, FaultInfo.MessageOf(error));
         Spans.End(ending);
     }
 
