@@ -10,7 +10,7 @@ internal sealed class Metric(Instrument? instrument)
 {
     private static readonly Outlet<Item> Queue = new("Paxtor metrics", 65_536, Deliver, TimeProvider.System);
 
-    /// <summary>What the full queue refused of each counter. Otherwise a count of held locks would stay wrong.</summary>
+    /// <summary>What the full queue refused of each counter. Otherwise its total would stay wrong.</summary>
     private static readonly ConcurrentDictionary<(Instrument Of, Tag First, Tag Second), double> Owed = new();
     private static bool owes;
 

@@ -14,7 +14,7 @@ namespace Paxtor.Foundation.Boundary;
 /// <param name="time">The clock that limits <see cref="CatchUp"/>.</param>
 internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, TimeProvider time)
 {
-    /// <summary>Items gather for this long, since waking a thread for each would cost more than delivering it.</summary>
+    /// <summary>Items gather for this long, since waking a thread for each costs more than delivering it.</summary>
     private const int GatherMilliseconds = 10;
     private const int IdleMilliseconds = 5_000;
     private const int MaxBatch = 256;

@@ -13,7 +13,7 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
 {
     private static readonly ConditionalWeakTable<object, CallerQueue> Queues = [];
 
-    /// <summary>Competes with the thread pool, since the callers may have blocked all of that on these answers.</summary>
+    /// <summary>Competes with the thread pool, whose threads may all be blocked on these answers.</summary>
     private static readonly Outlet<CallerQueue> Standby = new(
         "Paxtor answers",
         65_536,

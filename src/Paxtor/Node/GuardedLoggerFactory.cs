@@ -83,7 +83,7 @@ internal sealed partial class GuardedLoggerFactory(ILoggerFactory inner) : ILogg
 
     private sealed class Logger(GuardedLoggerFactory factory, ILogger target, bool isOwn, bool isQueued) : ILogger
     {
-        /// <summary>A bit for each enabled level. A provider may take the lock of its output to answer that, too.</summary>
+        /// <summary>A bit for each enabled level. Cached, since asking a provider may block too.</summary>
         private volatile int levels = -1 << (int)LogLevel.Information;
         private long levelsExpire;
 
