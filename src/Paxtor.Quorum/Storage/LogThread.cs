@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Paxtor.Quorum.Voter;
 
 namespace Paxtor.Quorum.Storage;
@@ -28,13 +29,13 @@ internal sealed class LogThread : ILogWorker
     private readonly AutoResetEvent woken = new(initialState: false);
     private readonly ManualResetEventSlim leaving = new();
     private volatile bool stopping;
+    private ILogger? lossLogger;
     private long allCheckedAt;
 
     /// <summary>Starts the thread.</summary>
-    public LogThread(VoterStorage storage, ILogWorkerEvents events)
+    public LogThread(VoterStorage storage, ILogWorkerEvents events, ILogger? logger = null)
     {
-        this.storage = storage;
-        this.events = events;
+        (this.storage, this.events, lossLogger) = (storage, events, logger);
         steps = new LogWorkerSteps(storage, events) { Wake = () => woken.Set() };
         thread = new Thread(Run) { IsBackground = true, Name = "paxtor log" };
         thread.Start();
@@ -88,13 +89,9 @@ internal sealed class LogThread : ILogWorker
         {
             // What was queued before the stop is written first.
             bool isLast = stopping;
-
-            // With direct I/O, a slow disk takes its time in the write.
-            long begun = TimeProvider.System.GetTimestamp();
             if (steps.Write())
             {
                 steps.Sync();
-                QuorumMetrics.SyncDuration.Record(TimeProvider.System.GetElapsedTime(begun).TotalSeconds);
                 RequireFiles();
                 steps.Complete();
                 steps.BackgroundIfDue();
@@ -103,6 +100,8 @@ internal sealed class LogThread : ILogWorker
 
             if (isLast)
                 return;
+            if (steps.HasRetry)
+                RequireFiles(all: !storage.IsFormed); // before the failure is reported as a full disk
             if (steps.Background())
                 continue;
 
@@ -116,16 +115,20 @@ internal sealed class LogThread : ILogWorker
     }
 
     /// <summary>Throws if files are gone. Writes to a deleted file succeed, but no restart would find them.</summary>
-    private void RequireFiles()
+    private void RequireFiles(bool all = false)
     {
-        bool all = TimeProvider.System.GetElapsedTime(allCheckedAt).TotalMilliseconds >= ConfirmAfterMilliseconds;
+        all |= TimeProvider.System.GetElapsedTime(allCheckedAt).TotalMilliseconds >= ConfirmAfterMilliseconds;
         if (all)
             allCheckedAt = TimeProvider.System.GetTimestamp();
-        if (storage.FindLost(all) is not null && !leaving.Wait(LossGrace) && storage.FindLost(all) is { } name)
+        if (storage.FindLost(all) is not { } name || (!leaving.Wait(LossGrace) && storage.FindLost(all) is null))
+            return;
+        if (!leaving.IsSet)
             throw new IOException(
                 $"The data directory {storage.Directory}, or its file {name}, was deleted, moved or replaced while "
                     + "this voter was running. If it was moved, move it back. Otherwise start the voter with an empty "
                     + "directory and run 'paxtor quorum replace', or restore a backup if it is the only voter."
             );
+        if (Interlocked.Exchange(ref lossLogger, null) is { } once)
+            VoterLogMessages.FileLost(once, name, storage.Directory);
     }
 }

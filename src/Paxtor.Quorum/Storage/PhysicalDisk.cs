@@ -125,8 +125,16 @@ internal sealed class PhysicalDisk : IDisk
     {
         const int NoSuchFile = 2;
         const int NotADirectory = 20;
-        if (!OperatingSystem.IsLinux())
-            return !Exists(name);
+        try
+        {
+            if (!OperatingSystem.IsLinux())
+                return (int)new FileInfo(PathOf(name)).Attributes == -1; // not found; other errors throw
+        }
+        catch (Exception e) when (RetryPause.MayPass(e))
+        {
+            return e is FileNotFoundException or DirectoryNotFoundException;
+        }
+
         int error = LinuxFileStatus.Read(PathOf(name), out LinuxFileStatus named);
         return error is NoSuchFile or NotADirectory
             || (error == 0 && open is PhysicalFile { Inode: { } inode } && inode != named.Inode);
@@ -183,7 +191,7 @@ internal sealed class PhysicalDisk : IDisk
 
         public long Length => RandomAccess.GetLength(handle);
 
-        public ulong? Inode => LinuxFileStatus.Read(handle, out LinuxFileStatus status) == 0 ? status.Inode : null;
+        public ulong? Inode => field ??= LinuxFileStatus.Read(handle, out LinuxFileStatus s) == 0 ? s.Inode : null;
 
         public void Write(long offset, ReadOnlySpan<byte> bytes) => RandomAccess.Write(handle, bytes, offset);
 

@@ -7,20 +7,9 @@ namespace Paxtor.Quorum.Storage;
 /// <remarks>
 /// The log decides which snapshot is valid. A snapshot that is newer than its mark was never acknowledged.
 /// </remarks>
-internal sealed class SnapshotStore
+internal sealed class SnapshotStore(IDisk disk, StorageOptions options, Id128 clusterId)
 {
     private const string Reserve = VoterFiles.Reserve;
-
-    private readonly IDisk disk;
-    private readonly StorageOptions options;
-    private readonly Id128 clusterId;
-
-    public SnapshotStore(IDisk disk, StorageOptions options, Id128 clusterId)
-    {
-        this.disk = disk;
-        this.options = options;
-        this.clusterId = clusterId;
-    }
 
     /// <summary>Whether a directory has a snapshot.</summary>
     public static bool Exists(IDisk disk) =>
@@ -87,9 +76,9 @@ internal sealed class SnapshotStore
     /// Creates the file that reserves space, if the disk has enough. Without it, a full disk would have no space for
     /// the small snapshot after many deletes. Then the large snapshot before it could not be deleted, nor the log.
     /// </summary>
-    public void KeepReserve()
+    public void KeepReserve(long segmentBytes)
     {
-        int bytes = options.ReserveBytes;
+        long bytes = Math.Min(options.ReserveBytes, Math.Max(segmentBytes, disk.FreeBytes / 4));
         try
         {
             using IDiskFile file = disk.Exists(Reserve) ? disk.Open(Reserve) : disk.Create(Reserve);

@@ -17,18 +17,21 @@ internal sealed class SpareSegment : IDisposable
     private const int SmallStepBytes = 64 << 10;
 
     private readonly IDisk disk;
-    private readonly int lengthBytes;
+    private readonly StorageOptions options;
+    private readonly Func<long, long> chooseLength;
     private readonly byte[] zeros;
     private readonly RetryPause pause;
     private IOException? keptFree;
     private IDiskFile? file;
-    private bool hasItsBlocks;
+    private long reusedBytes;
+    private long lengthBytes;
+    private long leastBytes;
     private long zeroed;
 
-    public SpareSegment(IDisk disk, StorageOptions options)
+    public SpareSegment(IDisk disk, StorageOptions options, Func<long, long> chooseLength)
     {
-        this.disk = disk;
-        lengthBytes = options.SegmentBytes;
+        (this.disk, this.options, this.chooseLength) = (disk, options, chooseLength);
+        (leastBytes, lengthBytes) = (options.SegmentBytesMin, options.SegmentBytes);
         pause = new RetryPause(options.Time);
         zeros = new byte[Math.Min(options.BackgroundStepBytes, lengthBytes)];
         if (disk.Exists(WalFileNames.Spare))
@@ -45,7 +48,7 @@ internal sealed class SpareSegment : IDisposable
     public Exception? Problem => pause.Problem ?? keptFree;
 
     /// <summary>Whether the file can become a segment on a full disk.</summary>
-    public bool HasItsBlocks => hasItsBlocks || IsReady;
+    public bool HasItsBlocks => reusedBytes >= leastBytes || IsReady;
 
     /// <summary>Reuses the file of a released segment. It replaces a file that lacks blocks.</summary>
     public void Recycle(string segment)
@@ -72,13 +75,18 @@ internal sealed class SpareSegment : IDisposable
     /// <param name="keepFree">The space in bytes that a new file must leave free on the disk.</param>
     public bool TryStep(double share, long keepFree)
     {
-        bool isPaced = hasItsBlocks && Problem is null && share < 1;
+        bool isPaced = reusedBytes == lengthBytes && Problem is null && share < 1;
         long due = isPaced ? (long)(share * lengthBytes) / SmallStepBytes * SmallStepBytes : lengthBytes;
         return due > zeroed && TryFill(Math.Min(due, zeroed + zeros.Length), keepFree);
     }
 
-    /// <summary>Fills the rest of the file. Returns false after a failure, until the pause is over.</summary>
-    public bool TryFinish() => IsReady || TryFill(lengthBytes, keepFree: 0);
+    /// <summary>Fills the file, to at least a length. Returns false after a failure, until the pause ends.</summary>
+    public bool TryFinish(long neededBytes = 0)
+    {
+        leastBytes = Math.Clamp((neededBytes + 4095) / 4096 * 4096, leastBytes, options.SegmentBytes);
+        lengthBytes = Math.Max(lengthBytes, leastBytes);
+        return IsReady || TryFill(long.MaxValue, keepFree: 0);
+    }
 
     /// <summary>Returns the file, which must be ready. The caller owns it, and must rename it.</summary>
     public IDiskFile Take()
@@ -87,8 +95,8 @@ internal sealed class SpareSegment : IDisposable
             throw new InvalidOperationException("A segment is taken before it is ready.");
         IDiskFile taken = file!;
         file = null;
-        hasItsBlocks = false;
-        zeroed = 0;
+        (leastBytes, lengthBytes) = (options.SegmentBytesMin, options.SegmentBytes);
+        zeroed = reusedBytes = 0;
         return taken;
     }
 
@@ -97,8 +105,8 @@ internal sealed class SpareSegment : IDisposable
     private void Reuse()
     {
         file = disk.Open(WalFileNames.Spare);
-        hasItsBlocks = file.Length == lengthBytes;
-        if (file.Length > lengthBytes)
+        reusedBytes = file.Length;
+        if (reusedBytes > options.SegmentBytes || (reusedBytes > leastBytes && reusedBytes % WalFrame.SectorBytes != 0))
             Discard();
     }
 
@@ -106,6 +114,10 @@ internal sealed class SpareSegment : IDisposable
     {
         if (!pause.IsOver)
             return false;
+
+        // A file that a failure has left keeps its planned length, so that all of it is zeroed.
+        if (zeroed == 0 && (file is null ? !disk.Exists(WalFileNames.Spare) : pause.Problem is null))
+            lengthBytes = Math.Clamp(chooseLength(reusedBytes), leastBytes, options.SegmentBytes);
         bool isKept = keepFree > 0 && file is null && disk.FreeBytes < keepFree + lengthBytes;
         keptFree = isKept
             ? keptFree ?? new IOException("No space left, except what is reserved for a snapshot.")
@@ -130,6 +142,7 @@ internal sealed class SpareSegment : IDisposable
 
     private void Fill(long end)
     {
+        end = Math.Min(end, lengthBytes);
         file ??= disk.Exists(WalFileNames.Spare) ? disk.Open(WalFileNames.Spare) : disk.Create(WalFileNames.Spare);
         for (long at = zeroed; at < end; at += zeros.Length)
             file.Write(at, zeros.AsSpan(0, (int)Math.Min(zeros.Length, end - at)));
@@ -139,18 +152,18 @@ internal sealed class SpareSegment : IDisposable
 
     /// <summary>
     /// Begins again after a failure. The whole file is filled again, because a failed sync may have lost earlier
-    /// writes. A file that is shorter than a segment is deleted, so that a snapshot can use the space.
+    /// writes. A reused file keeps its length. An incomplete new one is deleted, so that a snapshot can use the space.
     /// </summary>
     private void StartAgain()
     {
         zeroed = 0;
+        if (reusedBytes >= leastBytes && file!.Length % WalFrame.SectorBytes == 0)
+            lengthBytes = file.Length;
         if (file is null || file.Length == lengthBytes)
             return;
-        file.Dispose();
-        file = null;
         try
         {
-            disk.Delete(WalFileNames.Spare);
+            Discard(durably: false);
         }
         catch (Exception e) when (RetryPause.MayPass(e))
         {
@@ -159,11 +172,12 @@ internal sealed class SpareSegment : IDisposable
         }
     }
 
-    private void Discard()
+    private void Discard(bool durably = true)
     {
         file!.Dispose();
-        file = null;
+        (file, reusedBytes) = (null, 0);
         disk.Delete(WalFileNames.Spare);
-        disk.SyncDirectory();
+        if (durably)
+            disk.SyncDirectory();
     }
 }

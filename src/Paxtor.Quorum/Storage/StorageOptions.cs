@@ -3,8 +3,11 @@ namespace Paxtor.Quorum.Storage;
 /// <summary>The limits of a voter's storage.</summary>
 internal sealed record StorageOptions
 {
-    /// <summary>The size of a log segment: a multiple of 4 KiB, from 16 KiB to 1 GiB. Default 64 MiB.</summary>
+    /// <summary>The full size of a log segment: a multiple of 4 KiB, from 16 KiB to 1 GiB. Default 64 MiB.</summary>
     public int SegmentBytes { get; init; } = 64 << 20;
+
+    /// <summary>The least size of a segment on a small disk. It holds the largest request.</summary>
+    public int SegmentBytesMin => Math.Min(2 << 20, SegmentBytes);
 
     /// <summary>The maximum data of an entry. It must fit a segment. Default 16 MiB.</summary>
     public int EntryBytesMax { get; init; } = 16 << 20;

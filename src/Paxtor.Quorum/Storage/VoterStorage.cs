@@ -182,7 +182,7 @@ internal sealed class VoterStorage : IDisposable
 
             log = created;
             snapshots = new SnapshotStore(disk, options, identity.ClusterId);
-            snapshots.KeepReserve();
+            snapshots.KeepReserve(Log.SegmentBytes);
         }
         else
         {
@@ -226,7 +226,7 @@ internal sealed class VoterStorage : IDisposable
 
         // Without the log between them, the older snapshot cannot replace the newer one.
         KeepFrom(reset || IsShort ? index : before);
-        Snapshots.KeepReserve();
+        Snapshots.KeepReserve(Log.SegmentBytes);
     }
 
     /// <summary>
@@ -243,9 +243,9 @@ internal sealed class VoterStorage : IDisposable
     /// <summary>Returns the name of a file that a member needs, and another program has removed; or null.</summary>
     /// <param name="all">Whether to check more than the file that is being written.</param>
     public string? FindLost(bool all) =>
-        log is null || Identity.IsRemoved
+        Identity.IsRemoved
             ? null
-            : log.FindLost(all) ?? (all && disk.HasLost(IdentityStore.Name) ? IdentityStore.Name : null);
+            : log?.FindLost(all) ?? (all && disk.HasLost(IdentityStore.Name) ? IdentityStore.Name : null);
 
     /// <summary>Begins to read the latest durable snapshot. Returns null if there is none.</summary>
     public SnapshotReader? BeginLoadNewest() =>
@@ -435,7 +435,7 @@ internal sealed class VoterStorage : IDisposable
         else
             notes.Add(found.Damage);
         snapshotBytes = log.KeptFreeBytes = found.Snapshot?.LengthBytes ?? 0;
-        snapshots.KeepReserve();
+        snapshots.KeepReserve(Log.SegmentBytes);
         Recovered = new RecoveredState(found.Wal.Replay.HardState, found.Snapshot, found.Entries, notes);
     }
 

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Voter;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Storage;
@@ -51,6 +52,7 @@ internal sealed class WriteAheadLog : IDisposable
     private ulong maxIndex;
     private ulong releaseBefore;
     private RaftHardState hardState;
+    private TimeSpan writeTime;
     private bool failed;
 
     private WriteAheadLog(IDisk disk, StorageOptions options, Id128 clusterId, ulong nodeId, long fileLength)
@@ -60,7 +62,7 @@ internal sealed class WriteAheadLog : IDisposable
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.fileLength = fileLength;
-        spare = new SpareSegment(disk, options);
+        spare = new SpareSegment(disk, options, NextSegmentBytes);
         file = null!;
     }
 
@@ -88,8 +90,11 @@ internal sealed class WriteAheadLog : IDisposable
     /// </summary>
     public long KeptFreeBytes { get; set; }
 
-    /// <summary>Whether less than a quarter of the current segment is free.</summary>
-    public bool IsNearlyFull => Remaining < fileLength / 4;
+    /// <summary>The length of the current segment, in bytes.</summary>
+    public long SegmentBytes => fileLength;
+
+    /// <summary>Whether less than a quarter of the current segment is free, or too little for a request.</summary>
+    public bool IsNearlyFull => Remaining < Math.Max(fileLength / 4, Math.Min(2 << 20, options.SegmentBytes / 4));
 
     /// <summary>Whether only a newer snapshot would free a segment.</summary>
     public bool NeedsSnapshot => segments.Count > 0 && segments[0].MaxIndex >= releaseBefore;
@@ -302,6 +307,17 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>The space for groups in the segment, in bytes. The last sector is for the seal.</summary>
     private long Remaining => fileLength - position - WalFrame.SectorBytes;
 
+    /// <summary>On a small disk, the log alternates between two files of a quarter of the space each.</summary>
+    private long NextSegmentBytes(long reusedBytes)
+    {
+        long full = options.SegmentBytes;
+        long room = Math.Clamp(disk.FreeBytes - KeptFreeBytes, 0, 4 * full) + reusedBytes;
+        bool isThird = reusedBytes == 0 && segments.Count > 0;
+        return isThird || room >= (fileLength == full ? full : (2 * full) + options.ReserveBytes)
+            ? full
+            : Math.Max(reusedBytes, Math.Clamp(fileLength, room / 4, room / 2) >> 20 << 20);
+    }
+
     private bool IsReleased(int older) => segments.Count > older && segments[older].MaxIndex < releaseBefore;
 
     /// <summary>
@@ -319,7 +335,7 @@ internal sealed class WriteAheadLog : IDisposable
             Guard(static log => log.WriteGroup());
         if (Fits(record, isMark))
             return true;
-        if (!spare.TryFinish())
+        if (!spare.TryFinish(WalFrame.GroupBytes(record) + (2 * WalFrame.SectorBytes) + MarkReserveBytes))
             return false;
         if (WalFrame.GroupBytes(record) > Remaining)
             Guard(static log => log.NextSegment());
@@ -336,7 +352,9 @@ internal sealed class WriteAheadLog : IDisposable
         if (group.Length < bytes)
             group = new byte[Math.Max(bytes, Math.Min(group.Length * 2, GroupStreamBytes))];
         chain = WalFrame.WriteGroup(group, stream.Written, position, written + 1, synced, chain, salt);
+        long begun = options.Time.GetTimestamp();
         file.Append(position, group.AsSpan(0, bytes));
+        writeTime += stream.Length > 0 ? options.Time.GetElapsedTime(begun) : TimeSpan.Zero;
         position += bytes;
         WrittenBytes += bytes;
         written++;
@@ -354,8 +372,10 @@ internal sealed class WriteAheadLog : IDisposable
 
     private void SyncFile()
     {
+        long begun = options.Time.GetTimestamp();
         file.DataSync();
-        synced = written;
+        QuorumMetrics.SyncDuration.Record((writeTime + options.Time.GetElapsedTime(begun)).TotalSeconds);
+        (synced, writeTime) = (written, TimeSpan.Zero);
     }
 
     private void NextSegment()

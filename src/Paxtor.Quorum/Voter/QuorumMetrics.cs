@@ -87,7 +87,7 @@ internal static class QuorumMetrics
     public static readonly Metric SyncDuration = Meter.Histogram(
         "paxtor.quorum.sync.duration",
         "s",
-        "Duration of one sync of the log to disk (fdatasync).",
+        "Duration of one write of the log and its sync to disk (fdatasync).",
         advice: PaxtorTelemetry.Seconds
     );
 

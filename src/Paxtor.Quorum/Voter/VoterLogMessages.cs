@@ -98,6 +98,9 @@ internal static partial class VoterLogMessages
     [LoggerMessage(26, LogLevel.Warning, "{Problem}")]
     public static partial void DiskSlow(ILogger logger, string problem);
 
+    [LoggerMessage(27, LogLevel.Warning, "{File} is gone from {Directory}. This stopping voter's writes may be lost.")]
+    public static partial void FileLost(ILogger logger, string file, string directory);
+
     [LoggerMessage(20, LogLevel.Warning, "{Problem}")]
     public static partial void DiskShort(ILogger logger, string problem);
 

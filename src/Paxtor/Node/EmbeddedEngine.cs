@@ -329,7 +329,7 @@ internal sealed partial class EmbeddedEngine : IQuorumVoterEvents, IAsyncDisposa
             opened.Recovered,
             loop,
             nodeNetwork,
-            events => worker = new LogThread(opened, events),
+            events => worker = new LogThread(opened, events, logger),
             this,
             logger
         );

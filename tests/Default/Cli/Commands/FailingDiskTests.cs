@@ -56,6 +56,14 @@ public sealed class FailingDiskTests : IDisposable
     {
         const string log = "wal-0000000000000001.log";
         using TempFolder disk = TempFolder.OnDisk();
+
+        // Where the file system itself refuses direct I/O, the fault hits an ordinary write.
+        await using ChildProcess probe = ChildProcess.Start(
+            "dd",
+            ["if=/dev/zero", $"of={disk["probe"]}", "bs=4096", "seek=1", "count=1", "oflag=direct"]
+        );
+        ends |= (await probe.EndAsync()).Code != 0;
+        File.Delete(disk["probe"]);
         await using ChildProcess node = ChildProcess.Start(
             "strace",
             [

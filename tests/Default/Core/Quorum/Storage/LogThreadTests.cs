@@ -165,16 +165,34 @@ public sealed class LogThreadTests : IDisposable
     }
 
     [Fact]
-    public void Thread_OfANodeThatStops_FinishesInADeletedDirectory()
+    public void Thread_WhoseDirectoryIsDeletedBeforeFormation_SaysSo_AndBlamesNoFullDisk()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Needs open files that can be deleted.");
         var events = new Events();
-        using VoterStorage storage = Form();
+        using var storage = VoterStorage.Open(PhysicalDisk.OpenDirectory(folder.Path), Options, StorageRun.Configured);
         using var thread = new LogThread(storage, events);
+        folder.Dispose();
+        thread.SaveIdentity(StorageRun.Configured with { ClusterId = 7, State = FormationState.Formed });
+        events.Wait(static e => e.Room.IsFull || e.Error is not null);
+        Assert.False(events.Room.IsFull);
+        Assert.Contains("was deleted", events.Error!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Thread_OfANodeThatStops_FinishesInADeletedDirectory_AndLogsItOnce()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Needs open files that can be deleted.");
+        using TestLog log = new();
+        var events = new Events();
+        using VoterStorage storage = Form();
+        using var thread = new LogThread(storage, events, log);
         thread.BeginStop();
         folder.Dispose();
         thread.Enqueue(Batch(1));
         events.Wait(static e => e.Last == 1 || e.Error is not null);
+        thread.Enqueue(Batch(2));
+        thread.Dispose();
+        Assert.Contains(folder.Path, Assert.Single(log.Lines), StringComparison.Ordinal);
         Assert.Null(events.Error);
     }
 

@@ -17,6 +17,8 @@ public sealed class PreallocationTests
         BackgroundStepBytes = 4 << 10,
     };
 
+    private static readonly StorageOptions Large = new() { SegmentBytes = 12 << 20, EntryBytesMax = 3 << 20 };
+
     private readonly SimulatedDisk disk = new("/data/log", new Random(1));
 
     [Fact]
@@ -98,6 +100,62 @@ public sealed class PreallocationTests
         Assert.Equal([Small, Full], Segments());
     }
 
+    [Theory]
+    [InlineData(7, 2)]
+    [InlineData(16, 4)]
+    [InlineData(25, 6)]
+    [InlineData(26, 12)]
+    public void NewVoter_SizesItsFilesToTheDisk_AndRunsInThem(int freeMiB, int segmentMiB)
+    {
+        disk.Faults.FreeBytes = (freeMiB << 20) + 4096;
+        VoterStorage storage = Form(Large);
+        Prepare(storage);
+        Assert.Equal([segmentMiB << 20], Segments());
+        Assert.Equal(segmentMiB << 20, disk.LengthOf(WalFileNames.Spare));
+        disk.Faults.FreeBytes = 0;
+        RunToSegment(storage, 3);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void SmallSegments_ThatCannotGrow_AreReused(bool fillsWhileGrowing)
+    {
+        Prepare(Form(Large with { SegmentBytes = 2 << 20, EntryBytesMax = 1 << 20 }));
+        disk.Crash();
+        VoterStorage storage = Open(Large with { Time = new NoPauses() });
+        if (fillsWhileGrowing)
+            Assert.True(storage.Log.Background());
+        disk.Faults.FreeBytes = 0;
+        Prepare(storage);
+        RunToSegment(storage, 4);
+        Assert.Equal([2 << 20], Segments());
+        disk.Faults.FreeBytes = null;
+        RunToSegment(storage, 6);
+        Assert.Equal(Large.SegmentBytes, Segments()[^1]);
+    }
+
+    [Fact]
+    public void Record_LargerThanASmallSegment_GetsALongerOne()
+    {
+        disk.Faults.FreeBytes = 9 << 20;
+        VoterStorage storage = Form(Large);
+        Prepare(storage);
+        Append(storage, Large.EntryBytesMax);
+        disk.Crash();
+        Assert.Equal(Large.EntryBytesMax, Open(Large).Recovered!.Entries.Span[0].Data.Length);
+    }
+
+    private void RunToSegment(VoterStorage storage, ulong sequence)
+    {
+        while (!disk.Exists(WalFileNames.Segment(sequence)))
+        {
+            Append(storage, 900_000);
+            Release(storage);
+            Prepare(storage);
+        }
+    }
+
     private static void Append(VoterStorage storage, int bytes)
     {
         RaftEntry[] entries = [new(storage.Log.LastIndex + 1, 1, RaftEntryKind.Normal, new byte[bytes])];
@@ -135,4 +193,11 @@ public sealed class PreallocationTests
 
     private long[] Segments() =>
         [.. disk.List().Where(static n => WalFileNames.TryParse(n, out _)).Select(disk.LengthOf)];
+
+    private sealed class NoPauses : TimeProvider
+    {
+        private long now;
+
+        public override long GetTimestamp() => now += 60 * TimestampFrequency;
+    }
 }
