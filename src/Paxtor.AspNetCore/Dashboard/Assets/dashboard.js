@@ -757,7 +757,7 @@ function nodeDetail(name) {
       ['Locks', owned('locks', node)],
       ['Actors', owned('names', node)]),
     h('div', { class: 'buttons' },
-      node.classes > 0 && !node.keepsOutNames && button('operator', 'Move actors off', moveNames(name)),
+      node.classes > 0 && button('operator', 'Move actors off', moveNames(name)),
       node.keepsOutNames && button('operator', 'Accept actors again', takeNames(name)),
       voter && state.cluster.changesVoters && button('operator', 'Replace voter', replaceVoter(name))),
   ];
