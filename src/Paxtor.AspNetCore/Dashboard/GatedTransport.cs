@@ -12,7 +12,7 @@ namespace Paxtor.AspNetCore.Dashboard;
 /// Puts Kestrel's connections through a <see cref="HandshakeGate"/>. Kestrel's own limit would refuse the browser, and
 /// like middleware it runs later than the accept, when a burst has already used up the descriptors.
 /// </summary>
-internal sealed class GatedTransport(SocketTransportFactory sockets, ILogger<GatedTransport> log)
+internal sealed class GatedTransport(SocketTransportFactory sockets, ILogger<GatedTransport> log, TimeProvider time)
     : IConnectionListenerFactory
 {
     private const int MaxStrangers = 256;
@@ -26,7 +26,7 @@ internal sealed class GatedTransport(SocketTransportFactory sockets, ILogger<Gat
     ) =>
         new Gated(
             await sockets.BindAsync(endpoint, cancellationToken).ConfigureAwait(false),
-            new(MaxStrangers, MaxStrangers, new(log, "The dashboard", TimeProvider.System), TimeProvider.System)
+            new(MaxStrangers, MaxStrangers, new(log, "The dashboard", time), time) { CountsFailures = false }
         );
 
     private sealed record Admission(Action Leave);

@@ -45,7 +45,7 @@ internal sealed class LocalDashboard : IAsyncDisposable
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.Listen(IPAddress.Loopback, port));
-        builder.Services.AddSingleton<SocketTransportFactory>();
+        builder.Services.AddSingleton<SocketTransportFactory>().AddSingleton(TimeProvider.System);
         builder.Services.Replace(ServiceDescriptor.Singleton<IConnectionListenerFactory, GatedTransport>());
         builder.Services.AddRouting();
         builder.Services.AddSingleton(logging);

@@ -73,7 +73,7 @@ internal sealed class HealthServer : IDisposable
         socket.Listen();
         TimeProvider time = TimeProvider.System;
         TransportLogMessages log = new(Log, "The health port", time);
-        HandshakeGate gate = new(MaxConnections, MaxConnections, log, time);
+        HandshakeGate gate = new(MaxConnections, MaxConnections, log, time) { CountsFailures = false };
         _ = new Listener(socket, log).RunAsync(gate, new(log), p => ServeAsync(p, node), time, stopping.Token);
     }
 

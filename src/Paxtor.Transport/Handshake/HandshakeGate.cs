@@ -28,6 +28,8 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
     private readonly HandshakeBudget knownBudget = new(time);
     private readonly HandshakeBudget unknownBudget = new(time);
 
+    public bool CountsFailures { get; init; } = true;
+
     /// <summary>The number of connections that count as strangers.</summary>
     public int Strangers
     {
@@ -56,7 +58,8 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
                 Remove(lost, PlaceKind.Lost);
             }
 
-            TransportMetrics.HandshakeFailures.Add(1);
+            if (CountsFailures)
+                TransportMetrics.HandshakeFailures.Add(1);
             log.TooManyHandshakes(lost.Remote, limit);
             lost.Socket.Close(0);
         }
@@ -162,7 +165,7 @@ internal sealed class HandshakeGate(int max, int maxPerAddress, TransportLogMess
     /// <summary>Returns the oldest connection of the address with the most connections.</summary>
     private HandshakePlace OldestOfBusiest()
     {
-        // Of the more frequent kind, so that silent ones which keep reconnecting replace only one another.
+        // Of the more frequent kind, so a silent flood spares a peer whose first bytes came before its accept.
         bool mostSpoke = strangers.Count(static p => p.HasSpoken) * 2 > strangers.Count;
         return strangers.MaxBy(p => (strangerPlaces[p.Address], p.HasSpoken == mostSpoke))!;
     }
