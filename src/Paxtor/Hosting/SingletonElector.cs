@@ -34,9 +34,10 @@ internal sealed partial class SingletonElector
 
     /// <summary>
     /// If the ownership comes back before this timestamp, no other node has taken what this one passed on. The work
-    /// then starts however slow the pool is, or it would never run where all pools are slow.
+    /// then starts however slow the pool is, as all may be. The window grows with each pass, to outlast a slow store.
     /// </summary>
     private long lastResortUntil = long.MinValue;
+    private int passes;
 
     public SingletonElector(LockService locks, SingletonRegistration registration, ISingletonWork work, ILogger log)
     {
@@ -84,7 +85,7 @@ internal sealed partial class SingletonElector
             {
                 Report(SingletonPhase.Waiting);
                 await pool.ProbeAsync(() => stopping).ConfigureAwait(false);
-                lastResortUntil = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(pool.Limit);
+                lastResortUntil = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(pool.Limit * ++passes);
             }
         }
 
@@ -190,7 +191,7 @@ internal sealed partial class SingletonElector
         hold.DemandFailFast(registration.Options.OnLost);
         if (stopping || !hold.IsHeld)
             return new TenureEnd(TenureEndKind.Stopped);
-        ended = null;
+        (ended, passes) = (null, 0);
         Report(SingletonPhase.Running, hold.Token);
         DateTimeOffset due = attempt?.Due ?? default;
         if (due == default)

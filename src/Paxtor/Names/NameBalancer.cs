@@ -70,7 +70,7 @@ internal sealed class NameBalancer
     private bool MayMove =>
         !closed
         && Loop.Time.Until(quietUntil) <= TimeSpan.Zero
-        && service.Store.HasQuorum
+        && service is { Store.HasQuorum: true, Starvation.IsStarved: false }
         && sessions.Valid is not null;
 
     /// <summary>Begins. On a node without classes whose names can move, it does nothing.</summary>

@@ -37,6 +37,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
 
     /// <summary>The names whose processes end so that they can move.</summary>
     private readonly HashSet<HostedName> moving = [];
+    private readonly HashSet<string> closedHosts = [];
     private bool isMoving;
 
     /// <summary>The number of names that have moved since the last command.</summary>
@@ -44,15 +45,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
 
     private EventLoop Loop => service.Loop;
 
-    private bool IsOn
-    {
-        get => service.Host.KeepsOut;
-        set
-        {
-            service.Host.KeepsOut = value;
-            Publish();
-        }
-    }
+    private bool IsOn => service.Host.KeepsOut;
 
     /// <summary>Tells the other nodes whether this one keeps out names.</summary>
     public void Publish()
@@ -64,20 +57,34 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     /// <summary>
     /// Waits for the thread pool before a name is claimed, since only a process that has run can release its claim.
     /// </summary>
-    /// <returns>False if the pool is starved, and another node should be asked.</returns>
-    public ValueTask<bool> CanStartAsync(HostedName name)
+    /// <returns>Null if the name may start here. Otherwise its process elsewhere, or a refusal.</returns>
+    public async ValueTask<StartNameReply?> AdmitAsync(HostedName name)
     {
         StartNameRequest request = name.Request;
         // These messages have no other mailbox to wait in.
         if (name.Inheritance is not null || request is { IsLastResort: true, Mail: > 0 })
-            return new(true);
+            return null;
         // As the last resort it waits, until another node joins or recovers.
         IReadOnlyCollection<Member>? tried = request.IsLastResort ? service.Members.Hosts : null;
         long begun = Loop.Time.GetTimestamp();
-        return service.Starvation.ProbeAsync(() =>
+        bool GivesUp() =>
             (service.Members.Hosts != tried && IsElsewhere(request.Class, request.Method, 0))
-            || (request.StartTimeout >= TimeSpan.Zero && Loop.Time.GetElapsedTime(begun) >= request.StartTimeout)
-        );
+            || (request.StartTimeout >= TimeSpan.Zero && Loop.Time.GetElapsedTime(begun) >= request.StartTimeout);
+        if (await service.Starvation.ProbeAsync(static () => true).ConfigureAwait(false))
+            return null;
+        if (request.MovesFrom == 0 && await service.Claims.LookUpAsync(request.Key).ConfigureAwait(false) is { } found)
+            return service.Host.Taken(request, found.Claim, found.Restart);
+        bool responds = await service.Starvation.ProbeAsync(GivesUp).ConfigureAwait(false);
+        return responds ? null : new StartNameReply(StartNameOutcome.Leaving, Names: service.Host.Count);
+    }
+
+    /// <summary>Resumes the hand-over when a host that kept out names takes them again.</summary>
+    public void OnMembersChanged()
+    {
+        if (IsOn)
+            closedHosts.UnionWith(service.Members.Hosts.Where(static m => m.KeepsOutNames).Select(static m => m.Name));
+        if (closedHosts.RemoveWhere(n => service.Members.Find(n) is { KeepsOutNames: false }) > 0 && IsOn)
+            Begin();
     }
 
     /// <summary>Begins to hand the names over, or looks again for names that can move now.</summary>
@@ -85,17 +92,16 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     {
         Loop.AssertCurrent();
         if (!IsOn)
-        {
-            IsOn = true;
             NameLogMessages.KeepsOut(service.Log, service.Host.Count);
-        }
-
+        service.Host.KeepsOut = true;
+        Publish();
+        OnMembersChanged();
+        foreach (HostedName name in service.Host.All)
+            name.Request.IsLastResort = false;
         if (isMoving)
             return;
         isMoving = true;
         Moved = 0;
-        foreach (HostedName name in service.Host.All)
-            name.Request.IsLastResort = false;
         LoopTasks.Run(Loop, MoveAsync());
     }
 
@@ -105,7 +111,8 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         Loop.AssertCurrent();
         if (!IsOn)
             return;
-        IsOn = false;
+        service.Host.KeepsOut = false;
+        Publish();
         NameLogMessages.TakesAgain(service.Log);
     }
 

@@ -43,6 +43,9 @@ internal sealed class NameHandover(NameService service)
             if (left <= TimeSpan.Zero)
                 break;
             asked.Add(node);
+            bool isUrgent = service.Host.IsLeaving && mail > 0; // The messages would be lost, so the last must accept.
+            bool isLast = isUrgent && (asked.Count > MaxAsked || Choose(name, methods, asked) is null);
+            left /= isUrgent && !isLast ? 2 : 1;
             service.HostedCounts.Asked(node);
             uint method = service.Versions.IfAdvertised(node, name.Request.Class, name.Request.Method);
             StartNameRequest request = name.Request with
@@ -53,7 +56,7 @@ internal sealed class NameHandover(NameService service)
                 Method = method,
                 HasMovedForMethod = method != 0 && name.Request.HasMovedForMethod,
                 IsRestart = true,
-                IsLastResort = (isForMethod || node != name.MovesTo) && service.Members.KeepsOutNames(node),
+                IsLastResort = isLast || ((isForMethod || node != name.MovesTo) && service.Members.KeepsOutNames(node)),
                 Restarts = name.Request.Restart == NameRestart.Permanent ? name.Request.Restarts + 1 : 0,
             };
             try

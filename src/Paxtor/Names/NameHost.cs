@@ -72,8 +72,8 @@ internal sealed class NameHost
     /// </summary>
     public Func<HostedName, int, ValueTask<Pid?>>? Move { get; set; }
 
-    /// <summary>See <see cref="NameEvacuation.CanStartAsync"/>.</summary>
-    public Func<HostedName, ValueTask<bool>>? CanStart { get; set; }
+    /// <summary>See <see cref="NameEvacuation.AdmitAsync"/>.</summary>
+    public Func<HostedName, ValueTask<StartNameReply?>>? Admit { get; set; }
 
     /// <summary>See <see cref="MethodMoves.TryMoveForReminder"/>.</summary>
     public Predicate<StatefulName>? TryMoveForReminder { get; set; }
@@ -241,6 +241,11 @@ internal sealed class NameHost
         return false;
     }
 
+    public StartNameReply Taken(StartNameRequest request, ClaimRecord claim, NameRestart restart) =>
+        request.Conflict(claim.Class, restart) is { } conflict
+            ? Conflict(conflict)
+            : new StartNameReply(StartNameOutcome.Running, claim.Pid, Names: Count);
+
     private HostedName Make(StartNameRequest request)
     {
         // The string of the declaration is in memory anyway. The string of the frame would stay as long as the name.
@@ -268,7 +273,9 @@ internal sealed class NameHost
             }
         }
         catch (Exception e)
-            when (e is ObjectDisposedException || (leaving && e is ProcessStartException or ContractException))
+            when (e is ObjectDisposedException or NoQuorumException
+                || (leaving && e is ProcessStartException or ContractException)
+            )
         {
             name.Started!.Set(new StartNameReply(StartNameOutcome.Leaving, Names: Count));
         }
@@ -289,8 +296,8 @@ internal sealed class NameHost
     /// <returns>Null when the process runs, else the reply that says why it does not.</returns>
     private async ValueTask<StartNameReply?> ClaimAndStartAsync(HostedName name, string? from)
     {
-        if (CanStart is { } canStart && !await canStart(name).ConfigureAwait(false))
-            return new StartNameReply(StartNameOutcome.Leaving, Names: Count);
+        if (Admit is { } admit && await admit(name).ConfigureAwait(false) is { } reply)
+            return reply;
         // The request is used again for later processes of the name.
         (int mail, name.Request.Mail) = (name.Request.Mail, 0);
         long specRevision = 0;
@@ -361,9 +368,7 @@ internal sealed class NameHost
             switch (result.Outcome)
             {
                 case ClaimOutcome.Taken:
-                    return request.Conflict(result.Claim!.Class, result.Restart) is { } conflict
-                        ? Conflict(conflict)
-                        : new StartNameReply(StartNameOutcome.Running, result.Claim!.Pid, Names: Count);
+                    return Taken(request, result.Claim!, result.Restart);
                 case ClaimOutcome.OtherSpec
                     when result.Spec is { } other && request.Conflict(other.Class, NameRestart.Permanent) is { } misuse:
                     return Conflict(misuse);

@@ -46,7 +46,8 @@ internal sealed class NameService : IClusterNames
         Balancer = new NameBalancer(this, sessions);
         Evacuation = new NameEvacuation(this, sessions);
         starvation.OnChanged = Evacuation.Publish;
-        Host.CanStart = Evacuation.CanStartAsync;
+        members.Observe(Evacuation.OnMembersChanged);
+        Host.Admit = Evacuation.AdmitAsync;
         Host.FindSpec = Permanents.Find;
         Host.Move = new NameHandover(this).MoveAsync;
         Host.TryMoveForReminder = Moves.TryMoveForReminder;

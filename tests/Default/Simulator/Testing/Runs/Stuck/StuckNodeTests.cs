@@ -26,7 +26,7 @@ public sealed class StuckNodeTests
             {
                 Voters = 1,
                 Clients = 3,
-                Processes = new ProcessOptions().Add<Alarm>(),
+                Processes = new ProcessOptions().Add<Alarm>().Add<Inbox>(),
             }
         );
         (caller, a, b, c) = (cluster["v1@sim"], cluster["c1@sim"], cluster["c2@sim"], cluster["c3@sim"]);
@@ -196,21 +196,110 @@ public sealed class StuckNodeTests
         Assert.True(caller.NameService!.Members.KeepsOutNames(a.Name));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Drain_Resumes_WhenAPeerRecovers(bool isDrainedFirst)
+    {
+        c.Leave();
+        Action unblock = StuckNodes.Block(b);
+        Pass(5);
+        if (!isDrainedFirst)
+            Activate(NameRestart.Permanent);
+        a.Loop!.RunNow(a.NameService!.Evacuation.Begin);
+        Pass(1);
+        Activate(NameRestart.Permanent, within: 120);
+        Assert.Equal(Actors, Hosted(a));
+
+        unblock();
+        Pass(10);
+        Assert.Equal((0, Actors), (Hosted(a), Hosted(b)));
+    }
+
+    [Fact]
+    public void ActorsOfANodeInMaintenance_AreFound_WithoutThePoolsOfOthers()
+    {
+        StuckNodes.Block(b);
+        StuckNodes.Block(c);
+        Pass(5);
+        Activate(NameRestart.Temporary, from: a);
+        a.Loop!.RunNow(a.NameService!.Evacuation.Begin);
+        Pass(1);
+        Activate(NameRestart.Temporary, within: 1);
+    }
+
+    [Theory]
+    [InlineData("healthy", 1)]
+    [InlineData("healthy", 1.4)]
+    [InlineData("gone", 1)]
+    [InlineData("stuck", 1)]
+    [InlineData("stuck", 1.4)]
+    public void Shutdown_BesideANewlyStuckNode_LosesNoMessages(string third, double after)
+    {
+        const int Messages = 50;
+        NameOptions onA = new() { Placement = all => all.FirstOrDefault(n => n.Member.Name == a.Name, all[0]) };
+        IInbox InboxOf(int key) => caller.Processes.Get<IInbox>(caller.Names.Name(key, ProcessSpec.For<Inbox>(), onA));
+        if (third == "gone")
+            c.Leave();
+        caller.Run(async () =>
+        {
+            for (int i = 0; i < Actors * Messages; i++)
+                await InboxOf(i / Messages).PutAsync((i % Messages) + 1);
+        });
+        Pass(after);
+        Assert.Equal(Actors, Hosted(a));
+        Action unblock = StuckNodes.Block(b);
+        if (third == "stuck")
+            unblock += StuckNodes.Block(c);
+        a.Leave();
+        Pass(10);
+        unblock();
+        Pass(10);
+        List<int> last = [];
+        caller.Run(async () =>
+        {
+            for (int key = 0; key < Actors; key++)
+                last.Add(await InboxOf(key).LastAsync());
+        });
+        Pass(1);
+        Assert.Equal(Enumerable.Repeat(Messages, Actors), last);
+        if (third == "healthy")
+            Assert.Equal(Actors, Hosted(c));
+    }
+
+    [Fact]
+    public void SlowPoolAndSlowStore_ALoneNodeStillRunsTheJob()
+    {
+        TimeSpan latency = TimeSpan.FromMilliseconds(400);
+        cluster.Network = new() { LatencyMin = latency, LatencyMax = latency };
+        StuckNodes.Slow(a, TimeSpan.FromSeconds(7));
+        Elect(Schedule.Every(TimeSpan.FromSeconds(30)), a);
+        Pass(120);
+        Assert.NotEmpty(runs);
+    }
+
     private static int Hosted(SimulatedNode node) => node.NameService!.Host.All.Count(static n => n.IsClaimed);
 
     private void Pass(double seconds) => cluster.Simulation.RunFor(TimeSpan.FromSeconds(seconds));
 
-    private void Activate(NameRestart restart, int first = 0, bool reminds = false, int within = 3)
+    private void Activate(
+        NameRestart restart,
+        int first = 0,
+        bool reminds = false,
+        int within = 3,
+        SimulatedNode? from = null
+    )
     {
-        Task[] calls = [.. Enumerable.Range(first, Actors).Select(i => caller.Run(() => CallAsync(i)))];
+        from ??= caller;
+        Task[] calls = [.. Enumerable.Range(first, Actors).Select(i => from.Run(() => CallAsync(i)))];
         Pass(within);
         Assert.All(calls, static t => Assert.True(t.IsCompletedSuccessfully, t.Exception?.ToString()));
 
         async Task CallAsync(int key)
         {
-            ProcessRef name = caller.Names.Name(key, ProcessSpec.For<Alarm>(), new NameOptions { Restart = restart });
+            ProcessRef name = from.Names.Name(key, ProcessSpec.For<Alarm>(), new NameOptions { Restart = restart });
             CallOptions options = new() { Timeout = TimeSpan.FromSeconds(within) };
-            await caller.Processes.Get<IAlarm>(name, options).SetAsync(reminds);
+            await from.Processes.Get<IAlarm>(name, options).SetAsync(reminds);
         }
     }
 
