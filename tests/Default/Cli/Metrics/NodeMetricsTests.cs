@@ -60,6 +60,7 @@ public sealed class NodeMetricsTests
             "le",
             "otel_scope_name",
             "paxtor_build_version",
+            "paxtor_callback_kind",
             "paxtor_cluster_name",
             "paxtor_exit_kind",
             "paxtor_lock_outcome",
