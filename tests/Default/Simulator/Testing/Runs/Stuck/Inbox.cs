@@ -13,11 +13,13 @@ internal interface IInbox
 [Process("inbox")]
 internal sealed class Inbox(ProcessContext context) : IInbox
 {
+    private static readonly TimeSpan VirtualWork = TimeSpan.FromMilliseconds(100);
+
     private int last;
 
     public async ValueTask PutAsync(int number)
     {
-        await Task.Delay(TimeSpan.FromMilliseconds(100), context.Time);
+        await Task.Delay(VirtualWork, context.Time);
         last = number;
     }
 
