@@ -26,6 +26,7 @@ public sealed partial class DashboardTests
         "paxtor_singleton_outcome",
         "paxtor_exit_kind",
         "paxtor_build_version",
+        "paxtor_callback_kind",
     ];
 
     private static readonly Dictionary<string, Instrument> Series = MakeSeries();
