@@ -306,7 +306,7 @@ internal sealed class LogWorkerSteps
 
     private bool BackgroundStep()
     {
-        if (storage.IsFormed || installing.Problem is not null)
+        if (storage.IsFormed || installing.Problem is not null || monitor.Room.IsFull)
             CheckRoom();
         if (!storage.IsFormed)
             return false;

@@ -78,7 +78,7 @@ internal sealed class SnapshotStore(IDisk disk, StorageOptions options, Id128 cl
     /// </summary>
     public void KeepReserve(long segmentBytes)
     {
-        long bytes = Math.Min(options.ReserveBytes, Math.Max(segmentBytes, disk.FreeBytes / 4));
+        long bytes = Math.Min(options.ReserveBytes, segmentBytes);
         try
         {
             using IDiskFile file = disk.Exists(Reserve) ? disk.Open(Reserve) : disk.Create(Reserve);

@@ -18,7 +18,7 @@ internal sealed class SpareSegment : IDisposable
 
     private readonly IDisk disk;
     private readonly StorageOptions options;
-    private readonly Func<long, long> chooseLength;
+    private readonly Func<long, long, bool, long> chooseLength;
     private readonly byte[] zeros;
     private readonly RetryPause pause;
     private IOException? keptFree;
@@ -28,7 +28,10 @@ internal sealed class SpareSegment : IDisposable
     private long leastBytes;
     private long zeroed;
 
-    public SpareSegment(IDisk disk, StorageOptions options, Func<long, long> chooseLength)
+    /// <param name="disk">The directory.</param>
+    /// <param name="options">The limits.</param>
+    /// <param name="chooseLength">Gets the reused bytes, the free bytes, and whether an append is waiting.</param>
+    public SpareSegment(IDisk disk, StorageOptions options, Func<long, long, bool, long> chooseLength)
     {
         (this.disk, this.options, this.chooseLength) = (disk, options, chooseLength);
         (leastBytes, lengthBytes) = (options.SegmentBytesMin, options.SegmentBytes);
@@ -77,7 +80,7 @@ internal sealed class SpareSegment : IDisposable
     {
         bool isPaced = reusedBytes == lengthBytes && Problem is null && share < 1;
         long due = isPaced ? (long)(share * lengthBytes) / SmallStepBytes * SmallStepBytes : lengthBytes;
-        return due > zeroed && TryFill(Math.Min(due, zeroed + zeros.Length), keepFree);
+        return due > zeroed && TryFill(Math.Min(due, zeroed + zeros.Length), keepFree, isAwaited: false);
     }
 
     /// <summary>Fills the file, to at least a length. Returns false after a failure, until the pause ends.</summary>
@@ -85,7 +88,7 @@ internal sealed class SpareSegment : IDisposable
     {
         leastBytes = Math.Clamp((neededBytes + 4095) / 4096 * 4096, leastBytes, options.SegmentBytes);
         lengthBytes = Math.Max(lengthBytes, leastBytes);
-        return IsReady || TryFill(long.MaxValue, keepFree: 0);
+        return IsReady || TryFill(long.MaxValue, keepFree: 0, isAwaited: true);
     }
 
     /// <summary>Returns the file, which must be ready. The caller owns it, and must rename it.</summary>
@@ -110,14 +113,14 @@ internal sealed class SpareSegment : IDisposable
             Discard();
     }
 
-    private bool TryFill(long end, long keepFree)
+    private bool TryFill(long end, long keepFree, bool isAwaited)
     {
         if (!pause.IsOver)
             return false;
 
         // A file that a failure has left keeps its planned length, so that all of it is zeroed.
         if (zeroed == 0 && (file is null ? !disk.Exists(WalFileNames.Spare) : pause.Problem is null))
-            lengthBytes = Math.Clamp(chooseLength(reusedBytes), leastBytes, options.SegmentBytes);
+            lengthBytes = LengthFor(disk.FreeBytes, isAwaited);
         bool isKept = keepFree > 0 && file is null && disk.FreeBytes < keepFree + lengthBytes;
         keptFree = isKept
             ? keptFree ?? new IOException("No space left, except what is reserved for a snapshot.")
@@ -126,7 +129,7 @@ internal sealed class SpareSegment : IDisposable
             return false;
         try
         {
-            Fill(end);
+            FillWithinQuota(end, isAwaited);
         }
         catch (Exception e) when (RetryPause.MayPass(e))
         {
@@ -138,6 +141,27 @@ internal sealed class SpareSegment : IDisposable
         if (IsReady)
             pause.Reset();
         return true;
+    }
+
+    private long LengthFor(long freeBytes, bool isAwaited) =>
+        Math.Clamp(chooseLength(reusedBytes, freeBytes, isAwaited), leastBytes, options.SegmentBytes);
+
+    /// <summary>A quota may show only in a refused write. The length reached by then is the real free space.</summary>
+    private void FillWithinQuota(long end, bool isAwaited)
+    {
+        try
+        {
+            Fill(end);
+        }
+        catch (IOException) when (file?.Length is { } reached && reached < lengthBytes && disk.FreeBytes >= lengthBytes)
+        {
+            long fitting = LengthFor(reached - reusedBytes, isAwaited);
+            if (fitting > reached)
+                throw;
+            Discard();
+            (zeroed, lengthBytes) = (0, fitting);
+            Fill(fitting);
+        }
     }
 
     private void Fill(long end)

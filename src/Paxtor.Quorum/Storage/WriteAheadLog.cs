@@ -281,8 +281,9 @@ internal sealed class WriteAheadLog : IDisposable
     {
         CheckUsable();
         bool release = IsReleased(0) && (!hasRoom || !spare.Exists || IsReleased(1));
+        long keepFree = segments.Count > 0 ? Math.Max(1, KeptFreeBytes) : 0;
         if (!release)
-            return spare.TryStep(Math.Min(1, 2.0 * position / fileLength), segments.Count > 0 ? KeptFreeBytes : 0);
+            return spare.TryStep(Math.Min(1, 2.0 * position / fileLength), keepFree);
         Guard(static log => log.ReleaseOldest());
         return true;
     }
@@ -307,12 +308,15 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>The space for groups in the segment, in bytes. The last sector is for the seal.</summary>
     private long Remaining => fileLength - position - WalFrame.SectorBytes;
 
-    /// <summary>On a small disk, the log alternates between two files of a quarter of the space each.</summary>
-    private long NextSegmentBytes(long reusedBytes)
+    /// <summary>
+    /// On a small disk, the log alternates between two files of a quarter of the space each. A third small one is made
+    /// only for a waiting append, whose batch may be what keeps a snapshot from freeing the first.
+    /// </summary>
+    private long NextSegmentBytes(long reusedBytes, long freeBytes, bool isAwaited)
     {
         long full = options.SegmentBytes;
-        long room = Math.Clamp(disk.FreeBytes - KeptFreeBytes, 0, 4 * full) + reusedBytes;
-        bool isThird = reusedBytes == 0 && segments.Count > 0;
+        long room = Math.Clamp(freeBytes - KeptFreeBytes, 0, 4 * full) + reusedBytes;
+        bool isThird = reusedBytes == 0 && segments.Count > 0 && !isAwaited;
         return isThird || room >= (fileLength == full ? full : (2 * full) + options.ReserveBytes)
             ? full
             : Math.Max(reusedBytes, Math.Clamp(fileLength, room / 4, room / 2) >> 20 << 20);

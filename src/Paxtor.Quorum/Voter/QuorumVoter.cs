@@ -182,7 +182,8 @@ internal sealed partial class QuorumVoter : INetworkHandler
     public DiskRoom DiskRoom { get; private set; } = DiskRoom.Enough;
 
     /// <summary>A sentence about a disk that is full or slow, or null. Thread-safe.</summary>
-    public string? DiskProblem => DiskRoom.Problem ?? driver?.Disk.Problem;
+    public string? DiskProblem =>
+        driver?.Disk.Problem is { } slow ? $"{DiskRoom.Problem} {slow}".TrimStart() : DiskRoom.Problem;
 
     /// <summary>The Raft core. Only read it. Null until the cluster is formed.</summary>
     public RaftNode? Raft => driver?.Raft;

@@ -81,7 +81,7 @@ internal sealed class SimulatedDisk : IDisk
     public SimulatedDisk CopyDurable(Random otherRandom) => new(Directory, otherRandom) { names = names.CopyDurable() };
 
     /// <inheritdoc/>
-    public long FreeBytes => Faults.FreeBytes ?? long.MaxValue;
+    public long FreeBytes => Faults is { IsQuota: false, FreeBytes: { } free } ? free : long.MaxValue;
 
     /// <inheritdoc/>
     public void Lock()
@@ -248,6 +248,9 @@ internal sealed class DiskFaults
     /// unless <see cref="OthersTakeAll"/> is set.
     /// </summary>
     public long? FreeBytes { get; set; }
+
+    /// <summary>Whether that limit is a quota, which the file system does not report.</summary>
+    internal bool IsQuota { get; set; }
 
     /// <summary>
     /// Whether another program uses at once the bytes that a deleted file gives back, as a growing log file would.

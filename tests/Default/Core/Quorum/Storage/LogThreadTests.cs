@@ -179,6 +179,21 @@ public sealed class LogThreadTests : IDisposable
     }
 
     [Fact]
+    public void Thread_WhoseDiskWasFullBeforeFormation_ReportsItsRecovery()
+    {
+        var events = new Events();
+        Testing.Disks.SimulatedDisk disk = new("/data", new Random(1));
+        using var storage = VoterStorage.Open(disk, Options, StorageRun.Configured);
+        disk.Faults.FreeBytes = 0;
+        using var thread = new LogThread(storage, events);
+        thread.SaveIdentity(StorageRun.Configured with { ClusterId = 7, State = FormationState.Prepared });
+        events.Wait(static e => e.Room.IsFull);
+        disk.Faults.FreeBytes = null;
+        events.Wait(static e => !e.Room.IsFull);
+        Assert.Null(events.Error);
+    }
+
+    [Fact]
     public void Thread_OfANodeThatStops_FinishesInADeletedDirectory_AndLogsItOnce()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Needs open files that can be deleted.");

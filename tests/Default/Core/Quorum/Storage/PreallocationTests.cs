@@ -146,6 +146,48 @@ public sealed class PreallocationTests
         Assert.Equal(Large.EntryBytesMax, Open(Large).Recovered!.Entries.Span[0].Data.Length);
     }
 
+    [Theory]
+    [InlineData(7)]
+    [InlineData(11)]
+    [InlineData(20)]
+    public void Quota_ThatOnlyRefusedWritesReveal_IsFitted_AndLeavesRoomForSnapshots(int quotaMiB)
+    {
+        (disk.Faults.FreeBytes, disk.Faults.IsQuota) = (quotaMiB << 20, true);
+        VoterStorage storage = Form(Large);
+        Prepare(storage);
+        RunToSegment(storage, 5);
+        Assert.InRange(disk.Faults.FreeBytes.Value, 512 << 10, long.MaxValue);
+        disk.Faults.FreeBytes = null;
+        RunToSegment(storage, 7);
+        Assert.Equal(Large.SegmentBytes, Segments()[^1]);
+    }
+
+    [Fact]
+    public void Entries_ThatNoSnapshotCoversYet_GetAThirdSmallSegment()
+    {
+        disk.Faults.FreeBytes = 16 << 20;
+        VoterStorage storage = Form(Large);
+        while (Segments().Length < 3)
+        {
+            Append(storage, 900_000);
+            Prepare(storage);
+        }
+
+        disk.Crash();
+        Assert.Equal((int)storage.Log.LastIndex, Open(Large).Recovered!.Entries.Length);
+    }
+
+    [Fact]
+    public void ThirdSegment_ThatCannotFit_IsNotBegun()
+    {
+        disk.Faults.FreeBytes = 16 << 20;
+        VoterStorage storage = Form(Large);
+        while (Segments().Length < 2)
+            Append(storage, 900_000);
+        Assert.Equal(0, Prepare(storage));
+        Assert.NotNull(storage.LogProblem);
+    }
+
     private void RunToSegment(VoterStorage storage, ulong sequence)
     {
         while (!disk.Exists(WalFileNames.Segment(sequence)))

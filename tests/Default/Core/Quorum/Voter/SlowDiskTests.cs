@@ -82,6 +82,16 @@ public sealed class SlowDiskTests
     }
 
     [Fact]
+    public void SlowDisk_ThatIsNearlyFullToo_ReportsBoth()
+    {
+        ClusterRun run = Start(1);
+        run.Leader!.Disk!.Faults.FreeBytes = 100_000;
+        Delay(run.Voters, 200);
+        Work(run, seconds: 12);
+        Assert.Matches("nearly full.* disk is slow", run.Leader.Voter!.DiskProblem);
+    }
+
+    [Fact]
     public void DisksThatAllStumbleNowAndThen_KeepTheirLeader()
     {
         ClusterRun run = Start(3);
