@@ -37,7 +37,9 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
 
     /// <summary>The names whose processes end so that they can move.</summary>
     private readonly HashSet<HostedName> moving = [];
-    private readonly HashSet<string> closedHosts = [];
+
+    /// <summary>The hosts that take names. Null until this maintenance has met another host that does not.</summary>
+    private string[]? openHosts;
     private bool isMoving;
 
     /// <summary>The number of names that have moved since the last command.</summary>
@@ -64,11 +66,14 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         // These messages have no other mailbox to wait in.
         if (name.Inheritance is not null || request is { IsLastResort: true, Mail: > 0 })
             return null;
-        // As the last resort it waits, until another node joins or recovers.
+        // As the last resort it waits, until another node joins or recovers. But a caller asks all hosts in turn, again
+        // and again, and one that keeps out names may be healthy.
+        bool HasOthers() => service.Members.Hosts.Any(m => m.Name != service.Node && m.Declares(request.Class));
         IReadOnlyCollection<Member>? tried = request.IsLastResort ? service.Members.Hosts : null;
         long begun = Loop.Time.GetTimestamp();
         bool GivesUp() =>
             (service.Members.Hosts != tried && IsElsewhere(request.Class, request.Method, 0))
+            || (!request.IsRestart && Loop.Time.GetElapsedTime(begun) >= Beat && HasOthers())
             || (request.StartTimeout >= TimeSpan.Zero && Loop.Time.GetElapsedTime(begun) >= request.StartTimeout);
         if (await service.Starvation.ProbeAsync(static () => true).ConfigureAwait(false))
             return null;
@@ -78,12 +83,14 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         return responds ? null : new StartNameReply(StartNameOutcome.Leaving, Names: service.Host.Count);
     }
 
-    /// <summary>Resumes the hand-over when a host that kept out names takes them again.</summary>
+    /// <summary>Resumes the hand-over when a host that kept out names takes them again, or is replaced.</summary>
     public void OnMembersChanged()
     {
-        if (IsOn)
-            closedHosts.UnionWith(service.Members.Hosts.Where(static m => m.KeepsOutNames).Select(static m => m.Name));
-        if (closedHosts.RemoveWhere(n => service.Members.Find(n) is { KeepsOutNames: false }) > 0 && IsOn)
+        if (!IsOn || (openHosts is null && !service.Members.Hosts.Any(m => m.KeepsOutNames && m.Name != service.Node)))
+            return;
+        string[]? before = openHosts;
+        openHosts = [.. service.Members.Hosts.Where(static m => !m.KeepsOutNames).Select(static m => m.Name)];
+        if (before is not null && service.Host.Count > 0 && openHosts.Except(before).Any())
             Begin();
     }
 
@@ -111,7 +118,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         Loop.AssertCurrent();
         if (!IsOn)
             return;
-        service.Host.KeepsOut = false;
+        (service.Host.KeepsOut, openHosts) = (false, null);
         Publish();
         NameLogMessages.TakesAgain(service.Log);
     }

@@ -136,9 +136,13 @@ internal sealed class NameHost
                 {
                     if (request.Conflict(here.Request.Class, here.Request.Restart) is { } conflict)
                         return Conflict(conflict);
-                    return here.Started is { } waiters
-                        ? await waiters.WaitAsync().ConfigureAwait(false)
-                        : new StartNameReply(StartNameOutcome.Running, here.Pid, Names: Count);
+                    if (here.Started is not { } waiters)
+                        return new StartNameReply(StartNameOutcome.Running, here.Pid, Names: Count);
+                    StartNameReply shared = await waiters.WaitAsync().ConfigureAwait(false);
+                    // Another start may have found only the claim that this move takes over.
+                    if (request.MovesFrom == 0 || here.IsClaimed)
+                        return shared;
+                    continue;
                 }
 
                 await here.WaitReleasedAsync().ConfigureAwait(false);
@@ -272,10 +276,12 @@ internal sealed class NameHost
                 name.Started!.Set(other);
             }
         }
+        catch (NoQuorumException)
+        {
+            name.Started!.Set(new StartNameReply(StartNameOutcome.NoQuorum, Names: Count));
+        }
         catch (Exception e)
-            when (e is ObjectDisposedException or NoQuorumException
-                || (leaving && e is ProcessStartException or ContractException)
-            )
+            when (e is ObjectDisposedException || (leaving && e is ProcessStartException or ContractException))
         {
             name.Started!.Set(new StartNameReply(StartNameOutcome.Leaving, Names: Count));
         }

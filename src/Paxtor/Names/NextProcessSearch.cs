@@ -60,6 +60,11 @@ internal static class NextProcessSearch
                     case StartNameOutcome.Running
                         when reply.Pid != last && (reply.Pid != failed || time.GetElapsedTime(begun) >= RetryFailed):
                         return (reply.Pid, "");
+                    // A starved host soon refuses in favour of the others, so the last one is asked again.
+                    case StartNameOutcome.Leaving
+                        when service.Members.Find(node) is { KeepsOutNames: true, IsLeaving: false }
+                            && reply.Text.Length == 0
+                            && Choose(service, started, mail, [.. refused, node]) is null:
                     case StartNameOutcome.Running or StartNameOutcome.NoQuorum:
                         problem = $"the actor had no activation for {limit.TotalSeconds:0.#} s";
                         await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next()).ConfigureAwait(false);

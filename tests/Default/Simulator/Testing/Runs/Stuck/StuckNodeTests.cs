@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Hosting;
 using Paxtor.Loop;
+using Paxtor.Names;
 using Paxtor.Testing.Tests.Runs.Faults;
 
 namespace Paxtor.Testing.Tests.Runs.Stuck;
@@ -197,9 +198,10 @@ public sealed class StuckNodeTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Drain_Resumes_WhenAPeerRecovers(bool isDrainedFirst)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public void Drain_Resumes_WhenAPeerRecoversOrIsReplaced(bool isDrainedFirst, bool isReplaced)
     {
         c.Leave();
         Action unblock = StuckNodes.Block(b);
@@ -208,12 +210,55 @@ public sealed class StuckNodeTests
             Activate(NameRestart.Permanent);
         a.Loop!.RunNow(a.NameService!.Evacuation.Begin);
         Pass(1);
-        Activate(NameRestart.Permanent, within: 120);
+        Activate(NameRestart.Permanent);
         Assert.Equal(Actors, Hosted(a));
 
-        unblock();
+        if (isReplaced)
+        {
+            b.Kill();
+            Pass(20);
+            c.Start();
+        }
+        else
+        {
+            unblock();
+        }
+
         Pass(10);
-        Assert.Equal((0, Actors), (Hosted(a), Hosted(b)));
+        Assert.Equal((0, Actors), (Hosted(a), Hosted(isReplaced ? c : b)));
+    }
+
+    [Fact]
+    public void QueuedMessages_WaitForTheLastStuckHost()
+    {
+        Activate(NameRestart.Temporary);
+        StartNameRequest request = a.NameService!.Host.All.First().Request with { Key = "next" };
+        Action unblock = StuckNodes.Block(a) + StuckNodes.Block(b) + StuckNodes.Block(c);
+        Pass(3);
+        Pid? found = null;
+        a.Loop!.RunNow(() => LoopTasks.Run(a.Loop, FindAsync()));
+        Pass(4);
+        unblock();
+        Pass(2);
+        Assert.NotNull(found);
+
+        async ValueTask FindAsync() =>
+            (found, _) = await NextProcessSearch
+                .FindAsync(a.NameService, request, [], default, null)
+                .ConfigureAwait(false);
+    }
+
+    [Fact]
+    public void StuckNode_WithoutAQuorum_SaysSo_SoThatItIsAskedAgain()
+    {
+        Activate(NameRestart.Temporary);
+        StuckNodes.Block(b);
+        Pass(3);
+        caller.Kill();
+        Pass(1);
+        List<StartNameReply> replies = AskForTheActorsOf(a, b);
+        Pass(10);
+        Assert.Equal([StartNameOutcome.NoQuorum], replies.Select(static r => r.Outcome).Distinct());
     }
 
     [Fact]
@@ -232,9 +277,10 @@ public sealed class StuckNodeTests
     [InlineData("healthy", 1)]
     [InlineData("healthy", 1.4)]
     [InlineData("gone", 1)]
+    [InlineData("gone", 1, true)]
     [InlineData("stuck", 1)]
     [InlineData("stuck", 1.4)]
-    public void Shutdown_BesideANewlyStuckNode_LosesNoMessages(string third, double after)
+    public void Shutdown_BesideANewlyStuckNode_LosesNoMessages(string third, double after, bool isAsked = false)
     {
         const int Messages = 50;
         NameOptions onA = new() { Placement = all => all.FirstOrDefault(n => n.Member.Name == a.Name, all[0]) };
@@ -251,6 +297,8 @@ public sealed class StuckNodeTests
         Action unblock = StuckNodes.Block(b);
         if (third == "stuck")
             unblock += StuckNodes.Block(c);
+        if (isAsked)
+            AskForTheActorsOf(a, b);
         a.Leave();
         Pass(10);
         unblock();
@@ -279,6 +327,17 @@ public sealed class StuckNodeTests
     }
 
     private static int Hosted(SimulatedNode node) => node.NameService!.Host.All.Count(static n => n.IsClaimed);
+
+    private static List<StartNameReply> AskForTheActorsOf(SimulatedNode owner, SimulatedNode asked)
+    {
+        List<StartNameReply> replies = [];
+        foreach (HostedName name in owner.NameService!.Host.All)
+            asked.Loop!.RunNow(() => LoopTasks.Run(asked.Loop, AskAsync(name.Request with { })));
+        return replies;
+
+        async ValueTask AskAsync(StartNameRequest request) =>
+            replies.Add(await asked.NameService!.Host.StartAsync(request).ConfigureAwait(false));
+    }
 
     private void Pass(double seconds) => cluster.Simulation.RunFor(TimeSpan.FromSeconds(seconds));
 
