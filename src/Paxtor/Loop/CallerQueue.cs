@@ -24,11 +24,18 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
     private readonly ConcurrentQueue<Action> waiting = new();
     private Thread? runner;
 
-    /// <summary>The context or scheduler on which an await of the calling code continues, or null.</summary>
-    public static object? Place =>
-        SynchronizationContext.Current is { } context && context.GetType() != typeof(SynchronizationContext) ? context
-        : Current != Default ? Current
-        : null;
+    /// <summary>Returns the context or scheduler on which an await of the calling code continues, or null.</summary>
+    public static object? CapturePlace()
+    {
+        object? place =
+            SynchronizationContext.Current is { } own && own.GetType() != typeof(SynchronizationContext) ? own
+            : Current != Default ? Current
+            : null;
+        // An inline continuation that blocks on the answer would hold up its own queue, so the place gets a new one.
+        if (place is not (null or IOwnPlace) && Of(place).runner == Thread.CurrentThread)
+            Queues.Remove(place);
+        return place;
+    }
 
     public static CallerQueue Of(object place) => Queues.GetValue(place, static _ => new CallerQueue());
 
@@ -76,8 +83,5 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
     protected override IEnumerable<Task>? GetScheduledTasks() => null;
 
     private static CallerQueue? OfCaller(EventLoop loop) =>
-        Place is not ({ } place and not IOwnPlace) || loop is not SerialLoop ? null
-        // An inline continuation that blocks on the answer would hold up its own queue.
-        : Of(place) is var queue && queue.runner != Thread.CurrentThread ? queue
-        : new CallerQueue();
+        loop is SerialLoop && CapturePlace() is { } place and not IOwnPlace ? Of(place) : null;
 }

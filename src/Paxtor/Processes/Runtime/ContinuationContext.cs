@@ -19,7 +19,7 @@ internal static class ContinuationContext
             (flags & ValueTaskSourceOnCompletedFlags.UseSchedulingContext)
             == ValueTaskSourceOnCompletedFlags.UseSchedulingContext
         )
-            place = CallerQueue.Place;
+            place = CallerQueue.CapturePlace();
 
         return
             (flags & ValueTaskSourceOnCompletedFlags.FlowExecutionContext)

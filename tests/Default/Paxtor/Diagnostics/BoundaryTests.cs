@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
+using System.Threading.Tasks.Sources;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Node;
+using Paxtor.Processes;
 using Paxtor.Tests.Locks;
 using Paxtor.Tests.Node;
 
@@ -138,6 +140,24 @@ public sealed class BoundaryTests : IDisposable
     }
 
     [Fact]
+    public async Task InlineContinuation_ThatBlocksOnTheNextAnswer_GetsIt()
+    {
+        SynchronizationContext context = new OtherContext();
+        CallerQueue.Of(context).Post(AwaitAndBlock);
+        await blocked.Task.WaitAsync(Wait.Limit);
+        CallerQueue.Of(context).Post(open.SetResult);
+        await open.Task.WaitAsync(Wait.Limit);
+
+        void AwaitAndBlock()
+        {
+            SynchronizationContext.SetSynchronizationContext(context);
+            ContinuationContext.Capture(ValueTaskSourceOnCompletedFlags.UseSchedulingContext);
+            SynchronizationContext.SetSynchronizationContext(null);
+            Block();
+        }
+    }
+
+    [Fact]
     public async Task RequestThatStartsANode_IsNotInItsLog_AndIsFreed()
     {
         await using LoopbackCluster cluster = new();
@@ -171,6 +191,8 @@ public sealed class BoundaryTests : IDisposable
         blocked.TrySetResult();
         open.Task.Wait();
     }
+
+    private sealed class OtherContext : SynchronizationContext;
 
     /// <summary>Each reading takes 10 ms.</summary>
     private sealed class SteppedClock : TimeProvider
