@@ -23,8 +23,12 @@ internal sealed class QuorumCallDispatcher
     private readonly QuorumStoreOptions options;
     private readonly CallPool pool;
     private readonly SlotTable<StoreCall> inFlight;
-    private readonly DeadlineList deadlines = new();
-    private readonly CallQueue queue = new();
+
+    /// <summary>The unanswered calls. All have the same time-out, so they are ordered by deadline.</summary>
+    private readonly LinkedList<StoreCall> deadlines = new();
+
+    /// <summary>The calls that are not sent yet.</summary>
+    private readonly LinkedList<StoreCall> queue = new();
     private readonly ProtoWriter head = new(64);
     private readonly ProtoWriter payload = new(4096);
     private readonly long timeoutTicks;
@@ -72,7 +76,7 @@ internal sealed class QuorumCallDispatcher
             return call;
         }
 
-        deadlines.Add(call);
+        deadlines.AddLast(call.InDeadlines);
         ClientMetrics.Active.Add(1);
 
         // A renewal goes first. Behind the other calls it could be late under overload. The node would lose its
@@ -81,7 +85,7 @@ internal sealed class QuorumCallDispatcher
         if ((queue.Count > 0 && !first) || !TryStart(call, now))
         {
             if (first)
-                queue.AddFirst(call);
+                queue.AddFirst(call.InQueue);
             else if (queue.Count >= options.MaxQueued)
                 Fail(
                     call,
@@ -90,7 +94,7 @@ internal sealed class QuorumCallDispatcher
                     )
                 );
             else
-                queue.AddLast(call);
+                queue.AddLast(call.InQueue);
         }
 
         return call;
@@ -99,11 +103,11 @@ internal sealed class QuorumCallDispatcher
     /// <summary>Sends the waiting calls, as far as possible.</summary>
     public void Pump(long now)
     {
-        while (queue.First is { } call)
+        while (queue.First?.Value is { } call)
         {
             if (!TryStart(call, now))
                 return;
-            queue.Remove(call);
+            queue.Remove(call.InQueue);
             if (call.Id == 0)
                 throw new InvalidOperationException("A call left the queue without being sent.");
         }
@@ -180,7 +184,7 @@ internal sealed class QuorumCallDispatcher
     /// </summary>
     public void Sweep(long now)
     {
-        while (deadlines.Oldest is { } call && call.Deadline <= now)
+        while (deadlines.First?.Value is { } call && call.Deadline <= now)
         {
             string asked = call.Voter is { } voter
                 ? $"{voter.Name} did not respond"
@@ -204,7 +208,7 @@ internal sealed class QuorumCallDispatcher
     public void Close()
     {
         closed = true;
-        while (deadlines.Oldest is { } call)
+        while (deadlines.First?.Value is { } call)
             FailOrRetry(call, "the node stopped before a response arrived", repeat: false);
     }
 
@@ -321,22 +325,22 @@ internal sealed class QuorumCallDispatcher
     private void Repeat(StoreCall call)
     {
         Detach(call);
-        queue.AddFirst(call);
+        queue.AddFirst(call.InQueue);
     }
 
     private void Fail(StoreCall call, StoreException error)
     {
         if (call.Id != 0)
             Detach(call);
-        else if (queue.First == call || call.QueuePrevious is not null)
-            queue.Remove(call);
+        else if (call.InQueue.List is not null)
+            queue.Remove(call.InQueue);
         Ended(call, loop.Time.GetTimestamp());
         call.SetException(error);
     }
 
     private void Ended(StoreCall call, long now)
     {
-        deadlines.Remove(call);
+        deadlines.Remove(call.InDeadlines);
         ClientMetrics.Active.Add(-1);
         if (ClientMetrics.Duration.Enabled)
             ClientMetrics.Duration.Record(loop.Time.GetElapsedTime(call.Deadline - timeoutTicks, now).TotalSeconds);
@@ -347,90 +351,5 @@ internal sealed class QuorumCallDispatcher
         inFlight.Remove(call.Id);
         call.Id = 0;
         call.Voter = null;
-    }
-}
-
-/// <summary>
-/// The unanswered calls, the oldest first. All have the same time-out, so they are ordered by deadline.
-/// </summary>
-internal sealed class DeadlineList
-{
-    private StoreCall? newest;
-
-    public StoreCall? Oldest { get; private set; }
-
-    public int Count { get; private set; }
-
-    public void Add(StoreCall call)
-    {
-        call.Earlier = newest;
-        if (newest is null)
-            Oldest = call;
-        else
-            newest.Later = call;
-        newest = call;
-        Count++;
-    }
-
-    public void Remove(StoreCall call)
-    {
-        if (call.Earlier is null)
-            Oldest = call.Later;
-        else
-            call.Earlier.Later = call.Later;
-        if (call.Later is null)
-            newest = call.Earlier;
-        else
-            call.Later.Earlier = call.Earlier;
-        call.Earlier = null;
-        call.Later = null;
-        Count--;
-    }
-}
-
-/// <summary>The calls that are not sent yet.</summary>
-internal sealed class CallQueue
-{
-    private StoreCall? last;
-
-    public StoreCall? First { get; private set; }
-
-    public int Count { get; private set; }
-
-    public void AddLast(StoreCall call)
-    {
-        call.QueuePrevious = last;
-        if (last is null)
-            First = call;
-        else
-            last.QueueNext = call;
-        last = call;
-        Count++;
-    }
-
-    public void AddFirst(StoreCall call)
-    {
-        call.QueueNext = First;
-        if (First is null)
-            last = call;
-        else
-            First.QueuePrevious = call;
-        First = call;
-        Count++;
-    }
-
-    public void Remove(StoreCall call)
-    {
-        if (call.QueuePrevious is null)
-            First = call.QueueNext;
-        else
-            call.QueuePrevious.QueueNext = call.QueueNext;
-        if (call.QueueNext is null)
-            last = call.QueuePrevious;
-        else
-            call.QueueNext.QueuePrevious = call.QueuePrevious;
-        call.QueuePrevious = null;
-        call.QueueNext = null;
-        Count--;
     }
 }

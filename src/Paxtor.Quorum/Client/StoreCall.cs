@@ -60,17 +60,11 @@ internal sealed class StoreCall(EventLoop loop, CallPool pool)
     /// <summary>Its id on that voter; 0 while it waits. Each time it is sent it gets a new one.</summary>
     public ulong Id { get; set; }
 
-    /// <summary>The previous call in the list of unanswered calls, by deadline.</summary>
-    public StoreCall? Earlier { get; set; }
+    /// <summary>Its node in the list of unanswered calls, by deadline.</summary>
+    public LinkedListNode<StoreCall> InDeadlines => field ??= new(this);
 
-    /// <summary>The next call in that list.</summary>
-    public StoreCall? Later { get; set; }
-
-    /// <summary>The previous call in the queue of calls that wait to be sent.</summary>
-    public StoreCall? QueuePrevious { get; set; }
-
-    /// <summary>The next call in that queue.</summary>
-    public StoreCall? QueueNext { get; set; }
+    /// <summary>Its node in the queue of calls that wait to be sent.</summary>
+    public LinkedListNode<StoreCall> InQueue => field ??= new(this);
 
     /// <summary>
     /// Whether a second copy could do harm. A second renewal of a lease does none, because the caller counts the time
@@ -137,7 +131,7 @@ internal sealed class StoreCall(EventLoop loop, CallPool pool)
     {
         if (completed)
             throw new InvalidOperationException("A call was completed twice.");
-        if (Id != 0 || Earlier is not null || Later is not null || QueuePrevious is not null || QueueNext is not null)
+        if (Id != 0 || InDeadlines.List is not null || InQueue.List is not null)
             throw new InvalidOperationException("A call was completed while it was still under way.");
         completed = true;
         if (continuation is not null)

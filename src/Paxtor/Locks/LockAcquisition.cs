@@ -110,9 +110,8 @@ internal abstract class LockAcquisition : SessionResource
     /// <summary>The fencing token, once the lock is held.</summary>
     public long Token { get; private set; }
 
-    /// <summary>Its neighbours in the <see cref="AcquisitionList"/>.</summary>
-    internal LockAcquisition? Earlier,
-        Later;
+    /// <summary>Its node in the service's list of acquisitions.</summary>
+    public LinkedListNode<LockAcquisition> Listed => field ??= new(this);
 
     /// <summary>
     /// Whether it has waited for a while, and its caller has other locks. So it can be in a deadlock.

@@ -30,7 +30,7 @@ internal sealed class LockService
     private readonly string node;
     private readonly long incarnation;
     private readonly LockServiceOptions options;
-    private readonly AcquisitionList acquisitions = [];
+    private readonly LinkedList<LockAcquisition> acquisitions = [];
     private readonly ProtoWriter scratch = new(128);
     private readonly IDisposable quorumRegistration;
     private readonly LoopTimer inspectionTimer;
@@ -150,7 +150,7 @@ internal sealed class LockService
     public static TimeSpan QuorumTimeoutOn(EventLoop loop) => DefaultQuorumTimeout + loop.StallAllowance;
 
     /// <summary>Whether an acquisition is one of <see cref="Acquisitions"/>, for tests.</summary>
-    public bool Lists(LockAcquisition acquisition) => acquisitions.Has(acquisition);
+    public bool Lists(LockAcquisition acquisition) => acquisition.Listed.List is not null;
 
     /// <summary>
     /// Returns a pid that was never used before. Its number is even, while those of processes are odd. Thread-safe.
@@ -242,7 +242,7 @@ internal sealed class LockService
             ? new ExclusiveAcquisition(this, request.Owner, request.Pid, request.Key)
             : new LockSetAcquisition(this, request.Owner, request.Pid, request.Keys.ToArray(), request.Options.Mode);
         added.IsSlowLogged = added.IsStandby = request.Options.IsStandby;
-        acquisitions.Add(added);
+        acquisitions.AddLast(added.Listed);
         request.Owner?.Add(added);
         added.Join(request);
         LoopTasks.Run(Loop, added.RunAsync());
@@ -312,7 +312,7 @@ internal sealed class LockService
     /// <summary>
     /// Removes an acquisition from the list: the lock was released or lost, or no request waits for it any more.
     /// </summary>
-    public void Remove(LockAcquisition acquisition) => acquisitions.Remove(acquisition);
+    public void Remove(LockAcquisition acquisition) => acquisition.Listed.List?.Remove(acquisition.Listed);
 
     public void OnAcquired(LockAcquisition acquisition)
     {
