@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
@@ -56,12 +57,7 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
             },
             stop
         );
-        using ITimer killer = time.CreateTimer(
-            _ => KillAll(process),
-            null,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        using ITimer killer = Detached.CreateTimer(time, _ => KillAll(process), null);
         using CancellationTokenRegistration onLost = lost.UnsafeRegister(
             _ =>
             {

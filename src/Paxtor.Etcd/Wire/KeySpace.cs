@@ -18,9 +18,6 @@ internal sealed class KeySpace
         end = all.IsUnbounded ? NoEnd : all.End.Span.ToArray();
     }
 
-    /// <summary>The length of the prefix.</summary>
-    public int PrefixBytes => prefix.Length;
-
     /// <summary>The key in etcd, with the prefix.</summary>
     public byte[] Outer(StoreKey key)
     {

@@ -10,7 +10,7 @@ internal static class Detached
     }
 
     /// <summary>Creates a timer that fires once, or is not armed.</summary>
-    public static ITimer CreateTimer(TimeProvider time, TimerCallback callback, object state, TimeSpan? due = null)
+    public static ITimer CreateTimer(TimeProvider time, TimerCallback callback, object? state, TimeSpan? due = null)
     {
         using (ExecutionContext.SuppressFlow())
             return time.CreateTimer(callback, state, due ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Boundary;
 using Paxtor.Pool.Members;
 using Paxtor.Processes;
 
@@ -37,18 +38,8 @@ internal sealed partial class LoadService : IAsyncDisposable
         log = pool.Loggers.CreateLogger("Paxtor.Pool");
         Queue = new RunQueueStatistics(pool.Time, random, processors);
         Balancer = new LoadBalancer(pool.Time, new Random(random.Next()), pool.Name, Queue);
-        reportTimer = pool.Time.CreateTimer(
-            static s => ((LoadService)s!).ReportLocal(),
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
-        shareTimer = pool.Time.CreateTimer(
-            static s => ((LoadService)s!).Share(),
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        reportTimer = Detached.CreateTimer(pool.Time, static s => ((LoadService)s!).ReportLocal(), this);
+        shareTimer = Detached.CreateTimer(pool.Time, static s => ((LoadService)s!).Share(), this);
         pool.Services.Add(this);
     }
 

@@ -65,9 +65,6 @@ internal static class PoolMetrics
     /// <summary>Ends the measurement of a member.</summary>
     public static void Remove(LoadService loads) => Members.TryRemove(loads, out _);
 
-    private static IEnumerable<Measurement<long>> Measure(Func<LoadService, PoolNode, long> read)
-    {
-        foreach ((LoadService loads, (PoolNode pool, KeyValuePair<string, object?>[] tags)) in Members)
-            yield return new Measurement<long>(read(loads, pool), tags);
-    }
+    private static IEnumerable<Measurement<long>> Measure(Func<LoadService, PoolNode, long> read) =>
+        Members.Select(m => new Measurement<long>(read(m.Key, m.Value.Pool), m.Value.Tags));
 }

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Boundary;
+
 namespace Paxtor.Pool.Members;
 
 /// <summary>
@@ -49,12 +51,7 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
                 return;
             }
 
-            ITimer timer = time.CreateTimer(
-                _ => End(member.Node, member.Incarnation),
-                null,
-                grace + Margin,
-                Timeout.InfiniteTimeSpan
-            );
+            ITimer timer = Detached.CreateTimer(time, _ => End(member.Node, member.Incarnation), null, grace + Margin);
             ending[(member.Node, member.Incarnation)] = new Ending(member, timer);
         }
     }

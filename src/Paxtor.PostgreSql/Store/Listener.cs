@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Npgsql;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.PostgreSql;
 
@@ -43,8 +44,7 @@ internal sealed partial class Listener(
     public void Start()
     {
         CancellationToken stop = stopping.Token;
-        using (ExecutionContext.IsFlowSuppressed() ? null : (IDisposable)ExecutionContext.SuppressFlow())
-            _ = Task.Run(() => RunAsync(stop), CancellationToken.None);
+        _ = Detached.RunAsync(() => RunAsync(stop));
     }
 
     /// <summary>Asks for a vacuum. Thread-safe.</summary>

@@ -201,7 +201,7 @@ internal sealed class LogWorkerSteps
 
         for (int i = 0; i < (changes?.Count ?? 0); i++)
         {
-            if (TrySaveIdentity(changes![i]))
+            if (TrySave(storage.SaveIdentity, changes![i]))
             {
                 saved.Add(changes[i]);
                 continue;
@@ -252,14 +252,14 @@ internal sealed class LogWorkerSteps
         return whole;
     }
 
-    /// <summary>Makes a change of identity durable. Returns false if the disk has no space for it.</summary>
-    private bool TrySaveIdentity(StoredIdentity identity)
+    /// <summary>Makes an identity or a received snapshot durable. Returns false if the disk has no space.</summary>
+    private bool TrySave<T>(Action<T> save, T content)
     {
         if (!installing.IsOver)
             return false;
         try
         {
-            storage.SaveIdentity(identity);
+            save(content);
         }
         catch (Exception e) when (RetryPause.MayPass(e))
         {
@@ -274,19 +274,8 @@ internal sealed class LogWorkerSteps
     /// <summary>Makes a received snapshot durable.</summary>
     private bool TryInstall(SnapshotData snapshot)
     {
-        if (!installing.IsOver)
+        if (!TrySave(storage.Install, snapshot))
             return false;
-        try
-        {
-            storage.Install(snapshot);
-        }
-        catch (Exception e) when (RetryPause.MayPass(e))
-        {
-            installing.Failed(e);
-            return false;
-        }
-
-        installing.Reset();
         _ = snapshot.State?.Value; // builds the state here, not on the loop
         return true;
     }

@@ -141,9 +141,6 @@ internal sealed class NameMetrics
     private static void Counter(string name, string unit, string description, Func<NameMetrics, long> read) =>
         Meter.Counter(name, () => Measure(n => read(n.Metrics)), unit, description);
 
-    private static IEnumerable<Measurement<long>> Measure(Func<NameService, long> read)
-    {
-        foreach ((NameService node, KeyValuePair<string, object?>[] tags) in Nodes)
-            yield return new Measurement<long>(read(node), tags);
-    }
+    private static IEnumerable<Measurement<long>> Measure(Func<NameService, long> read) =>
+        Nodes.Select(n => new Measurement<long>(read(n.Key), n.Value));
 }

@@ -7,6 +7,8 @@ namespace Paxtor.Node;
 /// <summary>Says that a new node still waits for a quorum. Otherwise its program would seem to hang.</summary>
 internal static partial class FirstQuorum
 {
+    private const string Waits = "is waiting for a quorum, and so are its locks and actors.";
+
     /// <summary>Longer than the first election takes.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
@@ -19,36 +21,16 @@ internal static partial class FirstQuorum
         string advice = settings.Engine is { } engine
             ? $"Start {engine.Name} at {listed}, or correct {engine.ServersSetting}."
             : $"Start a majority of the voters {listed}, or correct Paxtor:Quorum.";
-        LogWaiting(log, settings.Name, problem is null ? advice : $"{advice} Last problem: {problem}");
-    }
-
-    [LoggerMessage(
-        EventId = 234,
-        Level = LogLevel.Information,
-        Message = "The Paxtor node {Node} is waiting for a quorum, and so are its locks and actors. {Advice}"
-    )]
-    private static partial void LogWaiting(ILogger log, string node, string advice);
-
-    /// <summary>Writes to the standard error, for a program that has given its node no logger.</summary>
-    internal sealed class ConsoleLog : ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter
-        ) =>
-            // Not on the loop, since the output may be blocked.
+        advice = problem is null ? advice : $"{advice} Last problem: {problem}";
+        LogWaiting(log, settings.Name, advice);
+        if (settings.HasNoLog) // not on the loop, since the output may be blocked
             ThreadPool.UnsafeQueueUserWorkItem(
                 static line => ApplicationCode.Run(ApplicationCode.Log, Console.Error.WriteLine, line),
-                VisibleText.Lines(formatter(state, exception)),
+                VisibleText.Lines($"The Paxtor node {settings.Name} {Waits} {advice}"),
                 preferLocal: false
             );
     }
+
+    [LoggerMessage(234, LogLevel.Information, "The Paxtor node {Node} " + Waits + " {Advice}")]
+    private static partial void LogWaiting(ILogger log, string node, string advice);
 }

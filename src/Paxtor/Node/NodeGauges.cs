@@ -45,38 +45,38 @@ internal static class NodeGauges
         );
         Meter.Gauge(
             "paxtor.session.witnessed",
-            static () => Nodes.Select(static n => new Measurement<int>(n.Key.IsWitnessed ? 1 : 0, n.Value)),
+            static () => Measure<int>(static n => n.IsWitnessed ? 1 : 0),
             "{node}",
             "1 while a crash witness would notify other nodes immediately if this process crashed, otherwise 0."
         );
         Meter.Gauge(
             "paxtor.node.starved",
-            static () => Nodes.Select(static n => new Measurement<int>(n.Key.Starvation.IsStarved ? 1 : 0, n.Value)),
+            static () => Measure<int>(static n => n.Starvation.IsStarved ? 1 : 0),
             "{node}",
             "1 while the thread pool is starved, so that the node leaves new work to others, otherwise 0."
         );
         Meter.Gauge(
             "paxtor.quorum.spare",
-            static () => MeasureVoters(static n => n.SpareVoters),
+            static () => Measure(static n => n.SpareVoters),
             "{node}",
             "Voters that can still fail without losing the quorum. Reported only by the leader of a cluster with "
                 + "several voters."
         );
         Meter.Gauge(
             "paxtor.quorum.voters.down",
-            static () => MeasureVoters(static n => n.DownVoters),
+            static () => Measure(static n => n.DownVoters),
             "{node}",
             "Voters that do not answer the leader. Reported only by the leader of a cluster with several voters."
         );
         Meter.Gauge(
             "paxtor.certificate.remaining",
-            MeasureCertificates,
+            static () => Measure(static n => (n.CertificateExpires - TimeProvider.System.GetUtcNow())?.TotalDays),
             "d",
             "Days until the node's certificate expires. Not reported by nodes that use a secret."
         );
         Meter.Gauge(
             "paxtor.quorum.disk.free",
-            MeasureDisks,
+            static () => Measure(static n => n.FreeDiskBytes),
             "By",
             "Disk space available to the voter's data directory."
         );
@@ -94,41 +94,9 @@ internal static class NodeGauges
         string unit,
         string description,
         Func<PaxtorNodeStatus, PaxtorVoterStatus?, long?> read
-    ) => Meter.Gauge(name, () => Measure(read), unit, description);
+    ) => Meter.Gauge(name, () => Measure(n => read(n.Status, n.VoterStatus)), unit, description);
 
-    private static IEnumerable<Measurement<long>> MeasureDisks()
-    {
-        foreach ((NodeRuntime node, KeyValuePair<string, object?>[] tags) in Nodes)
-        {
-            if (node.FreeDiskBytes is { } free)
-                yield return new Measurement<long>(free, tags);
-        }
-    }
-
-    private static IEnumerable<Measurement<int>> MeasureVoters(Func<NodeRuntime, int?> read)
-    {
-        foreach ((NodeRuntime node, KeyValuePair<string, object?>[] tags) in Nodes)
-        {
-            if (read(node) is { } voters)
-                yield return new Measurement<int>(voters, tags);
-        }
-    }
-
-    private static IEnumerable<Measurement<double>> MeasureCertificates()
-    {
-        foreach ((NodeRuntime node, KeyValuePair<string, object?>[] tags) in Nodes)
-        {
-            if (node.CertificateExpires is { } expires)
-                yield return new Measurement<double>((expires - TimeProvider.System.GetUtcNow()).TotalDays, tags);
-        }
-    }
-
-    private static IEnumerable<Measurement<long>> Measure(Func<PaxtorNodeStatus, PaxtorVoterStatus?, long?> read)
-    {
-        foreach ((NodeRuntime node, KeyValuePair<string, object?>[] tags) in Nodes)
-        {
-            if (read(node.Status, node.VoterStatus) is { } value)
-                yield return new Measurement<long>(value, tags);
-        }
-    }
+    private static IEnumerable<Measurement<T>> Measure<T>(Func<NodeRuntime, T?> read)
+        where T : struct =>
+        Nodes.SelectMany(n => read(n.Key) is { } value ? new Measurement<T>[] { new(value, n.Value) } : []);
 }

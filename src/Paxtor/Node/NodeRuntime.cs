@@ -433,7 +433,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     {
         // A node that is alone can only be slow.
         if (Status is { HasQuorum: false, SessionValid: false } status && embeddedEngine?.IsAlone != true)
-            FirstQuorum.Report(settings, status.Problem, settings.HasNoLog ? new FirstQuorum.ConsoleLog() : logger);
+            FirstQuorum.Report(settings, status.Problem, logger);
     }
 
     /// <summary>

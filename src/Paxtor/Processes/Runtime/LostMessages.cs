@@ -67,12 +67,7 @@ internal sealed class LostMessages(ProcessRuntime runtime)
             if (open.Count >= MaxLines && !open.ContainsKey(key))
                 (key, reason) = ((line, "other actors", ""), "there are too many recipients to list individually");
             open[key] = open.TryGetValue(key, out var known) ? (known.Reason, known.Count + 1) : (reason, 1);
-            timer ??= Detached.CreateTimer(
-                runtime.Scheduler.Time,
-                static s => ((LostMessages)s!).Flush(),
-                this,
-                Interval
-            );
+            timer ??= Detached.CreateTimer(runtime.Scheduler.Time, _ => Flush(), null, Interval);
         }
     }
 

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Boundary;
+
 namespace Paxtor.Processes;
 
 /// <summary>Waits until all processes of a node have ended, and their one-way messages are passed on.</summary>
@@ -13,18 +15,9 @@ internal sealed class ProcessDrain(ProcessRuntime runtime, TimeSpan timeout) : P
     {
         Begin(runtime.Sweeper, long.MaxValue, CancellationToken.None);
         ValueTask ended = new(this, Token);
-        stopTimer = runtime.Scheduler.Time.CreateTimer(
-            static s => ((ProcessRuntime)s!).StopRest(),
-            runtime,
-            timeout / 4,
-            System.Threading.Timeout.InfiniteTimeSpan
-        );
-        killer = runtime.Scheduler.Time.CreateTimer(
-            static s => ((ProcessRuntime)s!).KillRest(),
-            runtime,
-            timeout / 2,
-            System.Threading.Timeout.InfiniteTimeSpan
-        );
+        TimeProvider time = runtime.Scheduler.Time;
+        stopTimer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).StopRest(), runtime, timeout / 4);
+        killer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).KillRest(), runtime, timeout / 2);
         return ended;
     }
 

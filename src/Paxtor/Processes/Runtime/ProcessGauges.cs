@@ -88,11 +88,8 @@ internal static class ProcessGauges
     private static void Counter(string name, string unit, string description, Func<ProcessRuntime, long> read) =>
         Meter.Counter(name, () => Measure(read), unit, description);
 
-    private static IEnumerable<Measurement<long>> Measure(Func<ProcessRuntime, long> read)
-    {
-        foreach ((ProcessRuntime node, KeyValuePair<string, object?>[] tags) in Nodes)
-            yield return new Measurement<long>(read(node), tags);
-    }
+    private static IEnumerable<Measurement<long>> Measure(Func<ProcessRuntime, long> read) =>
+        Nodes.Select(n => new Measurement<long>(read(n.Key), n.Value));
 
     private static IEnumerable<Measurement<long>> MeasureExits()
     {
