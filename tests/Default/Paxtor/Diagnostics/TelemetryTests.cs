@@ -147,7 +147,8 @@ public sealed partial class TelemetryTests
     private static partial Regex Named();
 
     [GeneratedRegex(
-        @"\bpaxtor_(?!node|cluster|lock_outcome|session_loss|exit_kind|singleton_(key|outcome)|build_v|callback_k)[a-z_]+"
+        @"\bpaxtor_(?!node|cluster|lock_outcome|session_loss|exit_kind|"
+            + "singleton_(key|outcome)|build_v|callback_k)[a-z_]+"
     )]
     private static partial Regex Queried();
 }

@@ -128,6 +128,23 @@ public class TryLoopTests
         Stop();
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void Loops_with_short_timeouts_cost_a_few_requests_a_call_and_let_other_keys_through(int limit)
+    {
+        holdTime = TimeSpan.FromMilliseconds(5);
+        int before = world.A.Store.Commits;
+        Start(world.A, Callers, Briefly with { Mode = limit == 0 ? LockMode.Exclusive : LockMode.Semaphore(limit) });
+        world.Until(() => refusals > 3 * Callers && grants > 3, 5);
+        Asked other = world.A.Ask("other");
+        // At most one request of each caller is ahead of it.
+        world.Until(() => other.IsAcquired, 2 * Callers * world.A.Store.ServiceTime.TotalSeconds);
+        other.Release();
+        Stop();
+        Assert.InRange(world.A.Store.Commits - before, 1, 6 * (refusals + grants));
+    }
+
     [Fact]
     public void Tries_throw_in_time_when_the_quorum_is_lost()
     {
