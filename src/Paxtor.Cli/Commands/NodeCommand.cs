@@ -104,8 +104,7 @@ internal static class NodeCommand
                         .ConfigureAwait(false);
                     await using (node.ConfigureAwait(false))
                     {
-                        probes?.Log = GuardedLoggerFactory.Of(logging).CreateLogger("Paxtor.Transport");
-                        probes?.Start(node);
+                        probes?.Start(node, logging);
                         Task shutdown = ShutdownSignal.WaitAsync(result.GetValue(untilInputCloses), cancellationToken);
                         if (await Task.WhenAny(shutdown, fatal.Task).ConfigureAwait(false) == shutdown)
                             return ExitCodes.Ok;

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Cli.Metrics;
 using Paxtor.Foundation;
 using Paxtor.Hosting;
@@ -32,8 +31,6 @@ internal sealed class HealthServer : IDisposable
     private readonly MetricCollector metrics = new(PaxtorTelemetry.Meter.Name);
 
     private HealthServer(Socket socket) => this.socket = socket;
-
-    public ILogger Log { get; set; } = NullLogger.Instance;
 
     /// <summary>
     /// Takes the port and begins to measure, so call it before the node starts. Connections are refused until
@@ -68,11 +65,12 @@ internal sealed class HealthServer : IDisposable
     }
 
     /// <summary>Begins to answer.</summary>
-    public void Start(PaxtorNode node)
+    public void Start(PaxtorNode node, ILoggerFactory? loggers = null)
     {
         socket.Listen();
         TimeProvider time = TimeProvider.System;
-        TransportLogMessages log = new(Log, "The health port", time);
+        ILogger logger = Node.GuardedLoggerFactory.Of(loggers).CreateLogger("Paxtor.Transport");
+        TransportLogMessages log = new(logger, "The health port", time);
         HandshakeGate gate = new(MaxConnections, MaxConnections, log, time) { CountsFailures = false };
         _ = new Listener(socket, log).RunAsync(gate, new(log), p => ServeAsync(p, node), time, stopping.Token);
     }

@@ -28,9 +28,7 @@ internal sealed class SpareSegment : IDisposable
     private long leastBytes;
     private long zeroed;
 
-    /// <param name="disk">The directory.</param>
-    /// <param name="options">The limits.</param>
-    /// <param name="chooseLength">Gets the reused bytes, the free bytes, and whether an append is waiting.</param>
+    /// <remarks>The length is chosen from the reused bytes, the free bytes, and whether an append waits.</remarks>
     public SpareSegment(IDisk disk, StorageOptions options, Func<long, long, bool, long> chooseLength)
     {
         (this.disk, this.options, this.chooseLength) = (disk, options, chooseLength);
@@ -156,7 +154,7 @@ internal sealed class SpareSegment : IDisposable
         catch (IOException) when (file?.Length is { } reached && reached < lengthBytes && disk.FreeBytes >= lengthBytes)
         {
             long fitting = LengthFor(reached - reusedBytes, isAwaited);
-            if (fitting > reached)
+            if (fitting > reached || reached == reusedBytes)
                 throw;
             Discard();
             (zeroed, lengthBytes) = (0, fitting);

@@ -316,8 +316,8 @@ internal sealed class WriteAheadLog : IDisposable
     {
         long full = options.SegmentBytes;
         long room = Math.Clamp(freeBytes - KeptFreeBytes, 0, 4 * full) + reusedBytes;
-        bool isThird = reusedBytes == 0 && segments.Count > 0 && !isAwaited;
-        return isThird || room >= (fileLength == full ? full : (2 * full) + options.ReserveBytes)
+        bool isExtra = reusedBytes == 0 && segments.Count > (isAwaited && room >= 2L * options.SegmentBytesMin ? 1 : 0);
+        return isExtra || room >= (fileLength == full ? full : (2 * full) + options.ReserveBytes)
             ? full
             : Math.Max(reusedBytes, Math.Clamp(fileLength, room / 4, room / 2) >> 20 << 20);
     }

@@ -31,7 +31,7 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
             SynchronizationContext.Current is { } own && own.GetType() != typeof(SynchronizationContext) ? own
             : Current != Default ? Current
             : null;
-        // An inline continuation that blocks on the answer would hold up its own queue, so the place gets a new one.
+        // An inline continuation may block on the answer. So later answers get a new queue, and may overtake.
         if (place is not (null or IOwnPlace) && Of(place).runner == Thread.CurrentThread)
             Queues.Remove(place);
         return place;

@@ -36,6 +36,7 @@ internal static class NextProcessSearch
         );
         long begun = time.GetTimestamp();
         List<string> refused = [];
+        List<string> starved = [];
         string problem = "no other node accepts the actor";
         while (time.GetElapsedTime(begun) < limit && Choose(service, started, mail, refused) is { } node)
         {
@@ -60,17 +61,16 @@ internal static class NextProcessSearch
                     case StartNameOutcome.Running
                         when reply.Pid != last && (reply.Pid != failed || time.GetElapsedTime(begun) >= RetryFailed):
                         return (reply.Pid, "");
-                    // A starved host soon refuses in favour of the others, so the last one is asked again.
-                    case StartNameOutcome.Leaving
-                        when service.Members.Find(node) is { KeepsOutNames: true, IsLeaving: false }
-                            && reply.Text.Length == 0
-                            && Choose(service, started, mail, [.. refused, node]) is null:
                     case StartNameOutcome.Running or StartNameOutcome.NoQuorum:
                         problem = $"the actor had no activation for {limit.TotalSeconds:0.#} s";
                         await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
                         continue;
                     case StartNameOutcome.Removed:
                         return (null, "the actor was removed");
+                    case StartNameOutcome.Leaving
+                        when reply.Text is "" && node != service.Node && service.Members.KeepsOutNames(node):
+                        starved.Add(node);
+                        break;
                     default:
                         problem = reply.Text.Length > 0 ? reply.Text.TrimEnd('.') : problem;
                         break;
@@ -82,6 +82,10 @@ internal static class NextProcessSearch
             }
 
             refused.Add(node);
+            // A starved host soon refuses in favour of the others, so it is asked again after them.
+            bool isOver = starved.Count > 0 && Choose(service, started, mail, refused) is null;
+            if (isOver && refused.RemoveAll(starved.Remove) > 0)
+                await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
         }
 
         return (null, problem);

@@ -163,6 +163,29 @@ public sealed class PreallocationTests
     }
 
     [Fact]
+    public void Quota_ThatOthersExhaust_LeavesTheLogItsFiles()
+    {
+        (disk.Faults.FreeBytes, disk.Faults.IsQuota) = (11 << 20, true);
+        VoterStorage storage = Form(Large with { Time = new NoPauses() });
+        Prepare(storage);
+        (disk.Faults.FreeBytes, disk.Faults.OthersTakeAll) = (0, true);
+        RunToSegment(storage, 5);
+    }
+
+    [Fact]
+    public void SmallLog_ThatNoSnapshotFrees_StopsAtThreeSegments()
+    {
+        disk.Faults.FreeBytes = 24 << 20;
+        VoterStorage storage = Form(Large);
+        Assert.Throws<Xunit.Sdk.TrueException>(() =>
+        {
+            for (int i = 0; i < 30; i++)
+                Append(storage, 900_000);
+        });
+        Assert.Equal(3, Segments().Length);
+    }
+
+    [Fact]
     public void Entries_ThatNoSnapshotCoversYet_GetAThirdSmallSegment()
     {
         disk.Faults.FreeBytes = 16 << 20;

@@ -228,24 +228,35 @@ public sealed class StuckNodeTests
         Assert.Equal((0, Actors), (Hosted(a), Hosted(isReplaced ? c : b)));
     }
 
-    [Fact]
-    public void QueuedMessages_WaitForTheLastStuckHost()
+    [Theory]
+    [InlineData("c2@sim")]
+    [InlineData("c3@sim")]
+    [InlineData(null)]
+    public void QueuedMessages_OfADrainedNodeThatStops_WaitForStuckHosts_ButNotForItself(string? recovers)
     {
         Activate(NameRestart.Temporary);
         StartNameRequest request = a.NameService!.Host.All.First().Request with { Key = "next" };
-        Action unblock = StuckNodes.Block(a) + StuckNodes.Block(b) + StuckNodes.Block(c);
+        if (recovers is null)
+            Array.ForEach([b, c], static n => n.Leave());
+        var unblock = new[] { b, c }.Where(_ => recovers is not null).ToDictionary(n => n.Name, StuckNodes.Block);
         Pass(3);
-        Pid? found = null;
-        a.Loop!.RunNow(() => LoopTasks.Run(a.Loop, FindAsync()));
+        a.Loop!.RunNow(a.NameService.Evacuation.Begin);
+        Pass(1);
+        a.Loop.RunNow(a.NameService.Host.Leave);
+        string? found = "still searching";
+        a.Loop.RunNow(() => LoopTasks.Run(a.Loop, FindAsync()));
         Pass(4);
-        unblock();
-        Pass(2);
-        Assert.NotNull(found);
+        unblock.GetValueOrDefault(recovers ?? "")?.Invoke();
+        Pass(3);
+        Assert.Equal(recovers, found);
 
-        async ValueTask FindAsync() =>
-            (found, _) = await NextProcessSearch
+        async ValueTask FindAsync()
+        {
+            var next = await NextProcessSearch
                 .FindAsync(a.NameService, request, [], default, null)
                 .ConfigureAwait(false);
+            found = next.Pid?.Node;
+        }
     }
 
     [Fact]
