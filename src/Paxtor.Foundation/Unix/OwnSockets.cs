@@ -16,11 +16,13 @@ internal static partial class OwnSockets
     /// <summary>Ends the connections to some ports as a failing network would. Their descriptors stay open.</summary>
     /// <returns>The number of connections.</returns>
     /// <exception cref="IOException">The descriptors cannot be listed.</exception>
-    public static int ShutDown(int[] ports) =>
+    public static int ShutDown(int[] ports) => To(ports).Count(static socket => End(socket, BothDirections) == 0);
+
+    public static IEnumerable<int> To(int[] ports) =>
         Directory
             .GetFileSystemEntries("/proc/self/fd")
             .Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture))
-            .Count(socket => PeerPort(socket) is { } port && ports.Contains(port) && End(socket, BothDirections) == 0);
+            .Where(socket => PeerPort(socket) is { } port && ports.Contains(port));
 
     private static int? PeerPort(int socket)
     {

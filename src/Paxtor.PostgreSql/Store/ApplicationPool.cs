@@ -11,17 +11,15 @@ namespace Paxtor.PostgreSql;
 /// The node borrows from it only if the server has no other connection, or if the <see cref="ApplicationLogin"/> is not
 /// enough: Npgsql does not reveal a root certificate that was set in code, for example.
 /// </remarks>
-internal sealed partial class ApplicationPool(ApplicationLogin login, TimeProvider time, ILogger log)
+internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger log)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan DeadlockTime = TimeSpan.FromSeconds(10);
 
     // The application may trust only a root that it has set in code, where the node would trust all public ones.
     private readonly bool mayHideRoot =
         new NpgsqlConnectionStringBuilder(login.Source.ConnectionString) is
         { SslMode: >= SslMode.VerifyCA, RootCertificate: null };
     private Task<object?>? role;
-    private long fullSince;
     private bool hasWarned;
 
     /// <summary>How long the pool may take to report that it is full, if every connection comes from it.</summary>
@@ -32,30 +30,10 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, TimeProvid
         error.GetBaseException() is SocketException or IOException or TimeoutException;
 
     /// <summary>Opens a connection outside the pool if that is possible.</summary>
-    /// <exception cref="PaxtorConfigurationException">The application holds all connections.</exception>
-    public NpgsqlConnection Avoid(Func<NpgsqlConnection> openOwn)
-    {
-        long since = Volatile.Read(ref fullSince) is not 0 and var earlier ? earlier : time.GetTimestamp();
-        bool isFull = false;
-        try
-        {
-            return mayHideRoot ? Borrow("Or set Root Certificate in its connection string.") : OpenOrBorrow(openOwn);
-        }
-        // A denial fails the callers that wait for a session, so that they return their connections.
-        catch (NpgsqlException e) when ((isFull = IsFull(e)) && time.GetElapsedTime(since) >= DeadlockTime)
-        {
-            throw new PaxtorConfigurationException(
-                "PostgreSQL or the application's pool has no free connection for Paxtor. Acquire locks before opening "
-                    + "a connection, and keep Maximum Pool Size below the server's limit."
-            );
-        }
-        finally
-        {
-            Volatile.Write(ref fullSince, isFull ? since : 0);
-        }
-    }
+    public NpgsqlConnection Avoid(Func<NpgsqlConnection> openOwn) =>
+        mayHideRoot ? Borrow("Or set Root Certificate in its connection string.") : OpenOrBorrow(openOwn);
 
-    private static bool IsFull(Exception error) =>
+    public static bool IsFull(Exception error) =>
         error is PostgresException { SqlState: PostgresErrorCodes.TooManyConnections }
         || error.Message.Contains("pool has been exhausted", StringComparison.Ordinal)
         || (error.InnerException is AggregateException hosts && hosts.InnerExceptions.Any(IsFull));

@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
 using Npgsql;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.PostgreSql;
 
@@ -14,10 +15,12 @@ namespace Paxtor.PostgreSql;
 internal sealed class Connector(EngineSettings settings, TimeProvider time, ILogger log) : IDisposable
 {
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan DeadlockTime = TimeSpan.FromSeconds(10);
 
     private readonly NpgsqlDataSource[] hosts = [.. settings.Hosts.Select(static create => create())];
-    private readonly ApplicationPool? pool = settings.Login is { } login ? new(login, time, log) : null;
+    private readonly ApplicationPool? pool = settings.Login is { } login ? new(login, log) : null;
     private volatile int primary;
+    private long fullSince;
 
     public int PoolSeconds => pool?.WaitSeconds ?? 0;
 
@@ -31,9 +34,40 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
             TaskScheduler.Default
         );
 
-    public NpgsqlConnection Open() => pool?.Avoid(OpenOwn) ?? OpenOwn();
+    /// <exception cref="PaxtorConfigurationException">The application may hold all connections.</exception>
+    public NpgsqlConnection Open()
+    {
+        long since = Volatile.Read(ref fullSince) is not 0 and var earlier ? earlier : time.GetTimestamp();
+        bool isFull = false;
+        try
+        {
+            return pool?.Avoid(OpenOwn) ?? OpenOwn();
+        }
+        // A denial fails the callers that wait for a session, so that they return their connections.
+        catch (NpgsqlException e) when (ApplicationPool.IsFull(e))
+        {
+            isFull = true;
+            if (time.GetElapsedTime(since) < DeadlockTime || (pool is null && !HasOtherConnections()))
+                throw;
+            throw new PaxtorConfigurationException(
+                "PostgreSQL or the application's pool has no free connection for Paxtor. Acquire locks before opening "
+                    + "a connection, and keep Maximum Pool Size below the server's limit."
+            );
+        }
+        finally
+        {
+            Volatile.Write(ref fullSince, isFull ? since : 0);
+        }
+    }
 
     public void Dispose() => Array.ForEach(hosts, static host => host.Dispose());
+
+    /// <summary>Whether this process has more than the node's other two.</summary>
+    private bool HasOtherConnections()
+    {
+        int[] ports = [.. hosts.Select(static host => new NpgsqlConnectionStringBuilder(host.ConnectionString).Port)];
+        return OwnSockets.AreListed && OwnSockets.To(ports).Count() > 2 * hosts.Length;
+    }
 
     /// <summary>Begins with the last primary. While one host is silent, the others are asked again and again.</summary>
     private NpgsqlConnection OpenOwn()

@@ -35,6 +35,7 @@ internal sealed record Account(PostgreSqlServer Server, string User, string Data
 
     public Task TerminateAsync(string condition = "true") =>
         Server.ExecuteAsync(
-            $"SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = '{User}' AND {condition}"
+            "SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity "
+                + $"WHERE usename = '{User}' AND {condition}"
         );
 }

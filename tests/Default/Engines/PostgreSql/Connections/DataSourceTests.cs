@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Paxtor.PostgreSql.Tests.Faults;
 using Paxtor.PostgreSql.Tests.Hosting;
@@ -118,12 +119,13 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         await nodes.LogOf(node).UntilAsync("from the application's pool");
     }
 
-    /// <summary>The node needs the pool for its root certificate, or because the server has no other connection.</summary>
+    /// <summary>The node needs the pool for its root certificate, or the server has no other connection.</summary>
     [Theory]
     [Trait("Run", "Full")]
-    [InlineData("VerifyFull", -1)]
-    [InlineData("Disable", PoolSize)]
-    public async Task WaitersThatHoldEveryConnection_Fail_AndTheNodeRecovers(string mode, int limit)
+    [InlineData("VerifyFull", -1, true)]
+    [InlineData("Disable", PoolSize, true)]
+    [InlineData("Disable", PoolSize, false)]
+    public async Task WaitersThatHoldEveryConnection_Fail_AndTheNodeRecovers(string mode, int limit, bool sharesSource)
     {
         Account account = await Account.CreateAsync(server);
         await account.AlterAsync($"CONNECTION LIMIT {limit}");
@@ -132,12 +134,43 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
             .Build();
         NpgsqlConnection[] requests = await FillAsync(source);
         await using EngineNodes nodes = new();
-        PaxtorNode node = await StartAsync(nodes, source);
+        PaxtorNode node = await nodes.StartAsync(
+            "a",
+            sharesSource
+                ? new() { DataSource = source }
+                : new PostgreSqlEngineOptions { ConnectionString = $"{account.ConnectionString};Password=first" },
+            // Shorter than the 15 s that the pool takes to report that it is full.
+            static options =>
+                options.RequestTimeout = TimeSpan.FromSeconds(10)
+        );
+        // A start ends with the first failure, which must not be a timeout.
+        Assert.Contains(
+            "no free connection",
+            await node.OnStoreAsync<string>(static s => new(((PostgreSqlStore)s).Problem)),
+            StringComparison.Ordinal
+        );
         AccessDeniedException error = await Assert.ThrowsAsync<AccessDeniedException>(() => node.PairAsync("k"));
         Assert.Contains("before opening a connection", error.Message, StringComparison.Ordinal);
         Array.ForEach(requests, static r => r.Dispose());
         await node.UntilSessionAsync();
         await node.PairAsync("k");
+    }
+
+    [Fact]
+    public async Task ServerThatOtherProcessesFill_IsWaitedFor()
+    {
+        Account account = await Account.CreateAsync(server);
+        await account.AlterAsync("CONNECTION LIMIT 0");
+        using FaultyLink link = new(server.Port);
+        string text = $"{account.ConnectionString};Password=first;Port={link.Port}";
+        EngineSettings settings = new([() => NpgsqlDataSource.Create(text)], null, "db", "paxtor", "c", Wait.Limit);
+        using Connector connector = new(settings, new RacingClock(), NullLogger.Instance);
+        Assert.Throws<PostgresException>(connector.Open);
+
+        await using NpgsqlDataSource own = NpgsqlDataSource.Create(link.ConnectionString);
+        NpgsqlConnection[] requests = await FillAsync(own);
+        Assert.Throws<PaxtorConfigurationException>(connector.Open);
+        Array.ForEach(requests, static r => r.Dispose());
     }
 
     private static NpgsqlDataSourceBuilder Builder(Account account, string more = "") =>
@@ -148,6 +181,13 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
 
     private static Task<NpgsqlConnection[]> FillAsync(NpgsqlDataSource source) =>
         Task.WhenAll(Enumerable.Range(0, PoolSize).Select(_ => source.OpenConnectionAsync().AsTask()));
+
+    private sealed class RacingClock : TimeProvider
+    {
+        private long minutes;
+
+        public override long GetTimestamp() => ++minutes * 60 * TimestampFrequency;
+    }
 
     /// <summary>A server with TLS, on which all users but the administrator need a password.</summary>
     public sealed class Secured : IAsyncLifetime
