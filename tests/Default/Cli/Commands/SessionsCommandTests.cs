@@ -19,7 +19,10 @@ public sealed class SessionsCommandTests
     {
         await using AnyEngine engine = await AnyEngine.StartAsync(kind);
         await using PaxtorNode owner = await StartOwnerAsync(engine, "orders", "k");
-        await ExpectAsync(engine, "end orders -y --watch 150", 75, "its node is alive");
+        Assert.Matches(
+            "watching for 1[3-5]m",
+            (await ExpectAsync(engine, "end orders -y", 75, "its node is alive")).Errors
+        );
         JsonNode listed = Assert.Single(await ListAsync(engine), static s => (string?)s["node"] == "orders@127.0.0.1");
         Assert.Equal(1, (int)listed["locks"]!);
         Assert.InRange((int)listed["secondsLeft"]!, 1500, 1900);
@@ -119,17 +122,21 @@ public sealed class SessionsCommandTests
     }
 
     private static async Task<JsonNode[]> ListAsync(AnyEngine engine) =>
-        [.. JsonNode.Parse(await ExpectAsync(engine, "--json", 0, ""))!.AsArray().OfType<JsonNode>()];
+        [.. JsonNode.Parse((await ExpectAsync(engine, "--json", 0, "")).Output)!.AsArray().OfType<JsonNode>()];
 
-    private static Task<string> ExpectAsync(AnyEngine engine, string line, int exitCode, string says) =>
-        ExpectAsync([.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. engine.Arguments], exitCode, says);
+    private static Task<(string Output, string Errors)> ExpectAsync(
+        AnyEngine engine,
+        string line,
+        int exitCode,
+        string says
+    ) => ExpectAsync([.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. engine.Arguments], exitCode, says);
 
-    private static async Task<string> ExpectAsync(string[] words, int exitCode, string says)
+    private static async Task<(string Output, string Errors)> ExpectAsync(string[] words, int exitCode, string says)
     {
         (int code, string output, string errors) = await ChildProcess.RunAsync("Paxtor.Cli", ["sessions", .. words]);
         Assert.True(code == exitCode, $"{string.Join(' ', words)} exits with {code}: {output}{errors}");
         Assert.Contains(says, output + errors, StringComparison.Ordinal);
-        return output;
+        return (output, errors);
     }
 
     /// <summary>Runs the command in a terminal, answers its prompt, and returns its exit code.</summary>

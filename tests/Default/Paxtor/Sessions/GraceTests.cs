@@ -47,6 +47,17 @@ public sealed class GraceTests
     }
 
     [Fact]
+    public void InterruptionThatFails_IsRepeated()
+    {
+        world.A.Sessions.Interrupt = () => ++interruptions > 1 ? 1 : throw new IOException("Too many open files");
+        CutOff();
+        world.Until(() => interruptions > 1);
+        held.Release();
+        world.Until(() => next.IsAcquired);
+        Assert.Empty(world.A.FailFasts);
+    }
+
+    [Fact]
     public void RevokedSession_HasNoGrace()
     {
         world.Data.Revoke(world.A.Sessions.Valid!.Lease);

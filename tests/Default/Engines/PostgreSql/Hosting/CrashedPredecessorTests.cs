@@ -37,6 +37,19 @@ public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFix
         Assert.NotNull(await next.Locks.TryAcquireAsync("k"));
     }
 
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task NextRun_GetsTheLockWithItsFirstTry_FromAServerThatIsSlowToConnect()
+    {
+        await CrashAsync();
+        await RunAsync("UPDATE paxtor.paxtor_leases SET ttl = 2, renewed_at = now() - interval '1 hour'");
+
+        string slow = $"{EngineServer.At(server.Port, database)};Timeout=60;Options=-c post_auth_delay=3";
+        PaxtorNode next = await nodes.StartAsync("next", slow);
+        Assert.True(await next.OnStoreAsync<bool>(static store => new(store.HasQuorum)));
+        Assert.NotNull(await next.Locks.TryAcquireAsync("k"));
+    }
+
     /// <summary>The lease is too long for a start to wait, and for the test to outlast it.</summary>
     [Fact]
     public async Task ShortRuns_AddUpWhatTheyHaveSeen_UntilTheNextRenewal()

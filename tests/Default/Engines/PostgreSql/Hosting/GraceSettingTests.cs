@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Node;
+using Paxtor.Transport;
 using static Paxtor.PostgreSql.Tests.Hosting.App;
 
 namespace Paxtor.PostgreSql.Tests.Hosting;
@@ -37,6 +39,14 @@ public sealed class GraceSettingTests
             "between zero and ten minutes",
             Builder((Own, Shop), ("Paxtor:SessionGrace", value)).AddPaxtor().UsePaxtorPostgreSql().Error()
         );
+
+    /// <summary>The pause after a restore subtracts exactly this from a lease.</summary>
+    [Fact]
+    public void DebuggedMember_AddsAsMuchAsAnOperator()
+    {
+        PaxtorOptions options = new PaxtorOptions { SurvivePauses = true }.UsePostgreSql(Shop);
+        Assert.Equal(PauseSetting.LongestPause, PauseSetting.Read(options, false, AccessRole.Member).Allowance);
+    }
 
     private sealed class Idle : BackgroundService
     {
