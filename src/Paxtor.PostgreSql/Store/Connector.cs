@@ -49,6 +49,9 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
             isFull = true;
             if (time.GetElapsedTime(since) < DeadlockTime || (pool is null && !HasOtherConnections()))
                 throw;
+            // The returned connections would keep the server full until they have been idle for minutes.
+            if (pool is null)
+                NpgsqlConnection.ClearAllPools();
             throw new PaxtorConfigurationException(
                 "PostgreSQL or the application's pool has no free connection for Paxtor. Acquire locks before opening "
                     + "a connection, and keep Maximum Pool Size below the server's limit."

@@ -132,13 +132,16 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         await using NpgsqlDataSource source = Builder(account, $"SSL Mode={mode}")
             .UseRootCertificate(secured.Certificate)
             .Build();
-        NpgsqlConnection[] requests = await FillAsync(source);
+        string text = $"{account.ConnectionString};Password=first";
+        NpgsqlConnection[] requests =
+        [
+            .. Enumerable.Range(0, PoolSize).Select(_ => sharesSource ? source.CreateConnection() : new(text)),
+        ];
+        await Task.WhenAll(requests.Select(static r => r.OpenAsync()));
         await using EngineNodes nodes = new();
         PaxtorNode node = await nodes.StartAsync(
             "a",
-            sharesSource
-                ? new() { DataSource = source }
-                : new PostgreSqlEngineOptions { ConnectionString = $"{account.ConnectionString};Password=first" },
+            sharesSource ? new() { DataSource = source } : new PostgreSqlEngineOptions { ConnectionString = text },
             // Shorter than the 15 s that the pool takes to report that it is full.
             static options =>
                 options.RequestTimeout = TimeSpan.FromSeconds(10)
