@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Microsoft.Extensions.Logging;
 using Paxtor.Transport;
 
@@ -27,6 +28,16 @@ internal static class ClientAction
         engine.AddTo(command);
         CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
         {
+            CommandResult parent = (CommandResult)parsed.CommandResult.Parent!;
+            if (parent.Children.OfType<OptionResult>().FirstOrDefault(static o => !o.Implicit) is { Option: var early })
+            {
+                string slip = $"{early.Name} has no effect before '{command.Name}'. Put it after that word.";
+                // The other commands have accepted this in a release.
+                if (parent.Command.Name == "sessions")
+                    return Output.Fail(ExitCodes.Usage, slip);
+                Output.Warn(slip);
+            }
+
             using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
             PaxtorOptions options = cluster.ReadToAsk(parsed);
             engine.Apply(parsed, options, use);

@@ -61,49 +61,39 @@ internal static class DashboardCommand
         Command command = new(Name, Description) { port, open, data, log, untilInputCloses };
         cluster.AddToClient(command);
         engine.AddTo(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                CommandErrors.RunAsync(async () =>
+        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        {
+            PaxtorOptions options = cluster.Read(parsed);
+            engine.Apply(parsed, options);
+            MemberSigner? signer = ReadSigner(parsed.GetValue(data), options);
+            if (!Running.AspNetCore.IsPresent)
+                return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
+
+            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log), audit: true);
+            PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
+            await using (node.ConfigureAwait(false))
+            {
+                // The page shows an outage, but a wrong name or password ends the command.
+                if (options.Engine is PostgresEngine postgres)
+                    await postgres.ConnectAsync(node, ConnectTimeout, cancellationToken).ConfigureAwait(false);
+                LocalPools.Watch();
+                if (signer is not null)
+                    node.Quorum.Signer = signer;
+                LocalDashboard dashboard = await ServeAsync(node, parsed.GetValue(port), logging, cancellationToken)
+                    .ConfigureAwait(false);
+                await using (dashboard.ConfigureAwait(false))
                 {
-                    PaxtorOptions options = cluster.Read(parsed);
-                    engine.Apply(parsed, options);
-                    MemberSigner? signer = ReadSigner(parsed.GetValue(data), options);
-                    if (!Running.AspNetCore.IsPresent)
-                        return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
-
-                    using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log), audit: true);
-                    PaxtorNode node = await PaxtorNode
-                        .StartAsync(options, logging, cancellationToken)
+                    Output.Line($"The dashboard is at {dashboard.Url}");
+                    if (parsed.GetValue(open))
+                        Browser.Open(dashboard.UrlForOnce());
+                    await ShutdownSignal
+                        .WaitAsync(parsed.GetValue(untilInputCloses), cancellationToken)
                         .ConfigureAwait(false);
-                    await using (node.ConfigureAwait(false))
-                    {
-                        // The page shows an outage, but a wrong name or password ends the command.
-                        if (options.Engine is PostgresEngine postgres)
-                            await postgres.ConnectAsync(node, ConnectTimeout, cancellationToken).ConfigureAwait(false);
-                        LocalPools.Watch();
-                        if (signer is not null)
-                            node.Quorum.Signer = signer;
-                        LocalDashboard dashboard = await ServeAsync(
-                                node,
-                                parsed.GetValue(port),
-                                logging,
-                                cancellationToken
-                            )
-                            .ConfigureAwait(false);
-                        await using (dashboard.ConfigureAwait(false))
-                        {
-                            Output.Line($"The dashboard is at {dashboard.Url}");
-                            if (parsed.GetValue(open))
-                                Browser.Open(dashboard.UrlForOnce());
-                            await ShutdownSignal
-                                .WaitAsync(parsed.GetValue(untilInputCloses), cancellationToken)
-                                .ConfigureAwait(false);
-                        }
-                    }
+                }
+            }
 
-                    return ExitCodes.Ok;
-                })
-        );
+            return ExitCodes.Ok;
+        });
         return command;
     }
 

@@ -30,30 +30,26 @@ internal static class DemoCommand
         Command command = new("demo", Description) { open, engine, verbose };
         PostgresOptions postgres = new();
         Array.ForEach(postgres.Connection, command.Add);
-        command.SetAction(
-            (result, cancellationToken) =>
-                CommandErrors.RunAsync(async () =>
-                {
-                    string chosen = EngineOptions.Canonical(result.GetValue(engine)) ?? "quorum";
-                    Option? given = Array.Find(postgres.Connection, o => result.GetResult(o) is not null);
-                    if (given is not null && chosen != EngineOptions.Postgres)
-                        throw new PaxtorConfigurationException($"{given.Name} needs --engine postgres.");
-                    bool isGiven = (given?.Name ?? Variables.ReadClean(PostgresOptions.ConnectionVariable)) is not null;
-                    if (result.GetValue(open) && !Running.AspNetCore.IsPresent)
-                        return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
-                    bool color =
-                        !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
-                    Narrator narrator = new(Console.Out, color, result.GetValue(verbose));
-                    using EventStream events = new();
-                    DemoEngine Engine(string folder) =>
-                        chosen == EngineOptions.Etcd ? new DemoEtcd(folder, events)
-                        : chosen != EngineOptions.Postgres ? new DemoQuorum(folder, events)
-                        : new DemoPostgres(folder, events, isGiven ? postgres.Read(result) : null);
-                    return await new LockDemo(narrator, events, Engine, result.GetValue(open))
-                        .RunAsync(cancellationToken)
-                        .ConfigureAwait(false);
-                })
-        );
+        CommandErrors.SetAction(command, async (result, cancellationToken) =>
+        {
+            string chosen = EngineOptions.Canonical(result.GetValue(engine)) ?? "quorum";
+            Option? given = Array.Find(postgres.Connection, o => result.GetResult(o) is not null);
+            if (given is not null && chosen != EngineOptions.Postgres)
+                throw new PaxtorConfigurationException($"{given.Name} needs --engine postgres.");
+            bool isGiven = (given?.Name ?? Variables.ReadClean(PostgresOptions.ConnectionVariable)) is not null;
+            if (result.GetValue(open) && !Running.AspNetCore.IsPresent)
+                return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
+            bool color = !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
+            Narrator narrator = new(Console.Out, color, result.GetValue(verbose));
+            using EventStream events = new();
+            DemoEngine Engine(string folder) =>
+                chosen == EngineOptions.Etcd ? new DemoEtcd(folder, events)
+                : chosen != EngineOptions.Postgres ? new DemoQuorum(folder, events)
+                : new DemoPostgres(folder, events, isGiven ? postgres.Read(result) : null);
+            return await new LockDemo(narrator, events, Engine, result.GetValue(open))
+                .RunAsync(cancellationToken)
+                .ConfigureAwait(false);
+        });
         return command;
     }
 
@@ -62,9 +58,7 @@ internal static class DemoCommand
         Argument<string[]> program = new("program") { Arity = ArgumentArity.OneOrMore };
         Command command = new("demo-member", "Runs a server for the demo.") { program };
         command.Hidden = true;
-        command.SetAction(
-            (result, _) => CommandErrors.RunAsync(() => DemoMember.RunAsync(result.GetRequiredValue(program)))
-        );
+        CommandErrors.SetAction(command, (result, _) => DemoMember.RunAsync(result.GetRequiredValue(program)));
         return command;
     }
 
@@ -93,7 +87,7 @@ internal static class DemoCommand
         PostgresOptions postgres = new();
         Array.ForEach<Option>([name, quorum, endpoints, .. postgres.All], command.Add);
         command.Hidden = true;
-        command.SetAction((result, _) => CommandErrors.RunAsync(() => run(result, o => Configure(result, o))));
+        CommandErrors.SetAction(command, (result, _) => run(result, o => Configure(result, o)));
         return command;
 
         void Configure(ParseResult result, PaxtorOptions options)

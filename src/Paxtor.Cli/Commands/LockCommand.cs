@@ -135,42 +135,34 @@ internal static class LockCommand
             if (parsed.GetValue(noWait) && parsed.GetResult(timeout) is not null)
                 parsed.AddError("--no-wait and --timeout cannot be combined: --no-wait does not wait at all.");
         });
-        result.SetAction(
-            (parsed, cancellationToken) =>
-                CommandErrors.RunAsync(async () =>
-                {
-                    LockOptions options = new()
-                    {
-                        // The node then frees the lock only after the handle is disposed, when the command is gone.
-                        OnLost = OperatingSystem.IsLinux() ? OnLost.FailFast : OnLost.Fence,
-                        Block = !parsed.GetValue(noWait),
-                        Mode =
-                            parsed.GetValue(shared) && !parsed.GetValue(exclusive)
-                                ? LockMode.Shared
-                                : LockMode.Exclusive,
-                        NoQuorum =
-                            parsed.GetValue(noWait) && parsed.GetResult(noQuorum) is null
-                                ? NoQuorum.Fail
-                                : parsed.GetValue(noQuorum),
-                        Timeout = parsed.GetValue(timeout) is { } seconds
-                            ? ClusterOptions.Seconds(Timeout, seconds)
-                            : null,
-                    };
-                    using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-                    PaxtorOptions node = cluster.Read(parsed);
-                    engine.Apply(parsed, node, ClusterUse.Creates);
-                    return await RunAsync(
-                            node,
-                            parsed.GetRequiredValue(key),
-                            NamedProgram.Locate(parsed.GetRequiredValue(command)),
-                            options,
-                            parsed.GetValue(conflict) ?? ExitCodes.Busy,
-                            logging,
-                            cancellationToken
-                        )
-                        .ConfigureAwait(false);
-                })
-        );
+        CommandErrors.SetAction(result, async (parsed, cancellationToken) =>
+        {
+            LockOptions options = new()
+            {
+                // The node then frees the lock only after the handle is disposed, when the command is gone.
+                OnLost = OperatingSystem.IsLinux() ? OnLost.FailFast : OnLost.Fence,
+                Block = !parsed.GetValue(noWait),
+                Mode = parsed.GetValue(shared) && !parsed.GetValue(exclusive) ? LockMode.Shared : LockMode.Exclusive,
+                NoQuorum =
+                    parsed.GetValue(noWait) && parsed.GetResult(noQuorum) is null
+                        ? NoQuorum.Fail
+                        : parsed.GetValue(noQuorum),
+                Timeout = parsed.GetValue(timeout) is { } seconds ? ClusterOptions.Seconds(Timeout, seconds) : null,
+            };
+            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
+            PaxtorOptions node = cluster.Read(parsed);
+            engine.Apply(parsed, node, ClusterUse.Creates);
+            return await RunAsync(
+                    node,
+                    parsed.GetRequiredValue(key),
+                    NamedProgram.Locate(parsed.GetRequiredValue(command)),
+                    options,
+                    parsed.GetValue(conflict) ?? ExitCodes.Busy,
+                    logging,
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+        });
         return result;
     }
 

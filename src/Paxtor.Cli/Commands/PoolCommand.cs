@@ -95,24 +95,19 @@ internal static class PoolCommand
         Argument<string> name = NameArgument();
         Option<bool> json = Output.JsonOption();
         Command command = new("status", StatusDescription) { name, json };
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                CommandErrors.RunAsync(() =>
-                    AskAsync(
-                        parsed.GetValue(name)!,
-                        new PoolRequest(PoolRequest.Status),
-                        answer =>
-                        {
-                            if (parsed.GetValue(json))
-                                Output.Json(answer.View!);
-                            else
-                                Print(answer.View!);
-                            return ExitCodes.Ok;
-                        },
-                        cancellationToken
-                    )
-                )
-        );
+        CommandErrors.SetAction(command, (parsed, cancellationToken) => AskAsync(
+                parsed.GetValue(name)!,
+                new PoolRequest(PoolRequest.Status),
+                answer =>
+                {
+                    if (parsed.GetValue(json))
+                        Output.Json(answer.View!);
+                    else
+                        Print(answer.View!);
+                    return ExitCodes.Ok;
+                },
+                cancellationToken
+            ));
         return command;
     }
 
@@ -120,16 +115,13 @@ internal static class PoolCommand
     {
         Argument<string> name = NameArgument();
         Command command = new("stop", StopDescription) { name };
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                CommandErrors.RunAsync(() =>
-                    AskAsync(
-                        parsed.GetValue(name)!,
-                        new PoolRequest(PoolRequest.Stop),
-                        static _ => ExitCodes.Ok,
-                        cancellationToken
-                    )
-                )
+        CommandErrors.SetAction(command, (parsed, cancellationToken) =>
+            AskAsync(
+                parsed.GetValue(name)!,
+                new PoolRequest(PoolRequest.Stop),
+                static _ => ExitCodes.Ok,
+                cancellationToken
+            )
         );
         return command;
     }
@@ -156,21 +148,16 @@ internal static class PoolCommand
             HelpName = "name",
         };
         Command created = new(command, description) { node, name };
-        created.SetAction(
-            (parsed, cancellationToken) =>
-                CommandErrors.RunAsync(() =>
-                    AskAsync(
-                        parsed.GetValue(name)!,
-                        new PoolRequest(verb, parsed.GetValue(node)),
-                        answer =>
-                        {
-                            Console.Out.WriteLine(result(answer));
-                            return ExitCodes.Ok;
-                        },
-                        cancellationToken
-                    )
-                )
-        );
+        CommandErrors.SetAction(created, (parsed, cancellationToken) => AskAsync(
+                parsed.GetValue(name)!,
+                new PoolRequest(verb, parsed.GetValue(node)),
+                answer =>
+                {
+                    Console.Out.WriteLine(result(answer));
+                    return ExitCodes.Ok;
+                },
+                cancellationToken
+            ));
         return created;
     }
 

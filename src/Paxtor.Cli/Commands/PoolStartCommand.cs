@@ -59,32 +59,29 @@ internal static class PoolStartCommand
         Command command = new("start", Description) { name, arguments, grace, log, untilInputCloses, noMasterJobs };
         hosts.AddTo(command);
         cluster.AddToClient(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                CommandErrors.RunAsync(async () =>
-                {
-                    PoolOptions options = new()
-                    {
-                        Name = parsed.GetValue(name)!,
-                        Arguments = parsed.GetValue(arguments) ?? [],
-                        MasterTakesJobs = false,
-                        WaitForAllWorkers = false,
-                    };
-                    hosts.Apply(parsed, options);
-                    if (parsed.GetValue(grace) is { } seconds)
-                        options.MasterGrace = ClusterOptions.Seconds("--master-grace", seconds);
-                    PaxtorOptions joined = cluster.Read(parsed);
-                    using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-                    return await RunAsync(
-                            options,
-                            joined.Quorum.Count > 0 ? joined : null,
-                            logging,
-                            parsed.GetValue(untilInputCloses),
-                            cancellationToken
-                        )
-                        .ConfigureAwait(false);
-                })
-        );
+        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        {
+            PoolOptions options = new()
+            {
+                Name = parsed.GetValue(name)!,
+                Arguments = parsed.GetValue(arguments) ?? [],
+                MasterTakesJobs = false,
+                WaitForAllWorkers = false,
+            };
+            hosts.Apply(parsed, options);
+            if (parsed.GetValue(grace) is { } seconds)
+                options.MasterGrace = ClusterOptions.Seconds("--master-grace", seconds);
+            PaxtorOptions joined = cluster.Read(parsed);
+            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
+            return await RunAsync(
+                    options,
+                    joined.Quorum.Count > 0 ? joined : null,
+                    logging,
+                    parsed.GetValue(untilInputCloses),
+                    cancellationToken
+                )
+                .ConfigureAwait(false);
+        });
         return command;
     }
 

@@ -1,5 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Etcd;
+using Paxtor.Node;
 using Paxtor.PostgreSql;
 
 namespace Paxtor.Cli.Commands;
@@ -20,15 +21,22 @@ internal static class EngineLeases
         };
 
     /// <summary>Watches a lease, and returns whether it is renewed; null if the store does not report it.</summary>
-    public static async Task<bool?> IsRenewedAsync(PaxtorNode node, LeaseId id, TimeSpan? watch, CancellationToken stop)
+    public static async Task<bool?> IsRenewedAsync(
+        PaxtorNode node,
+        NodeSession session,
+        TimeSpan? watch,
+        CancellationToken stop
+    )
     {
+        LeaseId id = session.Lease;
         if (!(await ReadAsync(node, id).ConfigureAwait(false)).TryGetValue(id.Value, out TimeSpan first))
             return null;
         long begun = TimeProvider.System.GetTimestamp();
-        // A node renews after a third of its TTL. Only a debugged one has a lease of hours, and renews it as usual.
-        TimeSpan usual = first.TotalHours > 1 ? first - Node.PauseSetting.LongestPause : first;
+        // A node renews after a third of its TTL. A debugged one has a far longer lease, and renews it as usual.
+        TimeSpan usual =
+            first.TotalHours > 1 || session.Record is { Process: not "" } ? first - PauseSetting.LongestPause : first;
         watch ??= TimeSpan.FromSeconds(Math.Max((usual.TotalSeconds / 2) + 1, 6));
-        Output.Warn($"watching for {Output.Ago(watch.Value)} whether the node renews its session.");
+        Output.Warn($"watching for {Output.Ago(watch.Value)} whether the node renews its session; see --watch.");
         for (TimeSpan passed = TimeSpan.Zero; passed < watch; )
         {
             await Task.Delay(Precision / 3, TimeProvider.System, stop).ConfigureAwait(false);

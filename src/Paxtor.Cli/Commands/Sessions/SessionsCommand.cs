@@ -105,7 +105,7 @@ internal static class SessionsCommand
             await confirmation.AskAsync(parsed, warning, stop).ConfigureAwait(false);
             bool? isRenewed = false;
             if (time != TimeSpan.Zero)
-                isRenewed = await EngineLeases.IsRenewedAsync(node, session.Lease, time, stop).ConfigureAwait(false);
+                isRenewed = await EngineLeases.IsRenewedAsync(node, session, time, stop).ConfigureAwait(false);
             if (isRenewed is true)
                 return Output.Fail(ExitCodes.Busy, $"{session} was just renewed, so its node is alive. Stop the node.");
             all = await ClusterUsers.ReadSessionsAsync(node, stop).ConfigureAwait(false);

@@ -52,10 +52,32 @@ public sealed class SessionsCommandTests
         await ExpectAsync(engine, "end ordres -y", 66, "Did you mean 'orders'?");
         await ExpectAsync(engine, "end orders@localhost", 64, "Use --yes");
         await ExpectAsync(engine, "end orders@localhost -y --watch -1", 78, "--watch is -1");
+        await ExpectAsync(engine, "--cluster staging resume -y", 64, "--cluster has no effect before 'resume'");
+        (int code, _, string errors) = await ChildProcess.RunAsync(
+            "Paxtor.Cli",
+            ["locks", "--cluster", "staging", "release", "none", .. engine.Arguments]
+        );
+        Assert.Equal(66, code);
+        Assert.Contains("--cluster has no effect before 'release'", errors, StringComparison.Ordinal);
         JsonNode[] both = await ListAsync(engine);
         Assert.Equal(130, await AnswerAsync(engine, $"end {both[0]["session"]} --watch 0", "y"));
         Assert.Equal(0, await AnswerAsync(engine, $"end {both[0]["session"]} --watch 0", "end"));
         Assert.Equal("orders@localhost", (string?)Assert.Single(await ListAsync(engine))["node"]);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task End_WatchesADebuggedNodeBriefly_HoweverMuchTimeIsLeft()
+    {
+        await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Postgres);
+        PaxtorOptions options = engine.ClientOptions("orders");
+        options.SurvivePauses = true;
+        await using PaxtorNode dead = await PaxtorNode.StartAsync(options);
+        Assert.True((await dead.Locks.LockAsync("k", Fenced)).IsAcquired);
+        await dead.KillAsync();
+        await SqlAsync(engine, "UPDATE paxtor.paxtor_leases SET renewed_at = now() - interval '70 minutes'");
+
+        await ExpectAsync(engine, "end orders -y", 0, "watching for 6.0s");
     }
 
     [Fact]
