@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Node;
@@ -20,6 +21,7 @@ internal sealed partial class HostedNode : IHostedLifecycleService
     private readonly string cluster;
     private readonly IHostEnvironment? environment;
     private readonly ILogger log;
+    private readonly TimeSpan startupTimeout;
     private volatile bool hasHostStarted;
 
     /// <exception cref="PaxtorConfigurationException">A setting is wrong.</exception>
@@ -37,6 +39,7 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         log = GuardedLoggerFactory.Of(loggers).CreateLogger("Paxtor.Node");
         NodeSettings settings = NodeSettings.Read(options);
         cluster = settings.Cluster;
+        startupTimeout = settings.Engine is null ? default : ReadStartupTimeout(services);
         Node = new PaxtorNode(settings, loggers, services);
     }
 
@@ -59,7 +62,11 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         {
             DevelopmentDefaults.Prepare(options, environment);
             await Node.StartAsync(cancellationToken).ConfigureAwait(false);
-            await Node.SettleAsync(cancellationToken).ConfigureAwait(false);
+            using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            if (startupTimeout > TimeSpan.Zero)
+                patience.CancelAfter(startupTimeout / 4);
+            await Node.SettleAsync(patience.Token).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
         }
         catch (PaxtorConfigurationException e) when (section != PaxtorOptions.SectionName)
         {
@@ -116,6 +123,16 @@ internal sealed partial class HostedNode : IHostedLifecycleService
                 );
             (seen, waiting, stuck) = (absence, locks.Unanswered, waiting);
         }
+    }
+
+    /// <summary>By name, since this package refers only to the host's abstractions.</summary>
+    private static TimeSpan ReadStartupTimeout(IServiceProvider? services)
+    {
+        const string Host = "Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting";
+        const string Options = $"Microsoft.Extensions.Options.IOptions`1[[{Host}]], Microsoft.Extensions.Options";
+        return Type.GetType(Options) is { } type && services?.GetService(type) is IOptions<object> host
+            ? Type.GetType(Host)?.GetProperty("StartupTimeout")?.GetValue(host.Value) as TimeSpan? ?? default
+            : default;
     }
 
     private bool IsOf([NotNullWhen(true)] ProcessCell? process) => process?.Runtime.Cluster == cluster;

@@ -57,9 +57,7 @@ internal abstract class LockRequest : LoopItem
 
     /// <summary>Whether a caller waits without a limit, other than this token.</summary>
     public bool IsEndlessBut(CancellationToken token) =>
-        Options is { IsStandby: false, NoQuorum: NoQuorum.Retry }
-        && timeoutTimer is null
-        && (cancellation == token || !cancellation.CanBeCanceled);
+        Options is { IsStandby: false, NoQuorum: NoQuorum.Retry } && timeoutTimer is null && cancellation == token;
 
     /// <summary>The timestamp of the call.</summary>
     public long AskedAt { get; }

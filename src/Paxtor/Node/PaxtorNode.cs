@@ -240,16 +240,8 @@ public sealed class PaxtorNode : IAsyncDisposable
         read.HasNoLog = loggerFactory is null;
         PaxtorNode node = new(read, loggerFactory ?? NullLoggerFactory.Instance);
         await node.StartAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            await node.SettleAsync(cancellationToken).ConfigureAwait(false);
-            return node;
-        }
-        catch
-        {
-            await node.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+        await node.SettleAsync(cancellationToken).ConfigureAwait(false);
+        return node;
     }
 
     /// <summary>
@@ -335,8 +327,14 @@ public sealed class PaxtorNode : IAsyncDisposable
     }
 
     /// <summary>See <see cref="StoreEngine.SettleAsync"/>. Call it once, after the start.</summary>
-    internal Task SettleAsync(CancellationToken cancellationToken) =>
-        settings.Engine is { } engine ? engine.SettleAsync(this).WaitAsync(cancellationToken) : Task.CompletedTask;
+    /// <remarks>The node runs either way, so the token only ends the wait.</remarks>
+    internal async Task SettleAsync(CancellationToken cancellationToken)
+    {
+        Task settled = settings.Engine is { } engine ? engine.SettleAsync(this) : Task.CompletedTask;
+        await settled.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (settled.IsFaulted)
+            await settled.ConfigureAwait(false);
+    }
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {

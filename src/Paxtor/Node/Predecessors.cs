@@ -40,7 +40,8 @@ internal sealed class Predecessors(SerialLoop loop, NodeServices services, strin
         [
             .. services.Members!.AllSessions.Where(m =>
                 m.Incarnation < services.Sessions.Record.Incarnation
-                && m.Classes.Intersect(services.Sessions.Record.Classes).Any()
+                // All hosts have Supervisor in common.
+                && m.Classes.Intersect(services.Sessions.Record.Classes).Count() > 1
             ),
         ];
 

@@ -44,12 +44,10 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
         Assert.False(await notes.Database.EnsureCreatedAsync());
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task AStartThatWaitsForALock_WithoutTheDatabase_FailsWithTheRemedy(bool passesToken)
+    [Fact]
+    public async Task AStartThatWaitsForALock_WithoutTheDatabase_FailsWithTheRemedy()
     {
-        Build(start: token => Node.Locks.AcquireAsync("migration", null, passesToken ? token : default));
+        Build(start: token => Node.Locks.AcquireAsync("migration", null, token));
         Exception error = await Assert.ThrowsAsync<QuorumUnavailableException>(() =>
             host.StartAsync().WaitAsync(Wait.Limit)
         );
@@ -64,6 +62,7 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
         Build(start: async token =>
         {
             Task background = Node.Locks.AcquireAsync("background", null, stopping.Token);
+            Task plain = Node.Locks.AcquireAsync("plain", null, CancellationToken.None);
             Task patient = Node.Locks.AcquireAsync("patient", Wait.Limit, token);
             await Assert.ThrowsAsync<QuorumUnavailableException>(() => Node.Locks.AcquireAsync("k", null, token));
             Assert.Equal(HealthStatus.Healthy, (await LivenessAsync()).Status);
@@ -72,7 +71,7 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
             await notes.GetService<IRelationalDatabaseCreator>().CreateAsync(token);
             await using LockHandle held = await Node.Locks.AcquireAsync("migration", null, token);
             Assert.True(await notes.Database.EnsureCreatedAsync(token));
-            await Task.WhenAll(background, patient);
+            await Task.WhenAll(background, plain, patient);
         });
         await host.StartAsync().WaitAsync(Wait.Limit);
     }

@@ -1,4 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Paxtor.Hosting;
 using Paxtor.PostgreSql.Tests.Nodes;
 using Paxtor.Tests.PostgreSql;
@@ -8,6 +10,8 @@ namespace Paxtor.PostgreSql.Tests.Hosting;
 /// <summary>A node is killed while no other one runs.</summary>
 public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IAsyncLifetime
 {
+    private const string LongOverdue = "UPDATE paxtor.paxtor_leases SET ttl = 900, renewed_at = '2020-01-01'";
+
     private readonly EngineNodes nodes = new();
     private string database = "";
 
@@ -104,6 +108,52 @@ public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFix
         static void Hosts(PaxtorOptions options) => options.Processes.Add<Replicated>();
     }
 
+    [Fact]
+    public async Task HostOfOtherClasses_DelaysNoReadiness()
+    {
+        PaxtorNode crashed = await StartAsync("crashed", static options => options.Processes.Add<Unrelated>());
+        await crashed.UntilSessionAsync();
+        await crashed.KillAsync();
+        PaxtorNode next = await StartAsync("next", static options => options.Processes.Add<Replicated>());
+        await Wait.UntilAsync(() => next.Processes.Members.Count == 2);
+
+        Assert.Null(await next.Predecessors!.CheckAsync(default));
+    }
+
+    [Fact]
+    public async Task TokenOfTheStart_EndsOnlyTheWait()
+    {
+        await CrashAsync();
+        await RunAsync(LongOverdue);
+        using CancellationTokenSource limit = new();
+        PaxtorOptions options = new PaxtorOptions().Patient().UsePostgreSql(EngineServer.At(server.Port, database));
+        Task<PaxtorNode> start = PaxtorNode.StartAsync(options, new TestLog(), limit.Token);
+        // The wait has begun once the node has watched the session for a while.
+        await Wait.UntilAsync(async () =>
+            await RunAsync("SELECT version > 500 FROM paxtor.paxtor_kv WHERE length(key) = 8") is true
+        );
+        await limit.CancelAsync();
+
+        await using PaxtorNode node = await start;
+        Assert.NotNull(await node.Locks.TryAcquireAsync("other"));
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task HostWithAStartupTimeout_Starts()
+    {
+        await CrashAsync();
+        await RunAsync(LongOverdue);
+        HostApplicationBuilder builder = App.Builder((App.Own, EngineServer.At(server.Port, database)));
+        builder.AddPaxtor(static o => o.Patient()).UsePaxtorPostgreSql();
+        builder.Services.Configure<HostOptions>(static o => o.StartupTimeout = TimeSpan.FromSeconds(28));
+        using IHost host = builder.Build();
+
+        await host.StartAsync();
+        Assert.NotNull(await host.Services.GetRequiredService<ILocks>().TryAcquireAsync("other"));
+        await host.StopAsync();
+    }
+
     private static Task<HealthCheckResult> ReadyAsync(PaxtorNode node)
     {
         ReadyCheck check = new(node);
@@ -121,5 +171,10 @@ public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFix
         LockHandle held = await crashed.Locks.AcquireAsync("k", Wait.Limit);
         await crashed.KillAsync();
         GC.KeepAlive(held);
+    }
+
+    public sealed class Unrelated(ProcessContext context) : IReplicated
+    {
+        public ValueTask<Pid> WhoAsync() => new(context.Self);
     }
 }
