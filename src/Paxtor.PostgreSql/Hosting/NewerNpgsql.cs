@@ -28,7 +28,6 @@ internal static class NewerNpgsql
         {
             Type type = Type.GetType("Npgsql.NpgsqlTracingOptionsBuilder, Npgsql")!;
             type.GetMethod("ConfigureCommandFilter")?.Invoke(tracing, [static (NpgsqlCommand _) => false]);
-            type.GetMethod("ConfigureBatchFilter")?.Invoke(tracing, [static (NpgsqlBatch _) => false]);
             type.GetMethod("EnablePhysicalOpenTracing")?.Invoke(tracing, [false]);
         };
         Tracing?.Invoke(builder, [disable]);

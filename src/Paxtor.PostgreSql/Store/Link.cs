@@ -7,6 +7,7 @@ using Paxtor.Coordination;
 namespace Paxtor.PostgreSql;
 
 /// <summary>One connection, and the calls of the routines in <c>schema.sql</c>. It blocks its thread.</summary>
+/// <remarks>Each command is one statement, since Npgsql sends further ones from the thread pool.</remarks>
 internal sealed class Link : IDisposable
 {
     private const int OldestServer = 14;
@@ -16,10 +17,10 @@ internal sealed class Link : IDisposable
     private readonly NpgsqlConnection connection;
     private readonly string schema;
     private readonly bool prepares;
-    private NpgsqlBatch? write;
-    private NpgsqlBatch? read;
-    private NpgsqlBatch? renew;
-    private NpgsqlBatch? poll;
+    private NpgsqlCommand? commit;
+    private NpgsqlCommand? readFiles;
+    private NpgsqlCommand? renew;
+    private NpgsqlCommand? poll;
     private string? files;
 
     public Link(EngineSettings settings, NpgsqlConnection connection, ILogger log)
@@ -50,8 +51,8 @@ internal sealed class Link : IDisposable
     private bool IsBorrowed => new NpgsqlConnectionStringBuilder(connection.ConnectionString).Pooling;
 
     /// <summary>Identifies the files of the keys and changes. A rewritten head fails the call by itself.</summary>
-    private string ReadFiles =>
-        $"SELECT pg_relation_filenode('{schema}.paxtor_kv') || ' ' || pg_relation_filenode('{schema}.paxtor_changes')";
+    private string Files =>
+        $"pg_relation_filenode('{schema}.paxtor_kv') || ' ' || pg_relation_filenode('{schema}.paxtor_changes')";
 
     /// <summary>See <see cref="Opening"/>.</summary>
     public void Open(long known)
@@ -63,10 +64,8 @@ internal sealed class Link : IDisposable
 
     public void Commit(Batch batch, long known)
     {
-        ref NpgsqlBatch? commit = ref batch.Writes ? ref write : ref read;
         commit ??= Command(
             $"CALL {schema}.paxtor_commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, NULL, NULL)",
-            reader: batch.Writes ? null : "paxtor_commit",
             new NpgsqlParameter<bool>(),
             new NpgsqlParameter<int> { TypedValue = PostgreSqlStore.RequestLimits.MaxResponseBytes },
             new NpgsqlParameter<string> { NpgsqlDbType = NpgsqlDbType.Text },
@@ -87,15 +86,19 @@ internal sealed class Link : IDisposable
         Set(commit, 9, batch.Keys);
         Set(commit, 10, batch.Stops);
         Set(commit, 11, batch.Values);
-        (batch.Numbers, batch.Found) = Run(commit, known, static row =>
-            (row.GetFieldValue<long[]>(0), row.GetFieldValue<byte[]?[]>(1))
-        );
+        readFiles ??= Command($"SELECT {Files}, $1, $2");
+        do
+        {
+            (batch.Numbers, batch.Found) = Run(commit, known, static row =>
+                (row.GetFieldValue<long[]>(0), row.GetFieldValue<byte[]?[]>(1))
+            );
+        } while (!batch.Writes && IsOvertaken(Run(readFiles, known, static row => row.GetString(0))));
     }
 
     /// <summary>Returns the TTL in seconds, or 0 if the lease has ended.</summary>
     public int Renew(LeaseId lease, long known)
     {
-        renew ??= Command($"CALL {schema}.paxtor_renew($1, $2, $3, NULL)", reader: null, new NpgsqlParameter<long>());
+        renew ??= Command($"CALL {schema}.paxtor_renew($1, $2, $3, NULL)", new NpgsqlParameter<long>());
         Set(renew, 2, lease.Value);
         return Run(renew, known, static row => row.IsDBNull(0) ? 0 : row.GetInt32(0));
     }
@@ -103,8 +106,7 @@ internal sealed class Link : IDisposable
     public PollResult Poll(long first, Topics topics, bool withLeases, long known)
     {
         poll ??= Command(
-            $"SELECT * FROM {schema}.paxtor_poll($1, $2, $3, $4, $5)",
-            reader: "paxtor_poll",
+            $"SELECT *, {Files} FROM {schema}.paxtor_poll($1, $2, $3, $4, $5)",
             new NpgsqlParameter<long>(),
             new NpgsqlParameter<int>(),
             new NpgsqlParameter<bool>()
@@ -112,7 +114,7 @@ internal sealed class Link : IDisposable
         Set(poll, 2, first);
         Set(poll, 3, (int)topics);
         Set(poll, 4, withLeases);
-        return Run(poll, known, static row =>
+        (PollResult result, string found) = Run(poll, known, static row =>
         {
             List<KeyValue> changes = [];
             for (; !row.IsDBNull(0); row.Read())
@@ -122,8 +124,10 @@ internal sealed class Link : IDisposable
             }
 
             byte[]? leases = row.IsDBNull(4) ? null : row.GetFieldValue<byte[]>(4);
-            return new PollResult(changes, row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), leases);
+            PollResult read = new(changes, row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), leases);
+            return (read, row.GetString(5));
         });
+        return IsOvertaken(found) ? Poll(first, topics, withLeases, known) : result;
     }
 
     public List<Silence> Exchange(Silence[] seen) => SilenceNotes.Exchange(connection, settings, seen);
@@ -148,8 +152,8 @@ internal sealed class Link : IDisposable
 
     public void Dispose()
     {
-        write?.Dispose();
-        read?.Dispose();
+        commit?.Dispose();
+        readFiles?.Dispose();
         renew?.Dispose();
         poll?.Dispose();
         connection.Dispose();
@@ -158,20 +162,15 @@ internal sealed class Link : IDisposable
     private static NpgsqlParameter<List<T>> ArrayOf<T>(NpgsqlDbType element) =>
         new() { NpgsqlDbType = NpgsqlDbType.Array | element };
 
-    private static void Set<T>(NpgsqlBatch command, int index, T value) =>
-        ((NpgsqlParameter<T>)command.BatchCommands[0].Parameters[index]).TypedValue = value;
+    private static void Set<T>(NpgsqlCommand command, int index, T value) =>
+        ((NpgsqlParameter<T>)command.Parameters[index]).TypedValue = value;
 
     /// <summary>Makes a command whose first parameters are the cluster and the known revision.</summary>
-    private NpgsqlBatch Command(string sql, string? reader, params NpgsqlParameter[] more)
+    private NpgsqlCommand Command(string sql, params NpgsqlParameter[] more)
     {
-        NpgsqlBatchCommand call = new(sql);
-        call.Parameters.Add(new NpgsqlParameter<long> { TypedValue = settings.ClusterId });
-        call.Parameters.Add(new NpgsqlParameter<long>());
-        call.Parameters.AddRange(more);
-        NpgsqlBatch command = new(connection) { Timeout = settings.CommandSeconds, BatchCommands = { call } };
-        // pg_stat_activity shows the last statement, so that names the routine.
-        if (reader is not null)
-            command.BatchCommands.Add(new NpgsqlBatchCommand($"{ReadFiles} AS after_{reader}"));
+        NpgsqlCommand command = connection.Command(settings.CommandSeconds, sql, settings.ClusterId);
+        command.Parameters.Add(new NpgsqlParameter<long>());
+        command.Parameters.AddRange(more);
         if (prepares)
             command.Prepare();
         return command;
@@ -183,21 +182,20 @@ internal sealed class Link : IDisposable
     /// A snapshot misses rows of a table that pg_repack or ALTER TABLE rewrites meanwhile, so a read is repeated until
     /// it finds the same files as the one before.
     /// </remarks>
-    private T Run<T>(NpgsqlBatch command, long known, Func<NpgsqlDataReader, T> parse)
+    private bool IsOvertaken(string found) => Interlocked.Exchange(ref files, found) != found;
+
+    private T Run<T>(NpgsqlCommand command, long known, Func<NpgsqlDataReader, T> parse)
     {
         Set(command, 1, known);
         using Activity? untraced = NewerNpgsql.SuppressTracing();
         using ReplicaWait replicas = new(connection);
         T result;
-        string? before;
-        do
+        using (NpgsqlDataReader row = command.ExecuteReader())
         {
-            using NpgsqlDataReader row = command.ExecuteReader();
             row.Read();
             result = parse(row);
-            before = files;
-            files = row.NextResult() && row.Read() ? row.GetString(0) : files;
-        } while (files != before);
+        }
+
         replicas.ThrowIfCancelled();
         return result;
     }

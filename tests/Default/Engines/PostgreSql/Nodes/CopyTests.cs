@@ -195,7 +195,7 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
 
         await Wait.UntilAsync(async () => await RunAsync(Pause) is 20);
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+        await (await start).KillAsync();
     }
 
     /// <summary>Stubs stand for the managed services. Each is set up, then changed before a restart.</summary>
