@@ -10,9 +10,7 @@ internal static class NamedProgram
     public static bool Exists(string program) => File.Exists(NearbyProgram.Find(program) ?? ProgramPath.Find(program));
 
     public static bool IsExecutable(string file) =>
-        !OperatingSystem.IsWindows()
-        && File.Exists(file)
-        && File.GetUnixFileMode(file).HasFlag(UnixFileMode.UserExecute);
+        !OperatingSystem.IsWindows() && ProgramPath.CanRun(file, UnixFileMode.UserExecute);
 
     /// <summary>Gives a command the path of its <see cref="NearbyProgram"/>, if it has one, and warns.</summary>
     public static string[] Locate(string[] command)

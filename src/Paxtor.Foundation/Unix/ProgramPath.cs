@@ -10,17 +10,30 @@ internal static class ProgramPath
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Returns the full path of a program; null if PATH has none. A path is returned unchanged.</summary>
-    public static string? Find(string program)
+    public static string? Find(string program) =>
+        Path.GetFileName(program) != program
+            ? program
+            : Find(program, (Environment.GetEnvironmentVariable("PATH") ?? "/bin:/usr/bin").Split(Path.PathSeparator));
+
+    public static string? Find(string program, string[] folders)
     {
-        if (Path.GetFileName(program) != program)
-            return program;
         string[] names = OperatingSystem.IsWindows() ? [program + ".exe", program] : [program];
-        return (Environment.GetEnvironmentVariable("PATH") ?? "/bin:/usr/bin")
-            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+        return folders
+            .Where(static folder => folder.Length > 0)
             .SelectMany(folder => names.Select(name => Path.GetFullPath(Path.Combine(folder, name))))
-            .FirstOrDefault(static file =>
-                File.Exists(file)
-                && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & Executable) != UnixFileMode.None)
-            );
+            .FirstOrDefault(static file => CanRun(file));
+    }
+
+    public static bool CanRun(string file, UnixFileMode anyOf = Executable)
+    {
+        try
+        {
+            return File.Exists(file)
+                && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & anyOf) > UnixFileMode.None);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false; // A link that leads nowhere, which a shell skips too.
+        }
     }
 }

@@ -8,25 +8,11 @@ namespace Paxtor.Pool.Workers;
 /// </summary>
 internal static class NearbyProgram
 {
-    private const UnixFileMode Executable =
-        UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-
     /// <summary>Returns its full path. Null if there is none, or if the name is a path or is found in PATH.</summary>
-    public static string? Find(string program)
-    {
-        if (ProgramPath.Find(program) is not null)
-            return null;
-        string[] names = OperatingSystem.IsWindows() ? [program + ".exe", program] : [program];
-        string[] folders = [Path.GetDirectoryName(Environment.ProcessPath) ?? ".", "."];
-        return folders
-            .SelectMany(_ => names, Path.Combine)
-            .Where(static file =>
-                File.Exists(file)
-                && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & Executable) != UnixFileMode.None)
-            )
-            .Select(Path.GetFullPath)
-            .FirstOrDefault();
-    }
+    public static string? Find(string program) =>
+        ProgramPath.Find(program) is null
+            ? ProgramPath.Find(program, [Path.GetDirectoryName(Environment.ProcessPath) ?? ".", "."])
+            : null;
 
     /// <summary>
     /// The same for a remote shell, which may also be shipped with the application. The default is never searched for,
