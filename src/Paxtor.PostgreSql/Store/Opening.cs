@@ -110,7 +110,7 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
         EventId = 951,
         Level = LogLevel.Warning,
         Message = "PostgreSQL at {Server} may have lost commits: {Cause}. All sessions were ended and the fencing "
-            + "tokens were raised. Locks and actors resume after one session TTL."
+            + "tokens were raised. Locks and actors resume after one session TTL and its grace."
     )]
     private static partial void LogOtherHistory(ILogger log, string server, string cause);
 

@@ -9,6 +9,9 @@ internal static partial class FirstQuorum
 {
     private const string Waits = "is waiting for a quorum, and so are its locks and actors.";
 
+    /// <summary>What a store says whose server is up, but was restored.</summary>
+    private const string Pause = "No lock is granted";
+
     /// <summary>Longer than the first election takes.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
@@ -21,7 +24,8 @@ internal static partial class FirstQuorum
         string advice = settings.Engine is { } engine
             ? $"Start {engine.Name} at {listed}, or correct {engine.ServersSetting}."
             : $"Start a majority of the voters {listed}, or correct Paxtor:Quorum.";
-        advice = problem is null ? advice : $"{advice} Last problem: {problem}";
+        if (problem is not null)
+            advice = problem.Contains(Pause, StringComparison.Ordinal) ? problem : $"{advice} Last problem: {problem}";
         LogWaiting(log, settings.Name, advice);
         if (settings.HasNoLog) // not on the loop, since the output may be blocked
             ThreadPool.UnsafeQueueUserWorkItem(

@@ -101,8 +101,8 @@ internal static partial class SessionLogMessages
     [LoggerMessage(
         129,
         LogLevel.Warning,
-        "{Resource} was lost, and its owner has not stopped. Closed {Count} connections of this process to the "
-            + "database, in case it is waiting for one. Paxtor:SessionGrace sets the time until then."
+        "{Resource} was lost, and its owner has not stopped. Closed the connections of this process to the database "
+            + "({Count}), in case it is waiting for one. Paxtor:SessionGrace sets the time until then."
     )]
     public static partial void Interrupted(ILogger log, SessionResource resource, int count);
 

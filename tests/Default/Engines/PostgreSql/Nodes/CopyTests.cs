@@ -1,5 +1,6 @@
 using Npgsql;
 using Paxtor.Coordination;
+using Paxtor.Node;
 using Paxtor.PostgreSql.Tests.Faults;
 using Paxtor.Tests.PostgreSql;
 
@@ -222,6 +223,16 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
 
         Assert.Equal(pauses, await PausesAsync());
         Assert.True(await TokenAsync() > before);
+    }
+
+    [Fact]
+    public void NodeThatWaitsForAPause_DoesNotAskToStartTheServer()
+    {
+        TestLog log = new();
+        NodeSettings settings = NodeSettings.Read(new PaxtorOptions().UsePostgreSql(Text));
+        FirstQuorum.Report(settings, ServerHealth.Hold(20), log.CreateLogger(""));
+        Assert.True(log.Has("paxtor sessions resume"));
+        Assert.False(log.Has("Start PostgreSQL"));
     }
 
     private static string Rewrite(string table) =>
