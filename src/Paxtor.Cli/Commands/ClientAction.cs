@@ -68,20 +68,17 @@ internal static class ClientAction
     {
         if (node.Role != AccessRole.Operator)
             return await action().ConfigureAwait(false);
-        await node.Admin.RecordAsync($"{Environment.UserName} {change}.", cancellationToken).ConfigureAwait(false);
+        await RecordAsync($"{change}.").ConfigureAwait(false);
         try
         {
             return await action().ConfigureAwait(false);
         }
         catch (Exception e) when (e is PaxtorException or TimeoutException)
         {
-            await node
-                .Admin.RecordAsync(
-                    $"{Environment.UserName} could not complete the action: {e.Message}",
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            await RecordAsync($"could not complete the action: {e.Message}").ConfigureAwait(false);
             throw;
         }
+
+        Task RecordAsync(string text) => node.Admin.RecordAsync($"{Environment.UserName} {text}", cancellationToken);
     }
 }

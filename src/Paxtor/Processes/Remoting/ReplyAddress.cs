@@ -81,45 +81,13 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
                 }
         );
 
-    public void NotFound(string message) =>
-        Send(
-            new ReplyFrame
-            {
-                Id = Id,
-                Status = ReplyStatus.NotFound,
-                Message = message,
-            }
-        );
+    public void NotFound(string message) => Send(ReplyStatus.NotFound, message);
 
-    public void Cycle(string path) =>
-        Send(
-            new ReplyFrame
-            {
-                Id = Id,
-                Status = ReplyStatus.Cycle,
-                Message = path,
-            }
-        );
+    public void Cycle(string path) => Send(ReplyStatus.Cycle, path);
 
-    public void Contract(string message) =>
-        Send(
-            new ReplyFrame
-            {
-                Id = Id,
-                Status = ReplyStatus.Contract,
-                Message = message,
-            }
-        );
+    public void Contract(string message) => Send(ReplyStatus.Contract, message);
 
-    public void Limit(string message) =>
-        Send(
-            new ReplyFrame
-            {
-                Id = Id,
-                Status = ReplyStatus.Limit,
-                Message = message,
-            }
-        );
+    public void Limit(string message) => Send(ReplyStatus.Limit, message);
 
     /// <summary>Sends the error of a start with its cause. Runs code of the application, so not on the loop.</summary>
     public void NotStarted(PaxtorException error)
@@ -233,5 +201,15 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
         new(
             fault.Type.Length > 200 ? fault.Type[..200] : fault.Type,
             fault.Message.Length > 200 ? fault.Message[..200] : fault.Message
+        );
+
+    private void Send(ReplyStatus status, string message) =>
+        Send(
+            new ReplyFrame
+            {
+                Id = Id,
+                Status = status,
+                Message = message,
+            }
         );
 }
