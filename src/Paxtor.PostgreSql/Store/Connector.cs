@@ -22,15 +22,20 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
     private volatile int primary;
     private long fullSince;
 
+    /// <summary>Whether the node has one already, so that a full server cannot deadlock it.</summary>
+    public bool HasConnection { get; set; }
+
     public int PoolSeconds => pool?.WaitSeconds ?? 0;
 
     public static Task<T> OnThreadAsync<T>(Func<T> blocking) =>
         Task.Factory.StartNew(blocking, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>Closes a connection that is not needed as soon as it is open, or observes its failure.</summary>
-    public static void Abandon(Task<NpgsqlConnection?>? attempt) =>
+    public static void Abandon(Task<NpgsqlConnection?>? attempt, bool mayBlock = true) =>
         _ = attempt?.ContinueWith(
             static a => (a.Exception is null ? a.Result : null)?.Dispose(),
+            CancellationToken.None,
+            mayBlock ? TaskContinuationOptions.ExecuteSynchronously : TaskContinuationOptions.None,
             TaskScheduler.Default
         );
 
@@ -46,12 +51,9 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
         // A denial fails the callers that wait for a session, so that they return their connections.
         catch (NpgsqlException e) when (ApplicationPool.IsFull(e))
         {
-            isFull = true;
-            if (time.GetElapsedTime(since) < DeadlockTime || (pool is null && !HasOtherConnections()))
+            isFull = !HasConnection;
+            if (!isFull || time.GetElapsedTime(since) < DeadlockTime || (pool is null && !HasBusyConnections()))
                 throw;
-            // The returned connections would keep the server full until they have been idle for minutes.
-            if (pool is null)
-                NpgsqlConnection.ClearAllPools();
             throw new PaxtorConfigurationException(
                 "PostgreSQL or the application's pool has no free connection for Paxtor. Acquire locks before opening "
                     + "a connection, and keep Maximum Pool Size below the server's limit."
@@ -65,11 +67,15 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
 
     public void Dispose() => Array.ForEach(hosts, static host => host.Dispose());
 
-    /// <summary>Whether this process has more than the node's other two.</summary>
-    private bool HasOtherConnections()
+    /// <summary>Closes the idle ones, and returns whether this process has more than the node's attempts.</summary>
+    private bool HasBusyConnections()
     {
         int[] ports = [.. hosts.Select(static host => new NpgsqlConnectionStringBuilder(host.ConnectionString).Port)];
-        return OwnSockets.AreListed && OwnSockets.To(ports).Count() > 2 * hosts.Length;
+        if (!OwnSockets.AreListed || HasMany())
+            NpgsqlConnection.ClearAllPools();
+        return OwnSockets.AreListed && HasMany();
+
+        bool HasMany() => OwnSockets.To(ports).Count() > 2 * hosts.Length;
     }
 
     /// <summary>Begins with the last primary. While one host is silent, the others are asked again and again.</summary>
@@ -103,7 +109,7 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
         }
         finally
         {
-            Array.ForEach(attempts, Abandon);
+            Array.ForEach(attempts, static attempt => Abandon(attempt));
         }
 
         // A server's answer says more than a host that is down.

@@ -58,7 +58,7 @@ internal sealed partial class Listener(
             return;
         }
 
-        Connector.Abandon(run);
+        Connector.Abandon(run, mayBlock: false);
         using (ExecutionContext.SuppressFlow())
             run = Task.Run(() => RunAsync(stop), CancellationToken.None);
     }
@@ -79,7 +79,7 @@ internal sealed partial class Listener(
     public void Dispose()
     {
         _ = stopping?.CancelAsync();
-        Connector.Abandon(run);
+        Connector.Abandon(run, mayBlock: false);
     }
 
     private async Task<NpgsqlConnection?> RunAsync(CancellationToken stop)

@@ -65,7 +65,11 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
             hint => loop.Post(pulse.Hint, hint)
         );
         foreach (Lane lane in (Lane[])[batchLane, pulseLane])
-            lane.OnAnswer += _ => listener.SetRunning(batchLane.IsConnected && pulseLane.IsConnected);
+            lane.OnAnswer += _ =>
+            {
+                connector.HasConnection = Commits;
+                listener.SetRunning(batchLane.IsConnected && pulseLane.IsConnected);
+            };
 
         Lane NewLane() =>
             new(loop, settings, connector, logger, () => KnownRevision) { TakeSpare = () => listener!.TakeSpare() };

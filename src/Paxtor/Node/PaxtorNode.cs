@@ -224,7 +224,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// Receives the log of the node. Null for no log; a node that waits for its first quorum then says so on the
     /// standard error.
     /// </param>
-    /// <param name="cancellationToken">Abandons the start.</param>
+    /// <param name="cancellationToken">Abandons the start, or ends that wait and returns the node.</param>
     /// <exception cref="PaxtorConfigurationException">
     /// A setting is wrong or cannot be used: a directory is damaged, in use or belongs to another node, or a port is in
     /// use. The message names the setting and says what to do. Nothing is left running.

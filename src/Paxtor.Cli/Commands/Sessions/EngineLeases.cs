@@ -33,8 +33,10 @@ internal static class EngineLeases
             return null;
         long begun = TimeProvider.System.GetTimestamp();
         // A node renews after a third of its TTL. A debugged one has a far longer lease, and renews it as usual.
-        TimeSpan usual =
-            first.TotalHours > 1 || session.Record is { Process: not "" } ? first - PauseSetting.LongestPause : first;
+        // With voters, how much longer depends on its role.
+        bool isDebugged =
+            session.Record is { Process: not "" } && node.LockService?.Store.Engine is EtcdStore or PostgreSqlStore;
+        TimeSpan usual = isDebugged || first.TotalHours > 1 ? first - PauseSetting.LongestPause : first;
         watch ??= TimeSpan.FromSeconds(Math.Max((usual.TotalSeconds / 2) + 1, 6));
         Output.Warn($"watching for {Output.Ago(watch.Value)} whether the node renews its session; see --watch.");
         for (TimeSpan passed = TimeSpan.Zero; passed < watch; )

@@ -79,7 +79,7 @@ internal static class SessionsCommand
         Argument<string> target = new("node") { Description = "A node, such as n1 or n1@n1.example, or a session id." };
         Option<double?> watch = new("--watch")
         {
-            Description = "How long to watch for a renewal; 0 to skip that. Default: up to half a TTL, at least 6 s.",
+            Description = "How long to watch for a renewal; 0 to skip that. Default: half the time left, at least 6 s.",
             HelpName = "seconds",
             CustomParser = ClusterOptions.ParseSeconds,
         };

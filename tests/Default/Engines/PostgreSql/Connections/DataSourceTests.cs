@@ -160,7 +160,7 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
     }
 
     [Fact]
-    public async Task ServerThatOtherProcessesFill_IsWaitedFor()
+    public async Task FullServer_IsWaitedFor_UnlessBusyConnectionsOfThisProcessShutTheNodeOut()
     {
         Account account = await Account.CreateAsync(server);
         await account.AlterAsync("CONNECTION LIMIT 0");
@@ -170,10 +170,20 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         using Connector connector = new(settings, new RacingClock(), NullLogger.Instance);
         Assert.Throws<PostgresException>(connector.Open);
 
-        await using NpgsqlDataSource own = NpgsqlDataSource.Create(link.ConnectionString);
-        NpgsqlConnection[] requests = await FillAsync(own);
+        NpgsqlConnection[] requests =
+        [
+            .. Enumerable.Range(0, PoolSize).Select(_ => new NpgsqlConnection(link.ConnectionString)),
+        ];
+        await Task.WhenAll(requests.Select(static r => r.OpenAsync()));
+        connector.HasConnection = true;
+        Assert.Throws<PostgresException>(connector.Open);
+        connector.HasConnection = false;
         Assert.Throws<PaxtorConfigurationException>(connector.Open);
+
+        Array.ForEach(requests, static r => r.Close());
+        await Task.WhenAll(requests.Select(static r => r.OpenAsync()));
         Array.ForEach(requests, static r => r.Dispose());
+        Assert.Throws<PostgresException>(connector.Open);
     }
 
     private static NpgsqlDataSourceBuilder Builder(Account account, string more = "") =>

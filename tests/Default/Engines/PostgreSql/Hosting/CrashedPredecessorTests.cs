@@ -135,6 +135,7 @@ public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFix
         await limit.CancelAsync();
 
         await using PaxtorNode node = await start;
+        Assert.Equal(true, await RunAsync("SELECT version < 28000 FROM paxtor.paxtor_kv WHERE length(key) = 8"));
         Assert.NotNull(await node.Locks.TryAcquireAsync("other"));
     }
 
