@@ -28,6 +28,8 @@ public sealed class JobTests(Site site)
                         ),
                         new Regex(@"^Failed .* took \d.*On request, on web1\w.*<b>No disk</b>"),
                     ]);
+                // The list is read apart from the history, and may still show an attempt as running.
+                await Assertions.Expect(row).ToContainTextAsync(new Regex("Failed.*in 99 days"));
                 Assert.True(await LiveTests.IsRedAsync(row));
                 await AccessibilityTests.CheckAsync(page);
                 Assert.Equal(1, await CountEventsAsync("A dashboard user requests a run of the job \"export\"."));
