@@ -22,11 +22,9 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
     {
         if (known == 0)
             ClusterCheck.Run(connection, settings);
-        bool needsNoPause = known != 0 && settings.Reset.NeedsNoPause(connection, settings);
-        string outcome;
         try
         {
-            outcome = Open(known);
+            Open(known);
         }
         catch (PostgresException e) when (Failure.IsMissingSchema(e))
         {
@@ -34,9 +32,23 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
             if (known != 0 && !settings.Reset.IsRecreated(connection))
                 throw;
             SetUp();
-            outcome = Open(known);
+            Open(known);
         }
+    }
 
+    private void Open(long known)
+    {
+        using ReplicaWait replicas = new(connection);
+        string? denial = CheckOrigin(known);
+        // Not earlier: until that check passes, a restore may still bring the cluster.
+        bool needsNoPause = known != 0 && settings.Reset.NeedsNoPause(connection, settings);
+        string call = $"CALL {schema}.paxtor_open($1, $2, $3, NULL)";
+        string outcome = (string)connection.Run(Seconds, call, settings.ClusterId, settings.Cluster, known)!;
+        replicas.ThrowIfCancelled();
+        if (denial is null)
+            settings.Reset.Remember(connection);
+        else
+            LogSkipped(log, denial);
         if (needsNoPause)
             connection.Run(
                 Seconds,
@@ -47,20 +59,6 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
             LogCreated(log, settings.Cluster, settings.Schema, settings.Server);
         else if (outcome is not ("current" or "restarted"))
             LogOtherHistory(log, settings.Server, outcome);
-    }
-
-    private string Open(long known)
-    {
-        using ReplicaWait replicas = new(connection);
-        string? denial = CheckOrigin(known);
-        string call = $"CALL {schema}.paxtor_open($1, $2, $3, NULL)";
-        string outcome = (string)connection.Run(Seconds, call, settings.ClusterId, settings.Cluster, known)!;
-        replicas.ThrowIfCancelled();
-        if (denial is null)
-            settings.Reset.Remember(connection);
-        else
-            LogSkipped(log, denial);
-        return outcome;
     }
 
     /// <summary>Returns null, or why a hardened database denies the check.</summary>

@@ -17,10 +17,14 @@ DECLARE
 BEGIN
   COMMIT;
   SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
-  IF to_regclass('{schema}.paxtor_kv_pkey') IS NULL THEN
-    RETURN; -- Not set up, or being restored.
-  END IF;
   PERFORM {schema}.paxtor_configure(true);
+  -- paxtor_open checks this too, but a restore may end before it runs.
+  PERFORM FROM {schema}.paxtor_head t WHERE t.cluster = c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known);
+  IF NOT FOUND AND EXISTS (
+    SELECT FROM unnest(ARRAY['head_pkey', 'kv_pkey', 'kv_lease', 'leases_pkey', 'changes_pkey']) i
+    WHERE to_regclass('{schema}.paxtor_' || i) IS NULL) THEN
+    RAISE SQLSTATE 'PX002' USING MESSAGE = 'An index of Paxtor''s tables is missing.';
+  END IF;
   SELECT convert_to(concat_ws('/', oid, current_setting('port'), current_setting('neon.timeline_id', true)), 'UTF8'),
       xmin::text::bigint
     INTO place, altered FROM pg_database WHERE datname = current_database();

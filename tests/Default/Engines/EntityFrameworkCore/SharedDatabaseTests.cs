@@ -94,6 +94,9 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
     public async Task AResetBeforeEachTest_NeedsNoPauseInDevelopment(bool deletes)
     {
         await StartAsync("Development");
+        // A reset in the middle of a connection's checks is taken for a restore. The listener connects last.
+        string listener = $"SELECT 1 FROM pg_stat_activity WHERE datname = '{database}' AND query LIKE 'LISTEN%'";
+        await Wait.UntilAsync(async () => await server.ExecuteAsync(listener) is not null);
         long token = 0;
         for (int i = 0; i < 3; i++)
         {
@@ -106,6 +109,7 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
             Assert.Null(await server.ExecuteAsync(database, "SELECT 1 FROM paxtor.paxtor_leases WHERE id = 0"));
             await Node.PairAsync("k");
             await Wait.UntilAsync(() => held.Lost.IsCancellationRequested);
+            await Log.UntilAsync("serves this node again");
             await Wait.UntilAsync(async () => (await LivenessAsync()).Status == HealthStatus.Healthy);
         }
     }
@@ -163,6 +167,41 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
         await Wait.UntilAsync(async () => (await LivenessAsync()).Status == HealthStatus.Healthy);
         server.RunClient("pg_restore", "-e", "--section=data", "--section=post-data", "--dbname", database, dump);
         await Log.UntilAsync("No lock is granted until");
+    }
+
+    /// <summary>The restore ends after the node's own checks, just before <c>paxtor_open</c> looks.</summary>
+    [Theory]
+    [InlineData("paxtor_kv_pkey")]
+    [InlineData("paxtor_kv_lease")]
+    public async Task ARestore_ThatEndsWhileTheNodeConnects_GetsItsUsualPause(string index)
+    {
+        await StartAsync("Development");
+        await server.ExecuteAsync(
+            database,
+            $"""
+            SELECT paxtor.paxtor_lock(cluster) FROM paxtor.paxtor_head;
+            CREATE TABLE dump AS TABLE paxtor.paxtor_head;
+            DELETE FROM paxtor.paxtor_head;
+            INSERT INTO paxtor.paxtor_leases SELECT cluster, 7, 1, now(), 7210 FROM dump;
+            ALTER INDEX paxtor.{index} RENAME TO absent;
+            CREATE PROCEDURE restore() LANGUAGE plpgsql AS $$ BEGIN
+              INSERT INTO paxtor.paxtor_head TABLE dump ON CONFLICT DO NOTHING;
+              ALTER INDEX IF EXISTS paxtor.absent RENAME TO {index};
+            END $$;
+            ALTER PROCEDURE paxtor.paxtor_open RENAME TO real_open;
+            CREATE PROCEDURE paxtor.paxtor_open(bigint, text, bigint, INOUT text) LANGUAGE plpgsql AS $$ BEGIN
+              CALL restore();
+              CALL paxtor.real_open($1, $2, $3, $4);
+            END $$
+            """
+        );
+        await Wait.UntilAsync(async () =>
+            Log.ToString().Contains("An index", StringComparison.Ordinal)
+            || await server.ExecuteAsync(database, "SELECT 1 FROM paxtor.paxtor_head") is not null
+        );
+        await server.ExecuteAsync(database, "CALL restore()");
+
+        await Log.UntilAsync("have stopped, which takes 60 s");
     }
 
     [Fact]
