@@ -52,7 +52,14 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
         catch (NpgsqlException e) when (ApplicationPool.IsFull(e))
         {
             isFull = !HasConnection;
-            if (!isFull || time.GetElapsedTime(since) < DeadlockTime || (pool is null && !HasBusyConnections()))
+            TimeSpan shutOut = isFull ? time.GetElapsedTime(since) : default;
+            if (pool is null && shutOut >= DeadlockTime / 2 && (!OwnSockets.AreListed || HasOtherConnections()))
+            {
+                NpgsqlConnection.ClearAllPools();
+                since = OwnSockets.AreListed ? since : 0; // Otherwise every further attempt would clear them.
+            }
+
+            if (shutOut < DeadlockTime || (pool is null && !HasOtherConnections()))
                 throw;
             throw new PaxtorConfigurationException(
                 "PostgreSQL or the application's pool has no free connection for Paxtor. Acquire locks before opening "
@@ -67,15 +74,11 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
 
     public void Dispose() => Array.ForEach(hosts, static host => host.Dispose());
 
-    /// <summary>Closes the idle ones, and returns whether this process has more than the node's attempts.</summary>
-    private bool HasBusyConnections()
+    /// <summary>Whether this process has more than the node's attempts.</summary>
+    private bool HasOtherConnections()
     {
         int[] ports = [.. hosts.Select(static host => new NpgsqlConnectionStringBuilder(host.ConnectionString).Port)];
-        if (!OwnSockets.AreListed || HasMany())
-            NpgsqlConnection.ClearAllPools();
-        return OwnSockets.AreListed && HasMany();
-
-        bool HasMany() => OwnSockets.To(ports).Count() > 2 * hosts.Length;
+        return OwnSockets.AreListed && OwnSockets.To(ports).Count() > 2 * hosts.Length;
     }
 
     /// <summary>Begins with the last primary. While one host is silent, the others are asked again and again.</summary>

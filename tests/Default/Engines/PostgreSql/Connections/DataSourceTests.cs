@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
+using Paxtor.Foundation.Unix;
 using Paxtor.PostgreSql.Tests.Faults;
 using Paxtor.PostgreSql.Tests.Hosting;
 using Paxtor.PostgreSql.Tests.Nodes;
@@ -49,7 +50,7 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         await using EngineNodes nodes = new();
         PaxtorNode node = await StartAsync(nodes, source);
         LockHandle held = await node.Locks.AcquireAsync("held", Wait.Limit);
-        await account.UntilBackendAsync("LISTEN");
+        await account.UntilBackendAsync(EngineServer.Listener);
 
         NpgsqlConnection[] requests = await FillAsync(source);
         if (rotates)
@@ -167,7 +168,7 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         using FaultyLink link = new(server.Port);
         string text = $"{account.ConnectionString};Password=first;Port={link.Port}";
         EngineSettings settings = new([() => NpgsqlDataSource.Create(text)], null, "db", "paxtor", "c", Wait.Limit);
-        using Connector connector = new(settings, new RacingClock(), NullLogger.Instance);
+        using Connector connector = new(settings, new RacingClock(60), NullLogger.Instance);
         Assert.Throws<PostgresException>(connector.Open);
 
         NpgsqlConnection[] requests =
@@ -184,6 +185,15 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         await Task.WhenAll(requests.Select(static r => r.OpenAsync()));
         Array.ForEach(requests, static r => r.Dispose());
         Assert.Throws<PostgresException>(connector.Open);
+
+        // Idle connections are closed before requests would fail, so that another attempt can take their place.
+        requests = [.. requests.Select(_ => new NpgsqlConnection(link.ConnectionString))];
+        await Task.WhenAll(requests.Select(static r => r.OpenAsync()));
+        await requests[0].CloseAsync();
+        using Connector early = new(settings, new RacingClock(6), NullLogger.Instance);
+        Assert.Throws<PostgresException>(early.Open);
+        Assert.Equal(PoolSize - 1, OwnSockets.To([link.Port]).Count());
+        Array.ForEach(requests, static r => r.Dispose());
     }
 
     private static NpgsqlDataSourceBuilder Builder(Account account, string more = "") =>
@@ -195,11 +205,11 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
     private static Task<NpgsqlConnection[]> FillAsync(NpgsqlDataSource source) =>
         Task.WhenAll(Enumerable.Range(0, PoolSize).Select(_ => source.OpenConnectionAsync().AsTask()));
 
-    private sealed class RacingClock : TimeProvider
+    private sealed class RacingClock(int step) : TimeProvider
     {
-        private long minutes;
+        private long steps;
 
-        public override long GetTimestamp() => ++minutes * 60 * TimestampFrequency;
+        public override long GetTimestamp() => ++steps * step * TimestampFrequency;
     }
 
     /// <summary>A server with TLS, on which all users but the administrator need a password.</summary>

@@ -20,7 +20,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
         await using EngineNodes nodes = new();
         PaxtorNode other = await nodes.StartAsync("other", account.AsAdministrator);
         PaxtorNode node = await nodes.StartAsync("a", account.ConnectionString);
-        int listener = await account.UntilBackendAsync("LISTEN");
+        int listener = await account.UntilBackendAsync(EngineServer.Listener);
         LockHandle kept = await node.Locks.AcquireAsync("kept", Wait.Limit);
         LockHandle released = await node.Locks.AcquireAsync("k", Wait.Limit);
         int spared = (await account.BackendsAsync($"pid <> {listener}")).Append(listener).ElementAt(survivor);
@@ -37,7 +37,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
         Assert.True(node.Status.HasQuorum);
 
         await account.AlterAsync("CONNECTION LIMIT -1");
-        await account.UntilBackendAsync("^LISTEN");
+        await account.UntilBackendAsync(EngineServer.Listener);
         Assert.True(kept.IsHeld);
     }
 
@@ -70,7 +70,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
         Account account = await Account.CreateAsync(server);
         await using EngineNodes nodes = new();
         PaxtorNode node = await nodes.StartAsync("a", account.ConnectionString, Deadlines.Expiring);
-        await account.UntilBackendAsync("LISTEN");
+        await account.UntilBackendAsync(EngineServer.Listener);
         LockHandle kept = await node.Locks.AcquireAsync("kept", Wait.Limit);
         int silent = await account.UntilBackendAsync("paxtor_(poll|renew)");
         try

@@ -30,7 +30,7 @@ public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<Pos
             ? new() { DataSource = source }
             : new() { ConnectionString = hosts };
         await (await nodes.StartAsync("a", engine)).Locks.AcquireAsync("k", TestOptions.RequestTimeout);
-        await account.UntilBackendAsync("LISTEN");
+        await account.UntilBackendAsync(EngineServer.Listener);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<Pos
             Deadlines.Expiring(options);
         });
         long token = await node.PairAsync("k");
-        await account.UntilBackendAsync("LISTEN");
+        await account.UntilBackendAsync(EngineServer.Listener);
         await standby.CatchUpAsync(server);
 
         toPrimary.Swallow();
@@ -56,7 +56,7 @@ public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<Pos
         await Wait.UntilAsync(() => toStandby.Accepted > asked + 2);
         await standby.PromoteAsync();
         Assert.True(await node.PairAsync("k") > token);
-        await (account with { Server = standby }).UntilBackendAsync("LISTEN");
+        await (account with { Server = standby }).UntilBackendAsync(EngineServer.Listener);
     }
 
     [Fact]

@@ -6,6 +6,9 @@ namespace Paxtor.PostgreSql.Tests.Nodes;
 /// <summary>Gives each test its own part of a shared server.</summary>
 internal static class EngineServer
 {
+    /// <summary>Matches the last statement of a node's listener.</summary>
+    public const string Listener = "^(LISTEN|VACUUM)";
+
     private static int names;
 
     /// <summary>Returns a name for a cluster, schema, database or role that no other test has.</summary>
@@ -17,6 +20,13 @@ internal static class EngineServer
         string database = NewName("db");
         await server.ExecuteAsync($"CREATE DATABASE {database} {options}");
         return database;
+    }
+
+    /// <summary>Waits until the only node of a database has all its connections. The listener is the last.</summary>
+    public static Task UntilConnectedAsync(this PostgreSqlServer server, string database = "postgres")
+    {
+        string listener = $"SELECT 1 FROM pg_stat_activity WHERE datname = '{database}' AND query ~ '{Listener}'";
+        return Wait.UntilAsync(async () => await server.ExecuteAsync(listener) is not null);
     }
 
     /// <summary>The connection string for a database.</summary>
