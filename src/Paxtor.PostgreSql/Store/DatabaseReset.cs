@@ -10,6 +10,8 @@ internal sealed class DatabaseReset(bool isDevelopment)
 
     private long opened;
 
+    public bool WasOpened => Volatile.Read(ref opened) != 0;
+
     /// <summary>Whether the last poll showed no session of another node.</summary>
     public bool IsAlone { get; set; } = true;
 

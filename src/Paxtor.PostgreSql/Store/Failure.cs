@@ -26,7 +26,7 @@ internal sealed record Failure(string Message, FailureKind Kind)
     /// <summary>Raised by a routine that finds the head not current.</summary>
     public const string MustOpen = "PX001";
 
-    /// <summary>Raised by <c>paxtor_open</c>.</summary>
+    /// <summary>Raised by <c>origin.sql</c> and <c>paxtor_open</c>.</summary>
     private const string IndexMissing = "PX002";
 
     /// <summary>Whether the database or the tables do not exist.</summary>

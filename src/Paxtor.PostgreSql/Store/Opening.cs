@@ -22,6 +22,7 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
     {
         if (known == 0)
             ClusterCheck.Run(connection, settings);
+        bool isRunning = known != 0 || settings.Reset.WasOpened;
         try
         {
             Open(known);
@@ -29,7 +30,7 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
         catch (PostgresException e) when (Failure.IsMissingSchema(e))
         {
             // Tables that vanish under a node may be being restored, and new ones would be in the way.
-            if (known != 0 && !settings.Reset.IsRecreated(connection))
+            if (isRunning && !settings.Reset.IsRecreated(connection))
                 throw;
             SetUp();
             Open(known);
@@ -40,11 +41,12 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
     {
         using ReplicaWait replicas = new(connection);
         string? denial = CheckOrigin(known);
-        // Not earlier: until that check passes, a restore may still bring the cluster.
         bool needsNoPause = known != 0 && settings.Reset.NeedsNoPause(connection, settings);
         string call = $"CALL {schema}.paxtor_open($1, $2, $3, NULL)";
         string outcome = (string)connection.Run(Seconds, call, settings.ClusterId, settings.Cluster, known)!;
         replicas.ThrowIfCancelled();
+        // If a restore has brought the cluster meanwhile, the outcome is another.
+        needsNoPause &= outcome == "it lacks commits that this node has seen";
         if (denial is null)
             settings.Reset.Remember(connection);
         else

@@ -94,9 +94,6 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
     public async Task AResetBeforeEachTest_NeedsNoPauseInDevelopment(bool deletes)
     {
         await StartAsync("Development");
-        // A reset in the middle of a connection's checks is taken for a restore. The listener connects last.
-        string listener = $"SELECT 1 FROM pg_stat_activity WHERE datname = '{database}' AND query LIKE 'LISTEN%'";
-        await Wait.UntilAsync(async () => await server.ExecuteAsync(listener) is not null);
         long token = 0;
         for (int i = 0; i < 3; i++)
         {
@@ -171,19 +168,21 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
 
     /// <summary>The restore ends after the node's own checks, just before <c>paxtor_open</c> looks.</summary>
     [Theory]
-    [InlineData("paxtor_kv_pkey")]
-    [InlineData("paxtor_kv_lease")]
-    public async Task ARestore_ThatEndsWhileTheNodeConnects_GetsItsUsualPause(string index)
+    [InlineData("paxtor_kv_pkey", 7210)]
+    [InlineData("paxtor_kv_lease", 7210)]
+    [InlineData("none", 10)] // as in a hardened database, which denies the check of the indexes
+    public async Task ARestore_ThatEndsWhileTheNodeConnects_GetsItsUsualPause(string index, int ttl)
     {
         await StartAsync("Development");
+        Log.Clear();
         await server.ExecuteAsync(
             database,
             $"""
             SELECT paxtor.paxtor_lock(cluster) FROM paxtor.paxtor_head;
             CREATE TABLE dump AS TABLE paxtor.paxtor_head;
             DELETE FROM paxtor.paxtor_head;
-            INSERT INTO paxtor.paxtor_leases SELECT cluster, 7, 1, now(), 7210 FROM dump;
-            ALTER INDEX paxtor.{index} RENAME TO absent;
+            INSERT INTO paxtor.paxtor_leases SELECT cluster, 7, 1, now(), {ttl} FROM dump;
+            ALTER INDEX IF EXISTS paxtor.{index} RENAME TO absent;
             CREATE PROCEDURE restore() LANGUAGE plpgsql AS $$ BEGIN
               INSERT INTO paxtor.paxtor_head TABLE dump ON CONFLICT DO NOTHING;
               ALTER INDEX IF EXISTS paxtor.absent RENAME TO {index};
@@ -196,12 +195,12 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
             """
         );
         await Wait.UntilAsync(async () =>
-            Log.ToString().Contains("An index", StringComparison.Ordinal)
-            || await server.ExecuteAsync(database, "SELECT 1 FROM paxtor.paxtor_head") is not null
+            Log.Has("An index") || await server.ExecuteAsync(database, "SELECT 1 FROM paxtor.paxtor_head") is not null
         );
         await server.ExecuteAsync(database, "CALL restore()");
 
-        await Log.UntilAsync("have stopped, which takes 60 s");
+        await Wait.UntilAsync(() => Log.Has("which takes") || Log.Has("Created the cluster"));
+        Assert.Equal(60, await server.ExecuteAsync(database, "SELECT ttl FROM paxtor.paxtor_leases WHERE id = 0"));
     }
 
     [Fact]
@@ -236,6 +235,7 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
         await host.StartAsync();
         await Node.PairAsync("k");
         await Wait.UntilAsync(() => Node.Status.HasQuorum);
+        await server.UntilConnectedAsync(database);
     }
 
     private async Task ResetAsync(bool deletes)

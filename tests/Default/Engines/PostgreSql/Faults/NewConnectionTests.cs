@@ -17,6 +17,7 @@ public sealed class NewConnectionTests(PostgreSqlServer server) : IClassFixture<
         using FaultyLink link = new(server.Port);
         await using EngineNodes nodes = new();
         await StartAsync(nodes, new() { ConnectionString = link.ConnectionString });
+        await server.UntilConnectedAsync();
         using PostgreSqlServer next = PostgreSqlServer.CopyOf(server.Port);
         link.Redirect(next.Port);
         await server.ExecuteAsync($"UPDATE {schema}.paxtor_head SET started = started - interval '1 day'");

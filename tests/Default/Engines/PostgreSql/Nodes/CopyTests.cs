@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Paxtor.Coordination;
 using Paxtor.Node;
@@ -178,6 +179,7 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
         await TokenAsync();
         string dump = server.Dump(database);
         await (await StartAsync(static o => o.SessionTimeToLive = TimeSpan.FromMinutes(50))).UntilSessionAsync();
+        await server.UntilConnectedAsync(database);
         object? longest = await RunAsync(LongestTtl);
         server.Restore(dump, database);
 
@@ -223,6 +225,20 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
 
         Assert.Equal(pauses, await PausesAsync());
         Assert.True(await TokenAsync() > before);
+    }
+
+    [Fact]
+    public async Task SlowFirstConnection_OfARunningNode_CreatesNoTablesInTheWayOfARestore()
+    {
+        string address = EngineServer.At(server.Port, database) + ";Pooling=false";
+        EngineSettings settings = new([], null, "db", "paxtor", "c", Wait.Limit);
+        await using NpgsqlConnection connection = new(address);
+        await connection.OpenAsync();
+        Opening opening = new(connection, settings, NullLogger.Instance);
+        opening.Run(known: 0);
+        await RunAsync("DROP SCHEMA paxtor CASCADE");
+
+        Assert.True(Failure.IsMissingSchema(Assert.Throws<PostgresException>(() => opening.Run(known: 0))));
     }
 
     [Fact]
