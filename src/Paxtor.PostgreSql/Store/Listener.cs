@@ -156,8 +156,9 @@ internal sealed partial class Listener(
     {
         try
         {
+            // Npgsql can miss a cancellation that comes just as the wait begins. Only the timeout ends that wait.
             while (true)
-                await connection.WaitAsync(over).ConfigureAwait(false);
+                await connection.WaitAsync(CheckInterval * 2, over).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested)
         {
