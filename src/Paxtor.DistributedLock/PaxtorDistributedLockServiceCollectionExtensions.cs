@@ -16,7 +16,12 @@ public static class PaxtorDistributedLockServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         return services
-            .AddSingleton(static s => new PaxtorSynchronizationProvider(s.GetRequiredService<ILocks>()))
+            .AddSingleton(static s => new PaxtorSynchronizationProvider(
+                s.GetService<ILocks>()
+                    ?? throw new InvalidOperationException(
+                        "AddPaxtorDistributedLock has no node: also call builder.AddPaxtor()."
+                    )
+            ))
             .AddSingleton<IDistributedLockProvider>(Find)
             .AddSingleton<IDistributedReaderWriterLockProvider>(Find)
             .AddSingleton<IDistributedUpgradeableReaderWriterLockProvider>(Find)

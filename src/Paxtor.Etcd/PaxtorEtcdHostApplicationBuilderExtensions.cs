@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Paxtor;
 using Paxtor.Etcd;
+using Paxtor.Hosting;
 
 namespace Microsoft.Extensions.Hosting;
 
@@ -24,6 +25,7 @@ public static class PaxtorEtcdHostApplicationBuilderExtensions
         where TBuilder : IHostApplicationBuilder
     {
         ArgumentNullException.ThrowIfNull(builder);
+        new NodeNeed(nameof(UsePaxtorEtcd), name ?? "").AddTo(builder.Services);
         string section = name is null ? EtcdOptions.SectionName : $"{PaxtorOptions.SectionName}:{name}:Etcd";
         builder.Services.Configure<PaxtorOptions>(name ?? Options.Options.DefaultName, options =>
         {

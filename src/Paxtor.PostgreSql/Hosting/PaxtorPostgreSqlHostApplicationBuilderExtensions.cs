@@ -116,6 +116,7 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         EnsureCreatedFilter.Install();
+        new NodeNeed(nameof(UsePaxtorPostgreSql), Cluster: null).AddTo(builder.Services);
         builder.Services.AddSingleton<IConfigureOptions<PaxtorOptions>>(services =>
         {
             Call call = read(services);

@@ -191,13 +191,9 @@ public sealed class TestCluster : IAsyncDisposable
     internal void Configure(PaxtorOptions options, string name)
     {
         options.Read.Warning = EngineSetting.IgnoredConnection(options);
-        options.Engine = new TestEngine(this, options.Engine?.Setting ?? nameof(TestCluster));
-        options.Name = name;
-        options.Listen = MemoryNetwork.Endpoint;
-        options.Quorum.Clear();
-        options.DataDirectory = options.Advertise = null;
-        options.Secret = options.SecretFile = null;
-        options.CertificateFile = options.CertificateKeyFile = options.AuthorityFile = options.RevocationFile = null;
+        TestEngine engine = new(this, options.Engine?.Setting ?? nameof(TestCluster));
+        options.ClearDeployment();
+        (options.Engine, options.Name, options.Listen) = (engine, name, MemoryNetwork.Endpoint);
         options.SessionWitness = false;
         options.SurvivePauses = false; // the cluster's clock does that
         options.Processes.VerifyRoundTrips ??= true;

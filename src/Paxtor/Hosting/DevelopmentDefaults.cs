@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Paxtor.Node;
 
@@ -8,7 +9,7 @@ namespace Paxtor.Hosting;
 /// Defaults for settings that a node does not need on a developer's machine. They apply only there. Otherwise each of
 /// three replicas without configuration would own every lock.
 /// </summary>
-internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environment)
+internal sealed partial class DevelopmentDefaults(string name, IHostEnvironment? environment)
     : IPostConfigureOptions<PaxtorOptions>
 {
     public const string Folder = ".paxtor";
@@ -39,20 +40,30 @@ internal sealed class DevelopmentDefaults(string name, IHostEnvironment? environ
     }
 
     /// <summary>Keeps the default data directory out of version control.</summary>
-    public static void Prepare(PaxtorOptions options, IHostEnvironment? environment)
+    public static void IgnoreInGit(string? directory, IHostEnvironment? environment, ILogger log)
     {
-        if (environment?.IsDevelopment() != true || options.DataDirectory is not { } directory)
+        if (environment?.IsDevelopment() != true)
             return;
-        string folder = Path.Combine(environment.ContentRootPath, Folder);
-        if (!string.Equals(Path.GetDirectoryName(directory), folder, StringComparison.Ordinal))
-            return;
+        string folder = Path.GetFullPath(Path.Combine(environment.ContentRootPath, Folder));
         string ignore = Path.Combine(folder, ".gitignore");
-        Directory.CreateDirectory(folder);
-        if (!File.Exists(ignore))
-            File.WriteAllText(ignore, "*\n");
+        try
+        {
+            if (
+                string.Equals(Path.GetDirectoryName(directory), folder, StringComparison.Ordinal)
+                && !File.Exists(ignore)
+            )
+                File.WriteAllText(ignore, "*\n");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogNotIgnored(log, folder, e.Message);
+        }
     }
 
     private static bool IsSingle(PaxtorOptions options) =>
         SettingText.Split(options.Quorum) is [{ } only]
         && only.Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase);
+
+    [LoggerMessage(EventId = 241, Level = LogLevel.Information, Message = "Add {Folder} to your .gitignore. {Reason}")]
+    private static partial void LogNotIgnored(ILogger log, string folder, string reason);
 }

@@ -11,18 +11,22 @@ using Paxtor.Store;
 namespace Paxtor.Hosting;
 
 /// <summary>
-/// Starts and stops a node with its host. The node starts before the application's hosted services and stops after
-/// them, so that they can use locks from their start to their end.
+/// The node of an application. It starts with the host, or with the first request if that comes earlier.
 /// </summary>
-internal sealed partial class HostedNode : IHostedLifecycleService
+internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 {
+    private readonly Lock gate = new();
+    private readonly NodeSettings settings;
     private readonly PaxtorOptions options;
     private readonly string section;
-    private readonly string cluster;
     private readonly IHostEnvironment? environment;
     private readonly ILogger log;
     private readonly TimeSpan startupTimeout;
+    private Task? starting;
     private volatile bool hasHostStarted;
+
+    /// <summary>The token of requests that hold up the host's start. None for those before it.</summary>
+    private CancellationToken hostStart;
 
     /// <exception cref="PaxtorConfigurationException">A setting is wrong.</exception>
     public HostedNode(
@@ -37,10 +41,9 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         this.section = section;
         this.environment = environment;
         log = GuardedLoggerFactory.Of(loggers).CreateLogger("Paxtor.Node");
-        NodeSettings settings = NodeSettings.Read(options);
-        cluster = settings.Cluster;
+        settings = NodeSettings.Read(options);
         startupTimeout = settings.Engine is null ? default : ReadStartupTimeout(services);
-        Node = new PaxtorNode(settings, loggers, services);
+        Node = new PaxtorNode(settings, loggers, services) { StartOnRequest = StartEarlyAsync };
     }
 
     public PaxtorNode Node { get; }
@@ -56,16 +59,57 @@ internal sealed partial class HostedNode : IHostedLifecycleService
 
     public INames Names => Node.EarlyNames;
 
-    public async Task StartingAsync(CancellationToken cancellationToken)
+    /// <summary>Whether singletons, jobs and supervisors run.</summary>
+    public bool RunsServices => options.Host != HostKind.DocumentTool;
+
+    /// <summary>Starts the node for the host, or joins the start that a request has begun.</summary>
+    public Task StartAsync(CancellationToken cancellationToken)
     {
+        lock (gate)
+        {
+            hostStart = cancellationToken;
+            return starting?.WaitAsync(cancellationToken) ?? (starting = RunStartAsync(cancellationToken));
+        }
+    }
+
+    public void OnHostStarted() => hasHostStarted = true;
+
+    public ValueTask DisposeAsync() => Node.DisposeAsync();
+
+#pragma warning disable VSTHRD002 // A container's Dispose throws for a service without this method.
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+
+    private Task StartEarlyAsync()
+    {
+        lock (gate)
+        {
+            if (starting is null)
+                LogEarlyStart(log);
+            return starting ??= RunStartAsync(CancellationToken.None);
+        }
+    }
+
+    private async Task RunStartAsync(CancellationToken cancellationToken)
+    {
+        if (options.Read.PostponedError is { } error)
+            throw new PaxtorConfigurationException(error);
         try
         {
-            DevelopmentDefaults.Prepare(options, environment);
             await Node.StartAsync(cancellationToken).ConfigureAwait(false);
+            DevelopmentDefaults.IgnoreInGit(settings.DataDirectory, environment, log);
             using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             if (startupTimeout > TimeSpan.Zero)
                 patience.CancelAfter(startupTimeout / 4);
             await Node.SettleAsync(patience.Token).ConfigureAwait(false);
+            // An existing test may ask for the application's health at once.
+            if (settings.IsSoleVoterOfTest)
+            {
+                patience.CancelAfter(settings.SessionTimeToLive);
+                await Node.WhenMemberAsync(Node.Name, patience.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             cancellationToken.ThrowIfCancellationRequested();
         }
         catch (PaxtorConfigurationException e) when (section != PaxtorOptions.SectionName)
@@ -74,38 +118,16 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         }
 
         if (Node.LockService is { Store.Engine: IStorePresence store } locks)
-            locks.Loop.Post(
-                token => LoopTasks.Run(locks.Loop, GuardStartAsync(locks, store, token)),
-                cancellationToken
-            );
+            locks.Loop.Post(s => LoopTasks.Run(locks.Loop, GuardStartAsync(locks, s)), store);
         if (environment?.IsDevelopment() == true && options.Quorum is [PaxtorOptions.SingleQuorum])
-            LogSingle(log, Node.Name, options.Durability == DurabilityMode.Disk ? options.DataDirectory : "memory");
+            LogSingle(log, Node.Name, settings.DataDirectory ?? "memory");
     }
-
-    /// <summary>Called by hosts that do not call <see cref="StartingAsync"/>.</summary>
-    public Task StartAsync(CancellationToken cancellationToken) => Node.StartAsync(cancellationToken);
-
-    public Task StartedAsync(CancellationToken cancellationToken)
-    {
-        hasHostStarted = true;
-        return Task.CompletedTask;
-    }
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <summary>
-    /// Does nothing, because other services may still need the node. See <see cref="StoppedAsync"/>. Hosts that do not
-    /// call that method dispose the node with the services.
-    /// </summary>
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Node.DisposeAsync().AsTask();
 
     /// <summary>
     /// Fails the lock requests that hold up the host's start while the database is missing, since their callers may be
     /// the ones to create it. A background service passes another token, and keeps waiting. On the loop.
     /// </summary>
-    private async ValueTask GuardStartAsync(LockService locks, IStorePresence store, CancellationToken starting)
+    private async ValueTask GuardStartAsync(LockService locks, IStorePresence store)
     {
         LoopAutoResetEvent pause = new(locks.Loop);
         // The next answer may predate a database that was created just before a request. The one after that cannot.
@@ -114,7 +136,7 @@ internal sealed partial class HostedNode : IHostedLifecycleService
         {
             if (store.Absence is not { } absence || absence == seen)
                 continue;
-            foreach (LockRequest request in stuck.Where(r => r.IsEndlessBut(starting)))
+            foreach (LockRequest request in stuck.Where(r => r.IsEndlessBut(hostStart)))
                 request.Fail(
                     new QuorumUnavailableException(
                         $"The host cannot start, because it waits for the lock {request.Key}. {Node.Status.Problem} "
@@ -135,7 +157,14 @@ internal sealed partial class HostedNode : IHostedLifecycleService
             : default;
     }
 
-    private bool IsOf([NotNullWhen(true)] ProcessCell? process) => process?.Runtime.Cluster == cluster;
+    private bool IsOf([NotNullWhen(true)] ProcessCell? process) => process?.Runtime.Cluster == settings.Cluster;
+
+    [LoggerMessage(
+        EventId = 206,
+        Level = LogLevel.Information,
+        Message = "The node starts before its host, because the application has made a request."
+    )]
+    private static partial void LogEarlyStart(ILogger log);
 
     [LoggerMessage(
         EventId = 207,

@@ -9,22 +9,25 @@ namespace Paxtor.Hosting;
 /// </summary>
 /// <param name="name">The local name of the supervisor.</param>
 /// <param name="make">Makes the description of the supervisor.</param>
-/// <param name="processes">The processes of the node.</param>
+/// <param name="node">The node.</param>
 /// <param name="lifetime">The lifetime of the host. Null when there is none.</param>
 /// <param name="log">The log.</param>
 internal sealed partial class HostedSupervisor(
     string name,
     Func<ProcessSpec> make,
-    IProcesses processes,
+    HostedNode node,
     IHostApplicationLifetime? lifetime,
     ILogger log
 ) : IHostedService
 {
+    private readonly IProcesses processes = node.ProcessesFor(null);
     private Pid pid;
     private volatile bool stopping;
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (!node.RunsServices)
+            return;
         // The host limits the time of the start.
         pid = await processes
             .StartAsync(make(), new StartOptions { Name = name, Timeout = Timeout.InfiniteTimeSpan }, cancellationToken)

@@ -30,8 +30,8 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// <para>This also adds two health checks. <c>paxtor.live</c> (tag <c>live</c>) is unhealthy when the node cannot
     /// go on. <c>paxtor.ready</c> (tag <c>ready</c>) is healthy while the node has a quorum and a session. Their data
     /// contains role, leader and revision.</para>
-    /// <para>The node starts with the host, without waiting for a quorum. Lock requests wait for that start, so
-    /// one that is awaited before the host runs is never granted.</para>
+    /// <para>The node starts with the host, without waiting for a quorum. A lock request or an actor call
+    /// before that starts it earlier.</para>
     /// <para>If the application starves the thread pool, the node keeps its session, locks and vote, and still answers
     /// a blocked lock request. Code after an <c>await</c>, actors, singletons, and the node's startup and shutdown need
     /// the pool. So do connections to etcd and connections on Windows, where starvation for longer than the TTL loses

@@ -19,6 +19,33 @@ internal sealed class PaxtorOptionsValidator(string name, string section, IReadO
     {
         if (!string.Equals(optionsName, name, StringComparison.Ordinal))
             return ValidateOptionsResult.Skip;
+        // Here, because the application may still supply the settings in its own PostConfigure.
+        if (options.Host == HostKind.Test && options.Engine is null && SettingText.Split(options.Quorum) is [])
+            Isolate(options, "the defaults for test hosts");
+        if (options.Host != HostKind.DocumentTool)
+        {
+            ValidateOptionsResult result = Check(options);
+            if (!result.Failed || options.Host != HostKind.DatabaseTool)
+                return result;
+            options.Read.PostponedError = result.FailureMessage;
+        }
+
+        Isolate(options, "the defaults for design-time tools");
+        options.Cluster = name is "" ? "design-time" : name;
+        (options.Strict, options.Read.Connection, options.Read.Warning) = (false, null, null);
+        return ValidateOptionsResult.Success;
+    }
+
+    /// <summary>Makes the node a cluster by itself, in memory.</summary>
+    private static void Isolate(PaxtorOptions options, string source)
+    {
+        options.ClearDeployment();
+        options.QuorumOrigin = new SettingOrigin([PaxtorOptions.SingleQuorum], source).Fill(options.Quorum);
+        (options.Durability, options.Found, options.EndsWithItsVoter) = (DurabilityMode.Memory, true, true);
+    }
+
+    private ValidateOptionsResult Check(PaxtorOptions options)
+    {
         SettingsRead read = options.Read;
         if (read.ConnectionError is { } unusable)
             return ValidateOptionsResult.Fail(unusable);

@@ -100,10 +100,14 @@ public static class PaxtorServiceCollectionExtensions
 
         string section = (configuration as IConfigurationSection)?.Path ?? PaxtorOptions.SectionName;
         bool named = name.Length > 0;
+        NodeNeed.RemovePlaceholders(services, name);
         services.AddSingleton(new NodeRegistration(name, section));
         // A test cluster registers its clock, so an application that injects one would pass its tests and then fail.
         services.TryAddSingleton(TimeProvider.System);
-        services.AddOptions<PaxtorOptions>(name).ValidateOnStart();
+        services
+            .AddOptions<PaxtorOptions>(name)
+            .Configure<IServiceProvider>((o, s) => o.Host = HostKinds.Of(services, s.GetService<IHostEnvironment>()))
+            .ValidateOnStart();
         services.AddSingleton<IPostConfigureOptions<PaxtorOptions>>(s => new DevelopmentDefaults(
             name,
             s.GetService<IHostEnvironment>()
@@ -122,36 +126,18 @@ public static class PaxtorServiceCollectionExtensions
                 s
             )
         );
-        services.AddSingleton<IHostedService>(s => s.GetRequiredKeyedService<HostedNode>(name));
+        services.AddSingleton<IHostedService>(s => new NodeLifetime(Hosted(s)));
+        RegistrationCheck.Add(services);
         // The factory of a singleton gets the services outside of any scope.
         services.TryAddSingleton(static s => new ScopeProcess.RootServices(s));
         services.TryAddScoped<ScopeProcess>();
-        if (named)
-        {
-            services.AddKeyedSingleton(name, static (s, key) => s.GetRequiredKeyedService<HostedNode>(key).Node);
-            services.AddKeyedTransient(name, static (s, key) =>
-                s.GetRequiredKeyedService<HostedNode>(key).LocksFor(ScopeProcess.Find(s))
-            );
-            services.AddKeyedTransient(name, static (s, key) =>
-                s.GetRequiredKeyedService<HostedNode>(key).ProcessesFor(ScopeProcess.Find(s))
-            );
-            services.AddKeyedSingleton(name, static (s, key) => s.GetRequiredKeyedService<HostedNode>(key).Names);
-            services.AddKeyedSingleton(name, static (s, key) => s.GetRequiredKeyedService<HostedNode>(key).Node.Jobs);
-        }
-        else
-        {
-            services.AddSingleton(static s => s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).Node);
-            services.AddTransient(static s =>
-                s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).LocksFor(ScopeProcess.Find(s))
-            );
-            services.AddTransient(static s =>
-                s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).ProcessesFor(ScopeProcess.Find(s))
-            );
-            services.AddSingleton(static s => s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).Names);
-            services.AddSingleton(static s =>
-                s.GetRequiredKeyedService<HostedNode>(Options.Options.DefaultName).Node.Jobs
-            );
-        }
+        // Without a key, these are ordinary services.
+        string? key = named ? name : null;
+        services.AddKeyedSingleton(key, (s, _) => Hosted(s).Node);
+        services.AddKeyedTransient(key, (s, _) => Hosted(s).LocksFor(ScopeProcess.Find(s)));
+        services.AddKeyedTransient(key, (s, _) => Hosted(s).ProcessesFor(ScopeProcess.Find(s)));
+        services.AddKeyedSingleton(key, (s, _) => Hosted(s).Names);
+        services.AddKeyedSingleton(key, (s, _) => Hosted(s).Node.Jobs);
 
         string check = named ? "paxtor." + name : "paxtor";
         services
@@ -159,10 +145,7 @@ public static class PaxtorServiceCollectionExtensions
             .Add(
                 new HealthCheckRegistration(
                     check + ".live",
-                    s => new LiveCheck(
-                        s.GetRequiredKeyedService<HostedNode>(name).Node,
-                        s.GetService<IHostEnvironment>()?.IsProduction() == true
-                    ),
+                    s => new LiveCheck(Hosted(s).Node, s.GetService<IHostEnvironment>()?.IsProduction() == true),
                     failureStatus: null,
                     ["live", "paxtor"]
                 )
@@ -170,11 +153,13 @@ public static class PaxtorServiceCollectionExtensions
             .Add(
                 new HealthCheckRegistration(
                     check + ".ready",
-                    s => new ReadyCheck(s.GetRequiredKeyedService<HostedNode>(name).Node),
+                    s => new ReadyCheck(Hosted(s).Node),
                     failureStatus: null,
                     ["ready", "paxtor"]
                 )
             );
         return services;
+
+        HostedNode Hosted(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedNode>(name);
     }
 }

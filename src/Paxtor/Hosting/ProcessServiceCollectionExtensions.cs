@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Paxtor;
+using Paxtor.Hosting;
 using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -31,6 +32,7 @@ public static class ProcessServiceCollectionExtensions
         where TProcess : class
     {
         ArgumentNullException.ThrowIfNull(services);
+        new NodeNeed($"AddProcess<{typeof(TProcess).Name}>", cluster ?? "").AddWithPlaceholdersTo(services);
         return services.Configure<PaxtorOptions>(cluster ?? Options.Options.DefaultName, o =>
             o.Processes.Add<TProcess>(configure)
         );
@@ -76,6 +78,7 @@ public static class ProcessServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentException.ThrowIfNullOrEmpty(process);
+        new NodeNeed($"AddProcessClient<{typeof(TContract).Name}>", cluster ?? "").AddWithPlaceholdersTo(services);
         return services.Configure<PaxtorOptions>(cluster ?? Options.Options.DefaultName, o =>
             o.Processes.AddClient<TContract>(process)
         );

@@ -21,6 +21,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
 
     private readonly SingletonRegistration registration;
     private readonly IServiceProvider services;
+    private readonly HostedNode hosted;
     private readonly ServiceWork work;
     private readonly ILogger log;
     private readonly Lock gate = new();
@@ -36,7 +37,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         log = GuardedLoggerFactory.Of(services.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Singletons");
         work = new ServiceWork(registration, services.GetRequiredService<IServiceScopeFactory>(), log);
         // The node is made before this object, so that the container disposes it later.
-        Node = services.GetKeyedService<HostedNode>(registration.Cluster)?.Node
+        hosted = services.GetKeyedService<HostedNode>(registration.Cluster)
             ?? throw SingletonRules.NoNode(registration);
         if (registration.Schedule is { } schedule)
             Node.Admin.Jobs.Register(registration.Key, schedule);
@@ -44,7 +45,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
 
     public SingletonRegistration Registration => registration;
 
-    public PaxtorNode Node { get; }
+    public PaxtorNode Node => hosted.Node;
 
     /// <summary>The state of the singleton on this node. Thread-safe.</summary>
     public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(phaseWithoutElector);
@@ -62,6 +63,8 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     /// <summary>Starts to wait for the ownership. Needs no quorum. Only the node must have started.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (!hosted.RunsServices)
+            return;
         // Some hosts do not call StartingAsync.
         SingletonRules.CheckNotHosted(registration, services);
         if (SingletonRules.CheckServices(registration, services, Node.IsStrict) is { } missing)

@@ -64,7 +64,7 @@ public static class SupervisorServiceCollectionExtensions
         services.AddSingleton<IHostedService>(s => new HostedSupervisor(
             name,
             make,
-            s.GetRequiredKeyedService<HostedNode>(cluster ?? Options.Options.DefaultName).ProcessesFor(null),
+            s.GetKeyedService<HostedNode>(cluster ?? "") ?? throw new NodeNeed(nameof(AddSupervisor), cluster).Error(),
             s.GetService<IHostApplicationLifetime>(),
             GuardedLoggerFactory.Of(s.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Processes")
         ));

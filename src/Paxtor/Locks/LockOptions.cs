@@ -37,12 +37,6 @@ public sealed record LockOptions
     /// </remarks>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>
-    /// The time that the request has already waited for its node to start. It counts towards the 2 s that
-    /// <see cref="Paxtor.NoQuorum"/> promises.
-    /// </summary>
-    internal TimeSpan WaitedForStart { get; init; }
-
     /// <summary>Whether the request is meant to wait, however long. Then it is shown as a standby.</summary>
     internal bool IsStandby { get; init; }
 

@@ -152,10 +152,8 @@ internal abstract class LockRequest : LoopItem
         if (Options.NoQuorum == NoQuorum.Retry || IsAnswered || expectsQuorum)
             return;
         expectsQuorum = true;
-        // The wait for the node's start counts only towards the first answer.
-        TimeSpan limit = quorumTimer is null ? service.QuorumTimeout - Options.WaitedForStart : service.QuorumTimeout;
         quorumTimer ??= service.Loop.CreateTimer(static r => ((LockRequest)r!).OnQuorumTimeout(), this);
-        quorumTimer.Arm(limit);
+        quorumTimer.Arm(service.QuorumTimeout);
     }
 
     /// <summary>Starts its time-out anew, because it has queued in this node until now.</summary>

@@ -10,7 +10,6 @@ namespace Paxtor.Names;
 /// <summary>The names of a node that may not have started yet. Calls also wait for the start. Thread-safe.</summary>
 internal sealed class NodeNames : INames
 {
-    private readonly TaskCompletionSource<NameService> start = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ProcessDeclarations declarations;
     private readonly IProcesses processes;
     private volatile NameService? started;
@@ -23,27 +22,15 @@ internal sealed class NodeNames : INames
         Permanent = new PermanentRegistry(this);
     }
 
+    /// <summary>Starts the node, for calls before <see cref="Begin"/>.</summary>
+    public Func<CancellationToken, Task>? Start { get; init; }
+
     public TemporaryRegistry Temporary { get; }
 
     public PermanentRegistry Permanent { get; }
 
-    /// <summary>Completes when the node has started, and fails when it did not.</summary>
-    public Task WhenStarted => start.Task;
-
     /// <summary>Serves the calls, because the node has started.</summary>
-    public void Begin(NameService service)
-    {
-        started = service;
-        start.TrySetResult(service);
-    }
-
-    /// <summary>Fails the calls, because the node did not start. Does nothing if it has started.</summary>
-    public void Fail(Exception cause)
-    {
-        start.TrySetException(cause);
-        // Marks the exception as observed, because there may be no call that waits.
-        _ = start.Task.Exception;
-    }
+    public void Begin(NameService service) => started = service;
 
     public TContract Get<TContract>(LockKey key, CallOptions? options = null)
         where TContract : class => processes.Get<TContract>(Name<TContract>(key), options);
@@ -274,7 +261,13 @@ internal sealed class NodeNames : INames
     private ValueTask<NameService> StartedAsync(CancellationToken cancellationToken) =>
         started is { } service
             ? new ValueTask<NameService>(service)
-            : new ValueTask<NameService>(start.Task.WaitAsync(cancellationToken));
+            : new ValueTask<NameService>(StartAsync(cancellationToken));
+
+    private async Task<NameService> StartAsync(CancellationToken cancellationToken)
+    {
+        await Start!(cancellationToken).ConfigureAwait(false);
+        return started!;
+    }
 
     /// <summary>Checks whether a process runs, on a node that responds.</summary>
     private static async ValueTask<bool> LivesAsync(NameService service, Pid pid, CancellationToken cancellationToken)

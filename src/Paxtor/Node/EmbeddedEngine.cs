@@ -87,6 +87,13 @@ internal sealed partial class EmbeddedEngine(
 
             return engine;
         }
+        catch (StorageInUseException) when (settings.IsSoleVoterOfTest)
+        {
+            ILogger log = loggers.CreateLogger("Paxtor.Node");
+            LogTestInMemory(log, settings.DataDirectory);
+            settings.DataDirectory = settings.Listen = settings.Advertise = null;
+            return Open(settings, failure, loggers);
+        }
         catch (Exception e)
             when (e
                     is StorageException
@@ -104,6 +111,7 @@ internal sealed partial class EmbeddedEngine(
                         + "Paxtor:Quorum. A test needs no directory: set Paxtor:Durability to Memory.",
                 StorageInUseException =>
                     " A test needs no directory: set Paxtor:Durability to Memory. Such a node keeps no data, and does not share locks with this one.",
+                UnauthorizedAccessException or IOException => " Set it to a directory that this user can write.",
                 _ => "",
             };
             throw new PaxtorConfigurationException(
@@ -381,6 +389,14 @@ internal sealed partial class EmbeddedEngine(
         Message = "Other users have access to the data directory {Directory}: {Reason}. Give the node its own directory."
     )]
     private static partial void LogOpen(ILogger logger, string directory, string reason);
+
+    [LoggerMessage(
+        EventId = 242,
+        Level = LogLevel.Information,
+        Message = "{Directory} is in use, so this test host has its own cluster, in memory. To share locks and actors "
+            + "between test hosts, call AddTestCluster."
+    )]
+    private static partial void LogTestInMemory(ILogger logger, string? directory);
 
     [LoggerMessage(EventId = 254, Level = LogLevel.Information, Message = "{Note}.")]
     private static partial void LogRestored(ILogger logger, string note);

@@ -42,7 +42,7 @@ internal static partial class NodeStart
         {
             cancellationToken.ThrowIfCancellationRequested();
             CheckServices(settings, services, logger);
-            CallFilters? filters = CallFilters.Of(services);
+            CallFilters? filters = CallFilters.Of(services, settings.ServiceKey);
             embeddedEngine = settings.Engine is null ? EmbeddedEngine.Open(settings, failure, loggers) : null;
             loop = new SerialLoop(
                 pausing ?? settings.Engine?.Time ?? BootTimeProvider.Instance,

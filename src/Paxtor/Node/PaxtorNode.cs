@@ -15,8 +15,8 @@ namespace Paxtor;
 /// <summary>A node of a cluster. It gives access to locks, processes and names. Thread-safe.</summary>
 /// <remarks>
 /// <see cref="StartAsync(PaxtorOptions, ILoggerFactory, CancellationToken)"/> returns a node that has started. A node
-/// that an application's host starts (<c>builder.AddPaxtor()</c>) can be injected and used earlier. Its requests wait
-/// until it has started.
+/// that an application's host starts (<c>builder.AddPaxtor()</c>) can be injected and used earlier. The first request
+/// for a lock, an actor or a job then starts it.
 /// </remarks>
 [DebuggerDisplay("{Status}")]
 public sealed class PaxtorNode : IAsyncDisposable
@@ -28,7 +28,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     private readonly GuardedLoggerFactory loggers;
     private readonly IServiceProvider? services;
     private readonly DeferredLocks deferredLocks;
-    private readonly DeferredProcesses deferredProcesses = new();
+    private readonly DeferredProcesses deferredProcesses;
     private readonly NodeNames deferredNames;
     private NodeRuntime? runtime;
     private Task? starting;
@@ -40,8 +40,9 @@ public sealed class PaxtorNode : IAsyncDisposable
         this.services = services;
         this.settings = settings;
         this.loggers = GuardedLoggerFactory.Of(loggers);
-        deferredNames = new NodeNames(settings.Declarations, deferredProcesses);
-        deferredLocks = new DeferredLocks(this.loggers.CreateLogger("Paxtor.Node"));
+        deferredProcesses = new DeferredProcesses(AwaitStartAsync);
+        deferredNames = new NodeNames(settings.Declarations, deferredProcesses) { Start = AwaitStartAsync };
+        deferredLocks = new DeferredLocks(AwaitStartAsync);
         Admin = new ClusterAdmin(this, settings, () => Started, this.loggers);
         Quorum = new PaxtorQuorum(() => Started);
     }
@@ -80,6 +81,9 @@ public sealed class PaxtorNode : IAsyncDisposable
             0,
             deferredLocks.Failure?.Message
         );
+
+    /// <summary>Starts a node as its host would, for a request that comes first.</summary>
+    internal Func<Task>? StartOnRequest { get; init; }
 
     /// <summary>The commands of operators.</summary>
     internal ClusterAdmin Admin { get; }
@@ -213,7 +217,8 @@ public sealed class PaxtorNode : IAsyncDisposable
 
     private NodeRuntime? Runtime => Volatile.Read(ref runtime);
 
-    private NodeRuntime Started => Runtime ?? throw new InvalidOperationException("The node has not started.");
+    private NodeRuntime Started =>
+        Runtime ?? throw new InvalidOperationException("The node has not started. Start its host first.");
 
     /// <summary>
     /// Starts a node. This needs no quorum, so nodes can start in any order. Requests that need a quorum wait for it.
@@ -262,10 +267,6 @@ public sealed class PaxtorNode : IAsyncDisposable
             begun = starting;
         }
 
-        ObjectDisposedException early = new(nameof(PaxtorNode), "The node was stopped before it had started.");
-        deferredLocks.Fail(early);
-        deferredProcesses.Fail(early);
-        deferredNames.Fail(early);
         if (begun is null)
         {
             if (first)
@@ -307,7 +308,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         lock (gate)
             ObjectDisposedException.ThrowIf(disposed, this);
         cancellationToken.ThrowIfCancellationRequested();
-        return deferredNames.WhenStarted.WaitAsync(cancellationToken);
+        return Runtime is null ? AwaitStartAsync(cancellationToken) : Task.CompletedTask;
     }
 
     /// <summary>Ends the node as a crash would. For tests.</summary>
@@ -336,6 +337,14 @@ public sealed class PaxtorNode : IAsyncDisposable
             await settled.ConfigureAwait(false);
     }
 
+    private async Task AwaitStartAsync(CancellationToken cancellationToken)
+    {
+        Task start = StartOnRequest is null ? StartAsync(CancellationToken.None) : StartOnRequest();
+        await start.WaitAsync(cancellationToken).ConfigureAwait(false);
+        lock (gate)
+            ObjectDisposedException.ThrowIf(disposed, this);
+    }
+
     private async Task RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -350,9 +359,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         }
         catch (Exception e)
         {
-            deferredLocks.Fail(e);
-            deferredProcesses.Fail(e);
-            deferredNames.Fail(e);
+            deferredLocks.Failure = e;
             loggers.Flush(FlushTimeout);
             throw;
         }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
+using Paxtor.Hosting;
 using Paxtor.Processes;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;
@@ -17,12 +18,12 @@ internal sealed class NodeSettings
     public required string Cluster { get; init; }
 
     /// <summary>The endpoint to listen on, or null.</summary>
-    public required string? Listen { get; init; }
+    public required string? Listen { get; set; }
 
     /// <summary>
     /// The configured endpoint at which other nodes reach this one. Null to derive it from <see cref="Listen"/>.
     /// </summary>
-    public required string? Advertise { get; init; }
+    public required string? Advertise { get; set; }
 
     public required IReadOnlyList<VoterAddress> Voters { get; init; }
 
@@ -47,7 +48,7 @@ internal sealed class NodeSettings
     public required string Zone { get; init; }
 
     /// <summary>A voter's directory. Null when it keeps its data in memory.</summary>
-    public required string? DataDirectory { get; init; }
+    public required string? DataDirectory { get; set; }
 
     public required NodeCredentials Credentials { get; init; }
 
@@ -93,6 +94,12 @@ internal sealed class NodeSettings
 
     /// <summary>See <see cref="PaxtorOptions.Strict"/>.</summary>
     public bool IsStrict { get; init; }
+
+    /// <summary>The name that was given to <c>AddPaxtor</c>. Empty for the default cluster.</summary>
+    public string ServiceKey { get; init; } = "";
+
+    /// <summary>Whether the node is the whole cluster of a test host.</summary>
+    public bool IsSoleVoterOfTest { get; init; }
 
     /// <summary>Whether the program has given the node no logger.</summary>
     public bool HasNoLog { get; set; }
@@ -221,6 +228,8 @@ internal sealed class NodeSettings
             CopiesLocalMessages = options.Processes.CopyLocalMessages,
             OnFatal = options.OnFatal,
             IsStrict = options.Strict,
+            ServiceKey = options.Read.Name,
+            IsSoleVoterOfTest = named is null && options.Host == HostKind.Test,
             Warnings = warnings,
         };
     }

@@ -1,3 +1,4 @@
+using Paxtor.Hosting;
 using Paxtor.Node;
 using Paxtor.Quorum.Voter;
 
@@ -237,6 +238,8 @@ public sealed class PaxtorOptions
     /// <summary>Whether the host runs in the Development environment. Null without a host.</summary>
     internal bool? IsDevelopment { get; set; }
 
+    internal HostKind Host { get; set; }
+
     /// <summary>
     /// How often the leader sends heartbeats to the other voters. The same on every voter. Default 100 ms.
     /// </summary>
@@ -280,4 +283,13 @@ public sealed class PaxtorOptions
     /// process promptly. Otherwise that owner keeps running alongside its successor.
     /// </remarks>
     public Action<Exception>? OnFatal { get; set; }
+
+    /// <summary>Removes the settings that tie a node to a real cluster: engine, addresses, files and credentials.</summary>
+    internal void ClearDeployment()
+    {
+        Engine = null;
+        Quorum.Clear();
+        Name = Listen = FreePort = Advertise = DataDirectory = Secret = SecretFile = null;
+        CertificateFile = CertificateKeyFile = AuthorityFile = RevocationFile = null;
+    }
 }

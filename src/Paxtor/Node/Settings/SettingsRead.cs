@@ -23,6 +23,9 @@ internal sealed class SettingsRead
     /// <summary>Why a connection string that seems to be meant for the node cannot be used, or null.</summary>
     public string? ConnectionError { get; set; }
 
+    /// <summary>Why the node cannot start, under a tool that only needs to inject it. Otherwise null.</summary>
+    public string? PostponedError { get; set; }
+
     /// <summary>The keys that are no settings. They may be the sections of an engine, or of other nodes.</summary>
     public List<IConfigurationSection> Unknown { get; } = [];
 

@@ -38,12 +38,16 @@ internal sealed class ProcessClassInfo
             );
         Constructor = Choose(type);
         StateVersion = attribute.StateVersion;
-        StateType = Constructor
-            .GetParameters()
-            .Select(static p => p.ParameterType)
-            .Where(static t => t.IsGenericType && t.GetGenericTypeDefinition() == typeof(DurableState<>))
-            .Select(static t => t.GenericTypeArguments[0])
-            .SingleOrDefault();
+        StateType = Array.FindAll(Constructor.GetParameters(), static p =>
+            ConstructorServices.IsState(p.ParameterType)
+        ) switch
+        {
+            [] => null,
+            [var only] => only.ParameterType.GenericTypeArguments[0],
+            [var first, var second, ..] => throw new ContractException(
+                $"{this} takes two states, '{first.Name}' and '{second.Name}'. {ConstructorServices.OneState}"
+            ),
+        };
         StartParameters =
         [
             .. Constructor
@@ -237,12 +241,10 @@ internal sealed class ProcessClassInfo
         {
             [var only] => only,
             [] => throw new ContractException($"{this} has no public constructor, so it cannot be started."),
-            _ => all.SingleOrDefault(static c =>
-                c.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute), inherit: false)
-            )
-                ?? throw new ContractException(
-                    $"{this} has {all.Length} public constructors: keep only one, or mark one with [ActivatorUtilitiesConstructor]."
-                ),
+            _ when ConstructorServices.Marked(all) is [var marked] => marked,
+            _ => throw new ContractException(
+                $"{this} has {all.Length} public constructors: keep only one, or mark one with [ActivatorUtilitiesConstructor]."
+            ),
         };
     }
 }

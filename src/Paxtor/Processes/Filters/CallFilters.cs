@@ -16,12 +16,12 @@ internal sealed class CallFilters(IIncomingCallFilter[] incoming, IOutgoingCallF
     /// <summary>Takes the filters from the services. Runs their constructors, so not on the loop.</summary>
     /// <returns>Null if there are none.</returns>
     /// <exception cref="PaxtorConfigurationException">A filter cannot be made.</exception>
-    public static CallFilters? Of(IServiceProvider? services)
+    public static CallFilters? Of(IServiceProvider? services, string cluster = "")
     {
         try
         {
-            IIncomingCallFilter[] incoming = [.. services?.GetService<IEnumerable<IIncomingCallFilter>>() ?? []];
-            IOutgoingCallFilter[] outgoing = [.. services?.GetService<IEnumerable<IOutgoingCallFilter>>() ?? []];
+            IIncomingCallFilter[] incoming = Find<IIncomingCallFilter>(services, cluster);
+            IOutgoingCallFilter[] outgoing = Find<IOutgoingCallFilter>(services, cluster);
             return incoming is [] && outgoing is [] ? null : new CallFilters(incoming, outgoing);
         }
         catch (InvalidOperationException e)
@@ -32,6 +32,16 @@ internal sealed class CallFilters(IIncomingCallFilter[] incoming, IOutgoingCallF
                 e
             );
         }
+    }
+
+    /// <summary>Returns the filters without a key, followed by the others whose key is the cluster's name.</summary>
+    public static TFilter[] Find<TFilter>(IServiceProvider? services, string cluster)
+        where TFilter : class
+    {
+        TFilter[] common = [.. services?.GetService<IEnumerable<TFilter>>() ?? []];
+        return cluster is "" || services is null
+            ? common
+            : [.. common, .. services.GetKeyedServices<TFilter>(cluster).Except(common)];
     }
 
     /// <summary>False for Paxtor's own contracts, whose calls lack what an application's filter expects.</summary>

@@ -11,6 +11,8 @@ namespace Paxtor.Processes;
 /// </summary>
 internal static class ConstructorServices
 {
+    public const string OneState = "A class has one DurableState: put the values of both into one state class.";
+
     /// <summary>Returns one message for each parameter of an actor class that cannot be injected.</summary>
     /// <param name="info">The class.</param>
     /// <param name="services">The application's services; null for a node without them.</param>
@@ -32,11 +34,9 @@ internal static class ConstructorServices
         ConstructorInfo[] all = type.GetConstructors();
         if (all.Length == 0)
             return [$"The singleton {WireTypeNames.Of(type)} has no public constructor. Add one."];
-        ConstructorInfo[] marked = Array.FindAll(all, static c =>
-            c.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute), inherit: false)
-        );
+        ConstructorInfo[] marked = Marked(all);
         return (marked.Length > 0 ? marked : all)
-            .Select(c => Array.FindAll(c.GetParameters(), p => !IsState(p.ParameterType) && IsMissing(p, services)))
+            .Select(c => Array.FindAll(c.GetParameters(), p => !IsFirstState(c, p) && IsMissing(p, services)))
             .MinBy(static missing => missing.Length)!
             .Select(static p => $"{Subject("singleton", p)} is not a registered service. {SingletonRemedy(p)}");
     }
@@ -50,12 +50,18 @@ internal static class ConstructorServices
         return $"{Subject("actor class", parameter)} {cause} {ActorRemedy(parameter, hasServices)}";
     }
 
+    public static ConstructorInfo[] Marked(ConstructorInfo[] all) =>
+        Array.FindAll(all, static c => c.IsDefined(typeof(ActivatorUtilitiesConstructorAttribute), inherit: false));
+
     public static bool IsState(Type type) =>
         type.IsGenericType && type.GetGenericTypeDefinition() == typeof(DurableState<>);
 
     /// <summary>Returns the key in <see cref="FromKeyedServicesAttribute"/>, or null.</summary>
     public static object? KeyOf(ParameterInfo parameter) =>
         parameter.GetCustomAttribute<FromKeyedServicesAttribute>(inherit: false)?.Key;
+
+    private static bool IsFirstState(ConstructorInfo constructor, ParameterInfo parameter) =>
+        Array.FindIndex(constructor.GetParameters(), static p => IsState(p.ParameterType)) == parameter.Position;
 
     private static bool IsMissing(ParameterInfo parameter, IServiceProvider? services)
     {
@@ -109,9 +115,9 @@ internal static class ConstructorServices
     }
 
     private static string SingletonRemedy(ParameterInfo parameter) =>
-        ProcessFactory.IsPartOfActor(parameter.ParameterType)
-            ? "Only actors have it. Use SingletonTenure."
-            : Register(parameter);
+        IsState(parameter.ParameterType) ? OneState
+        : ProcessFactory.IsPartOfActor(parameter.ParameterType) ? "Only actors have it. Use SingletonTenure."
+        : Register(parameter);
 
     private static string Register(ParameterInfo parameter)
     {

@@ -45,7 +45,10 @@ internal sealed class DeferredEndpoint(
 
     public override void Send<TContract, TRequest>(in TRequest request) =>
         (
-            Known ?? throw new InvalidOperationException("The Paxtor node has not started, so nothing can be sent yet.")
+            Known
+            ?? throw new InvalidOperationException(
+                "The Paxtor node has not started, so nothing can be sent yet. Await a call first, or start the host."
+            )
         ).Send<TContract, TRequest>(request);
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(

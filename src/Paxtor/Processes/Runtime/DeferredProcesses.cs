@@ -4,11 +4,9 @@ namespace Paxtor.Processes;
 /// The processes of a node that may not have started yet. Methods that return a task wait for the start, and so do the
 /// calls of proxies. After the start, all calls go directly to the node.
 /// </summary>
-internal sealed class DeferredProcesses : IProcesses
+/// <param name="start">Starts the node unless it is starting, and completes after <see cref="Begin"/>.</param>
+internal sealed class DeferredProcesses(Func<CancellationToken, Task> start) : IProcesses
 {
-    private readonly TaskCompletionSource<ProcessRuntime> start = new(
-        TaskCreationOptions.RunContinuationsAsynchronously
-    );
     private volatile ProcessRuntime? started;
 
     public string Node => Running().Node;
@@ -19,22 +17,14 @@ internal sealed class DeferredProcesses : IProcesses
     public ProcessRuntime? Started => started;
 
     /// <summary>Called when the node has started.</summary>
-    public void Begin(ProcessRuntime runtime)
-    {
-        started = runtime;
-        start.TrySetResult(runtime);
-    }
+    public void Begin(ProcessRuntime runtime) => started = runtime;
 
-    /// <summary>Called when the node will not start. Does nothing if it has started.</summary>
-    public void Fail(Exception cause)
+    public async ValueTask<ProcessRuntime> StartedAsync(CancellationToken cancellationToken)
     {
-        start.TrySetException(cause);
-        // Marks the exception as observed, because no caller may be waiting.
-        _ = start.Task.Exception;
+        if (started is null)
+            await start(cancellationToken).ConfigureAwait(false);
+        return started!;
     }
-
-    public Task<ProcessRuntime> StartedAsync(CancellationToken cancellationToken) =>
-        start.Task.WaitAsync(cancellationToken);
 
     public Task<Pid> StartAsync(
         ProcessSpec spec,

@@ -56,6 +56,13 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
     }
 
     [Fact]
+    public async Task ALockBeforeTheHostStarts_WithoutTheDatabase_FailsToo()
+    {
+        Build();
+        await Assert.ThrowsAsync<QuorumUnavailableException>(() => Node.Locks.AcquireAsync("k").WaitAsync(Wait.Limit));
+    }
+
+    [Fact]
     public async Task OtherRequests_WaitUntilTheDatabaseIsCreated()
     {
         using CancellationTokenSource stopping = new();

@@ -95,6 +95,36 @@ internal static class CSharpExamples
         return problems;
     }
 
+    /// <summary>
+    /// Returns the names that an example's type must not have. Without a namespace, it hides these in all files of its
+    /// project, generated ones too.
+    /// </summary>
+    public static HashSet<string> TakenNames() =>
+        [
+            "Startup",
+            "Worker",
+            "App",
+            .. WebNamespaces
+                .Split()
+                .Concat(["Paxtor", "Microsoft.AspNetCore.Mvc", "Microsoft.AspNetCore.Components"])
+                .Concat(["Microsoft.EntityFrameworkCore", "Microsoft.EntityFrameworkCore.Migrations"])
+                .Select(static name =>
+                    name.Split('.')
+                        .Aggregate(Empty.GlobalNamespace, static (n, part) =>
+                            n.GetMembers(part).OfType<INamespaceSymbol>().Single()
+                        )
+                )
+                .SelectMany(static n => n.GetTypeMembers())
+                .Where(static t => t.DeclaredAccessibility == Accessibility.Public)
+                .Select(static t => t.Name),
+        ];
+
+    public static IEnumerable<string> TypesOf(Page page) =>
+        page
+            .Blocks.Where(static b => b.Language == "csharp")
+            .SelectMany(static b => Parse(b).Members.OfType<BaseTypeDeclarationSyntax>())
+            .Select(static t => t.Identifier.Text);
+
     private static bool IsFile(CodeBlock block) =>
         block.Code.StartsWith("// ", StringComparison.Ordinal)
         && block.Code.Split('\n')[0].EndsWith(".cs", StringComparison.Ordinal);

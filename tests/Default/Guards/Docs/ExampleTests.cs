@@ -28,6 +28,14 @@ public sealed class ExampleTests
             p => p.StartsWith("page.md(4,", StringComparison.Ordinal) && p.Contains(id, StringComparison.Ordinal)
         );
 
+    [Fact]
+    public void NoExample_HidesATypeOfItsProject()
+    {
+        HashSet<string> taken = CSharpExamples.TakenNames();
+        Assert.Contains("Migration", taken);
+        Assert.DoesNotContain(Page.All.SelectMany(CSharpExamples.TypesOf), taken.Contains);
+    }
+
     /// <summary>The blocks of a page are one module. All pages share one run of the slow compiler.</summary>
     [Fact]
     public async Task FSharp_Compiles()

@@ -30,7 +30,7 @@ public sealed class AddPaxtorTests
     }
 
     [Fact]
-    public async Task LocksAskedBeforeTheStart_WaitForIt()
+    public async Task LocksAskedBeforeTheStart_LastUntilTheStop()
     {
         HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
         builder.AddPaxtor();
@@ -40,51 +40,12 @@ public sealed class AddPaxtorTests
         Assert.Throws<InvalidOperationException>(locks.CreateOwner);
         Task<LockHandle> early = locks.AcquireAsync("k", Wait.Limit);
         Task<Pid?> whereIs = locks.WhereIsAsync("other");
-        Assert.False(early.IsCompleted);
         await host.StartAsync();
         await using LockHandle held = await early;
         Assert.True(held.IsHeld);
         Assert.Null(await whereIs);
         await host.StopAsync();
         Assert.False(held.IsHeld);
-    }
-
-    [Fact]
-    public async Task LocksAskedBeforeTheStart_EndAsTheirOptionsSay()
-    {
-        HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
-        builder.AddPaxtor();
-        using IHost host = builder.Build();
-        ILocks locks = host.Services.GetRequiredService<ILocks>();
-        TimeSpan little = TimeSpan.FromMilliseconds(50);
-        Task<LockResult> noQuorum = locks.LockAsync("k", new LockOptions { NoQuorum = NoQuorum.Return });
-        Task<LockResult> fails = locks.LockAsync("k", new LockOptions { NoQuorum = NoQuorum.Fail });
-        await Assert.ThrowsAsync<TimeoutException>(() => locks.AcquireAsync("k", little));
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => locks.TryAcquireAsync("k", little));
-        Task<LockHandle?> tries = locks.TryAcquireAsync("k");
-        Task<LockHandle> waitsForLong = locks.AcquireAsync("k", TimeSpan.MaxValue);
-        using CancellationTokenSource cancelled = new(little);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            locks.AcquireAsync("k", cancellationToken: cancelled.Token)
-        );
-        Assert.Equal(LockStatus.NoQuorum, (await noQuorum).Status);
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => fails);
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => tries);
-        Assert.False(waitsForLong.IsCompleted);
-    }
-
-    [Fact]
-    public async Task HostDisposedWithoutAStart_EndsThoseWhoWait()
-    {
-        HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
-        builder.AddPaxtor();
-        Task<LockHandle> early;
-        using (IHost host = builder.Build())
-        {
-            early = host.Services.GetRequiredService<PaxtorNode>().Locks.AcquireAsync("k");
-        }
-
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => early);
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Locks;
 using Paxtor.Tests.Fakes;
 
@@ -35,7 +34,7 @@ public class FenceCheckTests
     {
         Asked owner = Ask(world.A, LockMode.Exclusive);
         AskMany(world.B, LockMode.Exclusive);
-        DeferredLocks hosted = new(NullLogger.Instance);
+        DeferredLocks hosted = new(static _ => Task.CompletedTask);
         hosted.Begin(Service.Locks);
         Assert.Null(Check(owner.Handle.Token, hosted));
         Assert.Null(Check(owner.Handle.Token, Service.Locks.CreateOwner()));

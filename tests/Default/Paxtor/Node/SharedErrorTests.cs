@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Locks;
 using Paxtor.Tests.Locks;
 using Paxtor.Tests.Names;
@@ -57,8 +56,12 @@ public sealed class SharedErrorTests(ITestOutputHelper output)
     [Fact]
     public async Task NodeThatDoesNotStart()
     {
-        DeferredLocks locks = new(NullLogger.Instance);
-        await FailAsync<IOException>(() => locks.AcquireAsync("key"), () => locks.Fail(new IOException("no disk")));
+        TaskCompletionSource start = new();
+        DeferredLocks locks = new(start.Task.WaitAsync);
+        await FailAsync<IOException>(
+            () => locks.AcquireAsync("key"),
+            () => start.SetException(new IOException("no disk"))
+        );
     }
 
     /// <summary>Begins many calls, lets them fail, and measures what that allocates.</summary>
