@@ -24,7 +24,7 @@ internal sealed class CallFilters(IIncomingCallFilter[] incoming, IOutgoingCallF
             IOutgoingCallFilter[] outgoing = Find<IOutgoingCallFilter>(services, cluster);
             return incoming is [] && outgoing is [] ? null : new CallFilters(incoming, outgoing);
         }
-        catch (InvalidOperationException e)
+        catch (InvalidOperationException e) when (e is not ObjectDisposedException)
         {
             throw new PaxtorConfigurationException(
                 $"A call filter cannot be created: {e.Message} One instance serves the whole node, so register it "
