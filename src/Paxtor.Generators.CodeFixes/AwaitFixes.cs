@@ -12,7 +12,7 @@ using Microsoft.CodeAnalysis.Formatting;
 namespace Paxtor.Generators;
 
 /// <summary>
-/// Awaits calls that block, and saves that are discarded, in methods that are already async. Removes
+/// Awaits calls that block, discarded saves and tasks of handles, in methods that are already async. Removes
 /// <c>ConfigureAwait(false)</c> from streams.
 /// </summary>
 [ExportCodeFixProvider(LanguageNames.CSharp, Name = nameof(AwaitFixes))]
@@ -20,7 +20,7 @@ namespace Paxtor.Generators;
 public sealed class AwaitFixes : CodeFixProvider
 {
     /// <inheritdoc/>
-    public override ImmutableArray<string> FixableDiagnosticIds { get; } = ["PAX020", "PAX021", "PAX041"];
+    public override ImmutableArray<string> FixableDiagnosticIds { get; } = ["PAX020", "PAX021", "PAX032", "PAX041"];
 
     /// <inheritdoc/>
     public override FixAllProvider GetFixAllProvider() => WellKnownFixAllProviders.BatchFixer;
@@ -46,26 +46,22 @@ public sealed class AwaitFixes : CodeFixProvider
                 node = discard;
             }
 
-            ExpressionSyntax? replacement = diagnostic.Id == "PAX021" ? Receiver(node) : Awaited(node, model);
-            if (replacement is null)
-                continue;
+            Document? changed = null;
+            if (diagnostic.Id == "PAX032")
+            {
+                changed = await HandleFix
+                    .TryAsync(context.Document, node, diagnostic, context.CancellationToken)
+                    .ConfigureAwait(false);
+            }
+            else if ((diagnostic.Id == "PAX021" ? Receiver(node) : Awaited(node, model)) is { } replacement)
+            {
+                replacement = replacement.WithTriviaFrom(node).WithAdditionalAnnotations(Formatter.Annotation);
+                changed = context.Document.WithSyntaxRoot(root.ReplaceNode(node, replacement));
+            }
+
             string title = diagnostic.Id == "PAX021" ? "Remove ConfigureAwait" : "Add await";
-            context.RegisterCodeFix(
-                CodeAction.Create(
-                    title,
-                    _ =>
-                        Task.FromResult(
-                            context.Document.WithSyntaxRoot(
-                                root.ReplaceNode(
-                                    node,
-                                    replacement.WithTriviaFrom(node).WithAdditionalAnnotations(Formatter.Annotation)
-                                )
-                            )
-                        ),
-                    title
-                ),
-                diagnostic
-            );
+            if (changed is not null)
+                context.RegisterCodeFix(CodeAction.Create(title, _ => Task.FromResult(changed), title), diagnostic);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Microsoft.CodeAnalysis;
@@ -11,7 +12,8 @@ namespace Paxtor.Generators;
 public sealed class LockAnalyzer : DiagnosticAnalyzer
 {
     /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.NeverReleased];
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
+    [Rules.NeverReleased, Rules.NotAwaited];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -36,6 +38,8 @@ public sealed class LockAnalyzer : DiagnosticAnalyzer
                 Diagnostic.Create(Rules.NeverReleased, call.Syntax.GetLocation(), call.TargetMethod.Name)
             );
         }
+        else if (TaskMisuse.Find(call) is { } misuse)
+            context.ReportDiagnostic(misuse);
     }
 
     private static bool IsOfProcess(IOperation receiver, INamedTypeSymbol? type) =>
@@ -59,44 +63,42 @@ public sealed class LockAnalyzer : DiagnosticAnalyzer
                 statement.IsImplicit && statement.Parent?.Parent is IAnonymousFunctionOperation
             ),
             ISimpleAssignmentOperation { Target: IDiscardOperation } => true,
-            IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } => !IsUsing(local)
-                && IsNeverReleased(local),
+            IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } => UsingOf(local) is null
+                && UsesOf(local.Symbol, local).All(IsOnlyRead),
             _ => IsOnlyRead(value),
         };
     }
 
-    private static bool IsUsing(IVariableDeclaratorOperation local)
+    internal static IOperation? UsingOf(IVariableDeclaratorOperation local)
     {
         IOperation? at = local.Parent;
         while (at is IVariableDeclarationOperation or IVariableDeclarationGroupOperation)
             at = at.Parent;
-        return at is IUsingDeclarationOperation or IUsingOperation;
+        return at is IUsingDeclarationOperation or IUsingOperation ? at : null;
     }
 
-    private static bool IsNeverReleased(IVariableDeclaratorOperation local)
+    internal static IEnumerable<IOperation> UsesOf(ISymbol local, IOperation near)
     {
-        IOperation root = local;
+        IOperation root = near;
         while (root.Parent is { } parent)
             root = parent;
         return root.Descendants()
             .OfType<ILocalReferenceOperation>()
-            .Where(r => SymbolEqualityComparer.Default.Equals(r.Local, local.Symbol))
-            .All(IsOnlyRead);
+            .Where(r => SymbolEqualityComparer.Default.Equals(r.Local, local));
     }
 
     /// <summary>
     /// Whether the code only compares a handle, a result or a task, or reads a member that releases nothing.
     /// </summary>
     private static bool IsOnlyRead(IOperation value) =>
-        value.Parent switch
-        {
-            IPropertyReferenceOperation { Property.Name: not ("Handle" or "Result") } => true,
-            IIsPatternOperation
-            {
-                Pattern: IConstantPatternOperation or INegatedPatternOperation { Pattern: IConstantPatternOperation }
-            } => true,
-            IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } => true,
-            IInvocationOperation { TargetMethod.Name: "ThrowIfLost" } member => ReferenceEquals(member.Instance, value),
-            _ => false,
-        };
+        IsCompared(value)
+        || value.Parent
+            is IPropertyReferenceOperation { Property.Name: not ("Handle" or "Result") }
+                or IInvocationOperation { TargetMethod.Name: "ThrowIfLost" };
+
+    internal static bool IsCompared(IOperation value) =>
+        value.Parent
+            is IIsPatternOperation { Pattern: IConstantPatternOperation }
+                or IIsPatternOperation { Pattern: INegatedPatternOperation { Pattern: IConstantPatternOperation } }
+                or IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals };
 }

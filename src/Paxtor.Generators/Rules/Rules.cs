@@ -170,6 +170,13 @@ internal static class Rules
         Locks
     );
 
+    public static readonly DiagnosticDescriptor NotAwaited = Warning(
+        "PAX032",
+        "Task is used in place of its handle",
+        "{0} is not awaited, so the code runs without its lock or resource, and leaks it: use 'await using (await …)'",
+        Locks
+    );
+
     public static readonly DiagnosticDescriptor ChangeableState = Warning(
         "PAX040",
         "Durable state is mutable",

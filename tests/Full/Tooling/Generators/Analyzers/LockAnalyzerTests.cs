@@ -19,6 +19,7 @@ public sealed class LockAnalyzerTests
     [InlineData("await locks.AcquireAsync(1, LockMode.Shared);")]
     [InlineData("LockHandle held = await locks.AcquireAllAsync([1, 2]); Console.WriteLine(held.Token);")]
     [InlineData("if (await locks.TryAcquireAsync(1) != null) Console.WriteLine(1);")]
+    [InlineData("if (locks.TryAcquireAsync(1) != null) Console.WriteLine(1);")]
     public async Task HandleThatIsForgotten_IsReported(string statement)
     {
         Diagnostic found = Assert.Single(await Compiled.AnalyzeAsync(Code(statement)));
@@ -65,6 +66,31 @@ public sealed class LockAnalyzerTests
     [InlineData("await context.Locks.AcquireAsync(1, LockMode.Shared);")]
     [InlineData("await context.Locks.AcquireAsync(1);")]
     public async Task HandleThatMayBeDisposed_IsNotReported(string statement) =>
+        Assert.Empty(await Compiled.AnalyzeAsync(Code(statement)));
+
+    [Theory]
+    [InlineData("using (locks.AcquireAsync(1, LockMode.Shared)) { }")]
+    [InlineData("using (locks.AcquireAllAsync([1, 2])) { }")]
+    [InlineData("using (locks.LockAsync(1)) { }")]
+    [InlineData("using (locks?.AcquireAsync(1)) { }")]
+    [InlineData("using (context.Locks.AcquireAsync(1)) { }")]
+    [InlineData("if (context.Locks.TryAcquireAsync(1) != null) Console.WriteLine(1);")]
+    [InlineData("var a = locks.AcquireAsync(1); var b = a; a = b; using (b) { }")]
+    [InlineData("using (Take()) { } Task<LockHandle> Take() => locks.AcquireAsync(1);")]
+    public async Task TaskInPlaceOfItsHandle_IsReported(string statement) =>
+        Assert.Equal("PAX032", Assert.Single(await Compiled.AnalyzeAsync(Code(statement))).Id);
+
+    [Theory]
+    [InlineData("using var task = locks.AcquireAsync(1); await using var held = await task;")]
+    [InlineData("using var task = locks.AcquireAsync(1); Keep(task.Result);")]
+    [InlineData("using var task = locks.AcquireAsync(1); Keep(task?.Result);")]
+    [InlineData("using var task = locks.AcquireAsync(1); await Task.WhenAny(task);")]
+    [InlineData("using var task = locks.AcquireAsync(1); Func<Task> later = () => task;")]
+    [InlineData("var task = locks.TryAcquireAsync(1); if (task != null) Keep(await task);")]
+    [InlineData("if (locks.TryAcquireAsync(1) is { } task) Keep(await task);")]
+    [InlineData("if (Pending() != null) return; Task<LockHandle>? Pending() => null;")]
+    [InlineData("using (Task.FromResult(System.IO.Stream.Null)) { }")]
+    public async Task TaskThatIsUsedAsATask_IsNotReported(string statement) =>
         Assert.Empty(await Compiled.AnalyzeAsync(Code(statement)));
 
     [Fact]

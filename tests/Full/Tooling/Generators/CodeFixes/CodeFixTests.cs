@@ -86,6 +86,55 @@ public sealed class CodeFixTests
         Assert.Equal(source, await FixAsync(new AwaitFixes(), source, "PAX020"));
     }
 
+    [Theory]
+    [InlineData("/* a */ using (l.AcquireAsync(1)) { }", "/* a */ await using (await l.AcquireAsync(1)) { }")]
+    [InlineData(
+        "using (l.AcquireAsync(1)) using (l.AcquireAsync(2)) { }",
+        "await using (await l.AcquireAsync(1)) await using (await l.AcquireAsync(2)) { }"
+    )]
+    [InlineData(
+        "using var h = l.TryAcquireAsync(1); if (h is null) return;",
+        "await using var h = await l.TryAcquireAsync(1); if (h is null) return;"
+    )]
+    [InlineData(
+        "using (IDisposable h = l.AcquireAsync(1)) { }",
+        "await using (IAsyncDisposable h = await l.AcquireAsync(1)) { }"
+    )]
+    [InlineData(
+        "Task<LockHandle> h = l.AcquireAsync(1); using (h) { }",
+        "LockHandle h = await l.AcquireAsync(1); await using (h) { }"
+    )]
+    [InlineData("var h = l.AcquireAsync(1); h.Dispose();", "var h = await l.AcquireAsync(1); await h.DisposeAsync();")]
+    [InlineData(
+        "IDisposable? h; h = l.AcquireAsync(1); h?.Dispose();",
+        "IAsyncDisposable? h; h = await l.AcquireAsync(1); await (h?.DisposeAsync() ?? default);"
+    )]
+    [InlineData(
+        "if (l.TryAcquireAsync(1) is { } h) using (h) { }",
+        "if (await l.TryAcquireAsync(1) is { } h) await using (h) { }"
+    )]
+    [InlineData(
+        "using (l is null ? null : l.AcquireAsync(1).WaitAsync(TimeSpan.Zero)) { }",
+        "await using (l is null ? null : await l.AcquireAsync(1).WaitAsync(TimeSpan.Zero)) { }"
+    )]
+    [InlineData(
+        "using var n = PaxtorNode.StartAsync(new PaxtorOptions());",
+        "await using var n = await PaxtorNode.StartAsync(new PaxtorOptions());"
+    )]
+    public async Task TaskOfAHandle_IsAwaited(string before, string after) =>
+        Assert.Equal(WithLocks(after), await FixAsync(new AwaitFixes(), WithLocks(before), null));
+
+    [Theory]
+    [InlineData("void G() { using (l.AcquireAsync(1)) { } }")]
+    [InlineData("lock (this) using (l.AcquireAsync(1)) { }")]
+    [InlineData("using (l?.AcquireAsync(1)) { }")]
+    [InlineData("using (l.LockAsync(1)) { }")]
+    [InlineData("l.AcquireAsync(1).Dispose();")]
+    public async Task TaskOfAHandle_WhereAwaitWouldNotCompile_HasNoFix(string code) =>
+        Assert.Equal(WithLocks(code), await FixAsync(new AwaitFixes(), WithLocks(code), "PAX032"));
+
+    private static string WithLocks(string code) => $"public class C {{ public async Task F(ILocks l) {{ {code} }} }}";
+
     // Fixes one finding after another; those of the id that is left, if any, are allowed to stay.
     private static async Task<string> FixAsync(CodeFixProvider provider, string source, string? left)
     {
@@ -135,7 +184,7 @@ public sealed class CodeFixTests
     {
         Compilation compilation = (await document.Project.GetCompilationAsync(TestContext.Current.CancellationToken))!;
         return await compilation
-            .WithAnalyzers([new ContractAnalyzer(), new HandlerAnalyzer(), new StateAnalyzer()])
+            .WithAnalyzers([new ContractAnalyzer(), new HandlerAnalyzer(), new StateAnalyzer(), new LockAnalyzer()])
             .GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
     }
 
