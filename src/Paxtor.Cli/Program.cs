@@ -22,29 +22,28 @@ if (args is [LockCommand.Name, ..] or ["pool", PoolMapCommand.Name or PoolRunCom
     TerminalMode.Keep();
 
 RootCommand root = CommandTree.For(args);
+ParseResult parsed;
 try
 {
     if (args is [LockCommand.Name, ..])
         args = LockWords.Rewrite(root, args, OwnProcess.Arguments(args));
     args = CommandWords.Separate(root, args);
+    parsed = TypedOptions.Parse(root, args, parser);
 }
-catch (FormatException e)
+catch (Exception e) when (e is FormatException or InvalidOperationException)
 {
-    return Output.Fail(ExitCodes.Usage, Passwords.Hide(e.Message, args));
+    // The parser throws the latter when a command's validator reads a malformed value.
+    return Output.Fail(ExitCodes.Usage, e.Message);
 }
 catch (FileNotFoundException e) when (e.FileName == CommandPlatform.Shell)
 {
     return Output.Fail(ExitCodes.NotFound, e.Message);
 }
 
-ParseResult parsed = root.Parse(args, parser);
 if (EmbeddedOnly.Check(args, parsed) is { } refusal)
     return Output.Fail(ExitCodes.Configuration, refusal);
 if (UnknownOptions.Check(parsed) is { } unknown)
-    return Output.Fail(ExitCodes.Usage, Passwords.Hide(unknown, args));
-
-if (parsed.Errors.Count > 0 && root.Parse([.. args.Select(Passwords.Hide)], parser) is { Errors.Count: > 0 } hidden)
-    parsed = hidden;
+    return Output.Fail(ExitCodes.Usage, unknown);
 
 // Their help is long, and would hide the error.
 if (
@@ -57,6 +56,7 @@ if (
 bool guards = parsed.CommandResult.Command.Name is LockCommand.Name or PoolRunCommand.Name;
 InvocationConfiguration invocation = new()
 {
+    Error = new ParserErrors(args),
     ProcessTerminationTimeout = guards ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(10),
 };
 

@@ -1,10 +1,12 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor.Coordination;
 
 /// <summary>The base class of the errors of a coordination store.</summary>
 /// <param name="message">The error message.</param>
 /// <param name="innerException">The cause, if known.</param>
 public abstract class StoreException(string message, Exception? innerException = null)
-    : Exception(message, innerException);
+    : Exception(Secrets.Redact(message), Secrets.SafeCause(innerException));
 
 /// <summary>The node does not reach a quorum. The request did nothing, and will not take effect later.</summary>
 /// <param name="message">The error message.</param>

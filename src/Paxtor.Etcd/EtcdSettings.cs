@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Etcd;
@@ -38,7 +39,8 @@ internal sealed class EtcdSettings
     )
     {
         logger ??= NullLogger.Instance;
-        Uri[] endpoints = [.. SettingText.Split(options.Endpoints).Select(ReadEndpoint).Distinct()];
+        string[] urls = SettingText.Split(options.Endpoints);
+        Uri[] endpoints = [.. urls.Select(url => ReadEndpoint(url) ?? throw Malformed(url, urls)).Distinct()];
         if (endpoints.Length is 0 or > MaxEndpoints)
             throw new PaxtorConfigurationException(
                 $"Paxtor:Etcd:Endpoints lists {endpoints.Length} endpoints. List the client URLs of all members, at "
@@ -55,11 +57,9 @@ internal sealed class EtcdSettings
         }
 
         bool tls = Array.Exists(endpoints, static e => e.Scheme == Uri.UriSchemeHttps);
-        if (
-            !tls && (SettingText.Clean(options.AuthorityFile) ?? SettingText.Clean(options.CertificateFile)) is { } file
-        )
+        if (!tls && SettingText.Split([options.AuthorityFile, options.CertificateFile]).Length > 0)
             throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd specifies the certificate file '{file}', but all Paxtor:Etcd:Endpoints start with "
+                "Paxtor:Etcd specifies a certificate file, but all Paxtor:Etcd:Endpoints start with "
                     + "http://. Use https:// endpoints, or remove the certificates."
             );
         return new EtcdSettings
@@ -73,27 +73,21 @@ internal sealed class EtcdSettings
         };
     }
 
-    private static Uri ReadEndpoint(string text)
-    {
-        if (
-            !Uri.TryCreate(text, UriKind.Absolute, out Uri? uri)
-            || (uri.Scheme != Uri.UriSchemeHttp && uri.Scheme != Uri.UriSchemeHttps)
-            || uri.Host.Length == 0
-            || uri.AbsolutePath != "/"
-        )
-            throw new PaxtorConfigurationException(
-                $"'{text}' in Paxtor:Etcd:Endpoints is not a valid etcd client URL. Use 'https://host:port' or "
-                    + "'http://host:port'."
-            );
+    private static Uri? ReadEndpoint(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out Uri? uri)
+        && uri is { Scheme: "http" or "https", Host.Length: > 0, AbsolutePath: "/", UserInfo: "" }
+            ? uri
+            : null;
 
-        // Errors are logged, so the message must not repeat the password.
-        if (uri.UserInfo.Length > 0)
-            throw new PaxtorConfigurationException(
-                $"Paxtor:Etcd:Endpoints contains a user name in the URL of '{uri.Authority}'. Set Paxtor:Etcd:UserName "
-                    + "and Paxtor:Etcd:PasswordFile instead."
-            );
-        return uri;
-    }
+    /// <summary>A login is looked for in all items, since a comma in its password splits the URL.</summary>
+    private static PaxtorConfigurationException Malformed(string url, string[] all) =>
+        new(
+            Array.FindLast(all, static u => u.Contains('@', StringComparison.Ordinal)) is { } login
+                ? $"Paxtor:Etcd:Endpoints contains a user name in the URL of '{Secrets.Redact(login).Split('@')[^1]}'."
+                    + " Set Paxtor:Etcd:UserName and Paxtor:Etcd:PasswordFile instead."
+                : $"'{url}' in Paxtor:Etcd:Endpoints is not a valid etcd client URL. Use 'https://host:port' or "
+                    + "'http://host:port'."
+        );
 
     /// <summary>
     /// Padding cannot simply be removed: earlier versions take it as part of the prefix, so their keys and their

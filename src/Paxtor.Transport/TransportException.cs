@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor.Transport;
 
 /// <summary>
@@ -13,11 +15,11 @@ public sealed class TransportException : Exception
     /// <summary>Makes an exception.</summary>
     /// <param name="message">The problem and its remedy.</param>
     public TransportException(string message)
-        : base(message) { }
+        : base(Secrets.Redact(message)) { }
 
     /// <summary>Makes an exception with a cause.</summary>
     /// <param name="message">The problem and its remedy.</param>
     /// <param name="innerException">The cause.</param>
     public TransportException(string message, Exception innerException)
-        : base(message, innerException) { }
+        : base(Secrets.Redact(message), Secrets.SafeCause(innerException)) { }
 }

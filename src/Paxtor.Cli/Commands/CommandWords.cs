@@ -88,7 +88,7 @@ internal static partial class CommandWords
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(words) is [['-', ..] unknown, ..])
-                parsed.AddError(Foundation.Text.VisibleText.Line(GnuOptions.Refuse(unknown, command)));
+                parsed.AddError(GnuOptions.Refuse(unknown, command));
         });
 
     /// <summary>GNU parallel's variable. Scripts also use its name for a number, which is no option.</summary>

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Paxtor.Cli.Running;
-using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 
@@ -51,7 +50,7 @@ internal static class LooseLockWords
         ];
         string taken = string.Concat(options.Select(static o => $"{o.Option.Name}{(o.Tokens.Count > 0 ? " …" : "")} "));
         Output.Warn(
-            $"taking '{VisibleText.Line(Passwords.Hide(key))}' as the key, and '{VisibleText.Line(program)}' as the "
+            $"taking '{key}' as the key, and '{program}' as the "
                 + $"command. To leave no doubt, write: paxtor lock {taken}"
                 + (key is ['-', ..] ? "--key=KEY -- COMMAND" : "KEY -- COMMAND")
                 + (key is "" ? ", with a key that is not empty" : "")

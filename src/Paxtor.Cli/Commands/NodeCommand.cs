@@ -107,10 +107,7 @@ internal static class NodeCommand
                 // No part of the node may go on, so there is no orderly stop.
                 string cause = (await fatal.Task.ConfigureAwait(false)).Message;
                 // The console blocks if nobody reads it.
-                await Task.Run(
-                        () => Console.Error.WriteLine($"paxtor: fatal node error: {cause}"),
-                        CancellationToken.None
-                    )
+                await Task.Run(() => Output.Warn($"fatal node error: {cause}"), CancellationToken.None)
                     .WaitAsync(TimeSpan.FromSeconds(2) + options.StallAllowance, CancellationToken.None)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 Environment.Exit(ExitCodes.Fatal);

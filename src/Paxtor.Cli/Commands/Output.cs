@@ -32,7 +32,10 @@ internal static class Output
     public static void Line(string text) => Console.Out.WriteLine(VisibleText.Lines(text));
 
     /// <summary>Prints a message to standard error.</summary>
-    public static void Warn(string message) => Console.Error.WriteLine($"paxtor: {VisibleText.Lines(message)}");
+    public static void Warn(string message) => Console.Error.WriteLine($"paxtor: {Diagnostic(message)}");
+
+    /// <summary>Prepares a text for standard error. Further lines are indented, so none passes for a message.</summary>
+    public static string Diagnostic(string text) => VisibleText.Lines(Secrets.Redact(text)).ReplaceLineEndings("\n  ");
 
     /// <summary>Prints an error, and returns the exit code.</summary>
     public static int Fail(int exitCode, string message)

@@ -163,11 +163,11 @@ internal static class PoolStartCommand
     {
         foreach (PoolStartFailure failure in pool.Report.Failures)
         {
-            Console.Error.WriteLine($"paxtor: {failure.Node} failed to start: {failure.Reason}");
+            Output.Warn($"{failure.Node} failed to start: {failure.Reason}");
             if (failure.OutputFile is { } file)
                 Console.Error.WriteLine($"  the last lines of {file} on {failure.Host}:");
             foreach (string line in failure.LastLines)
-                Console.Error.WriteLine($"  {line}");
+                Console.Error.WriteLine($"  {Output.Diagnostic(line)}");
         }
 
         if (!pool.Stopped.IsCompleted)

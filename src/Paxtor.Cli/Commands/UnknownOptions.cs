@@ -60,7 +60,7 @@ internal static class UnknownOptions
             { } unknown
         )
             return $"unknown option '{unknown.Value}'. {remedy}";
-        Output.Warn($"'{Passwords.Hide(odd[0].Value)}' is not an option, and is taken as an argument. {remedy}");
+        Output.Warn($"'{odd[0].Value}' is not an option, and is taken as an argument. {remedy}");
         return null;
     }
 

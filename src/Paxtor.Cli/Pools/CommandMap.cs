@@ -2,7 +2,6 @@ using System.Runtime.ExceptionServices;
 using System.Runtime.Versioning;
 using System.Text;
 using Paxtor.Cli.Commands;
-using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
@@ -254,7 +253,7 @@ internal sealed class CommandMap : IDisposable
     {
         using CommandOutput output = new(command);
         output.Begin(1);
-        output.Write(isError: true, Encoding.UTF8.GetBytes($"paxtor: {VisibleText.Line(reason)}\n"));
+        output.Write(isError: true, Encoding.UTF8.GetBytes($"paxtor: {Node.LogLine.Show(reason)}\n"));
         Take(output, new CommandEnd(ExitCodes.Refused, false, TimeProvider.System.GetUtcNow(), TimeSpan.Zero, 1));
     }
 

@@ -24,7 +24,7 @@ internal static class CommandPool
         options.StartFailed = failure =>
         {
             if (!cancellationToken.IsCancellationRequested && reported.TryAdd((failure.Host, failure.Reason), true))
-                Console.Error.WriteLine($"paxtor: {failure.Host} was skipped: {failure.Reason}");
+                Commands.Output.Warn($"{failure.Host} was skipped: {failure.Reason}");
         };
         WorkerPool pool;
         try

@@ -64,7 +64,7 @@ internal static class RemoteCommand
             }
             catch (JobLostException e)
             {
-                await Console.Error.WriteLineAsync($"paxtor: {e.Message}").ConfigureAwait(false);
+                Commands.Output.Warn(e.Message);
                 return ExitCodes.Fatal;
             }
         }

@@ -79,7 +79,7 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
     /// <summary>Says that a command cannot be started, and returns the exit code for that.</summary>
     public static int CannotRun(string program, int error, string reason)
     {
-        Console.Error.WriteLine(CannotRunMessage(program, reason));
+        Console.Error.WriteLine(Commands.Output.Diagnostic(CannotRunMessage(program, reason)));
         return CannotRunCode(error);
     }
 

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor.Foundation.Unix;
 
 /// <summary>The environment variables that contain a credential. No program that Paxtor starts inherits them.</summary>
@@ -35,30 +37,8 @@ internal static class SecretVariables
             && name.Contains("POSTGRES", StringComparison.OrdinalIgnoreCase)
             && name.Replace("_", "", StringComparison.Ordinal)
                 .EndsWith("CONNECTIONSTRING", StringComparison.OrdinalIgnoreCase)
-            && IndexOfPassword(value) >= 0
+            && Secrets.AreIn(value)
         );
-
-    /// <summary>Returns where the first password in a connection string or a URL begins, or -1.</summary>
-    public static int IndexOfPassword(ReadOnlySpan<char> text)
-    {
-        for (int i = 0; i < text.Length; i++)
-        {
-            ReadOnlySpan<char> key = text[i] == '=' ? text[..i].TrimEnd() : default;
-            if (
-                key.EndsWith("password", StringComparison.OrdinalIgnoreCase)
-                || key.EndsWith("pwd", StringComparison.OrdinalIgnoreCase)
-                || key.EndsWith("psw", StringComparison.OrdinalIgnoreCase)
-            )
-                return i + 1;
-            if (text[i..].StartsWith("://") && text[i..].LastIndexOf('@') is > 3 and var at)
-            {
-                if (text[(i + 3)..(i + at)].IndexOf(':') is >= 0 and var colon)
-                    return i + 3 + colon + 1;
-            }
-        }
-
-        return -1;
-    }
 
     /// <summary>Removes them from the environment of a program that is about to start.</summary>
     public static void RemoveFrom(IDictionary<string, string?> environment)

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>The data directory of a voter cannot be used. The message has the reason and the remedy.</summary>
@@ -8,9 +10,9 @@ public class StorageException : Exception
 
     /// <summary>Makes an exception.</summary>
     public StorageException(string message)
-        : base(message) { }
+        : base(Secrets.Redact(message)) { }
 
     /// <summary>Makes an exception with a cause.</summary>
     public StorageException(string message, Exception innerException)
-        : base(message, innerException) { }
+        : base(Secrets.Redact(message), Secrets.SafeCause(innerException)) { }
 }

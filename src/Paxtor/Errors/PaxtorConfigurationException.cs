@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor;
 
 /// <summary>
@@ -6,4 +8,4 @@ namespace Paxtor;
 /// <param name="message">What is wrong, and what to do.</param>
 /// <param name="innerException">The cause, or null.</param>
 public sealed class PaxtorConfigurationException(string message, Exception? innerException = null)
-    : Exception(message, innerException);
+    : Exception(Secrets.Redact(message), Secrets.SafeCause(innerException));

@@ -37,7 +37,7 @@ internal sealed class LiveCheck(PaxtorNode node, bool isProduction = false) : IH
             node.Failure?.Error is { } error
                 ? new HealthCheckResult(
                     context.Registration.FailureStatus,
-                    $"The Paxtor node {node.Name} cannot continue: {error.Message}",
+                    $"The Paxtor node {node.Name} cannot continue: {node.Status.Problem}",
                     error,
                     data
                 )
@@ -83,7 +83,7 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
             string first =
                 $"{failing.Count} permanent actors in the cluster are failing repeatedly. The first is {failing[0]}.";
             return HealthCheckResult.Degraded(
-                first,
+                Node.LogLine.Show(first),
                 exception: null,
                 new Dictionary<string, object>(data, StringComparer.Ordinal) { ["names.failing"] = failing.Count }
             );

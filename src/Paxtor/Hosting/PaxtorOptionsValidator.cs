@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -86,7 +87,7 @@ internal sealed class PaxtorOptionsValidator(string name, string section, IReadO
             problems.Add($"The settings include those of {source}.");
         else if (EngineSetting.IgnoredConnection(options) is { } ignored)
             problems.Add(ignored);
-        return ValidateOptionsResult.Fail(problems);
+        return ValidateOptionsResult.Fail(problems.Select(static problem => Secrets.Redact(problem)));
     }
 
     /// <summary>

@@ -112,7 +112,7 @@ internal sealed class SettingBinder(IEnumerable<string>? nodes = null)
         }
         else if (text is not null)
         {
-            if (Parse(text, type) is { } value)
+            if (Parse(TypedText.Clean(text), type) is { } value)
                 property.SetValue(options, value);
             else
                 Problems.Add($"{setting.Path} is '{SettingText.Show(text)}': expected {Describe(type)}.");

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Node;
 
 namespace Paxtor.Hosting;
 
@@ -107,7 +108,7 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
         return Task.FromResult(
             failing.Count == 0
                 ? HealthCheckResult.Healthy("No singleton is failing on this node.", data)
-                : new HealthCheckResult(HealthStatus.Degraded, string.Join(" ", failing), error, data)
+                : HealthCheckResult.Degraded(LogLine.Show(string.Join(" ", failing)), error, data)
         );
     }
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Boundary;
-using Paxtor.Foundation.Text;
 
 namespace Paxtor.Node;
 
@@ -30,7 +29,7 @@ internal static partial class FirstQuorum
         if (settings.HasNoLog) // not on the loop, since the output may be blocked
             ThreadPool.UnsafeQueueUserWorkItem(
                 static line => ApplicationCode.Run(ApplicationCode.Log, Console.Error.WriteLine, line),
-                VisibleText.Lines($"The Paxtor node {settings.Name} {Waits} {advice}"),
+                LogLine.Show($"The Paxtor node {settings.Name} {Waits} {advice}"),
                 preferLocal: false
             );
     }

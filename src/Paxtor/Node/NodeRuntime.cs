@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
 using Paxtor.Locks;
@@ -103,7 +104,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
                 session is not null,
                 session?.Lease.ToString(),
                 now.Revision,
-                problem
+                Secrets.Redact(problem)
             );
         }
     }
@@ -112,7 +113,8 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     public bool IsStranded => Volatile.Read(ref nodeState).MeetsOnlyAnotherCluster && services?.Sessions.Valid is null;
 
     /// <summary>See <see cref="PaxtorNode.LostStore"/>. Thread-safe.</summary>
-    public string? LostStore => Volatile.Read(ref nodeState) is { HasLostStore: true } state ? state.Problem : null;
+    public string? LostStore =>
+        Volatile.Read(ref nodeState) is { HasLostStore: true } state ? Secrets.Redact(state.Problem) : null;
 
     /// <summary>The last status of this node's voter. Null when the node does not vote. Thread-safe.</summary>
     public PaxtorVoterStatus? VoterStatus => Volatile.Read(ref localVoter);
@@ -120,7 +122,7 @@ internal sealed partial class NodeRuntime : IAsyncDisposable
     /// <summary>
     /// The problem with the free space on the disk of this node's voter. Null when there is none. Thread-safe.
     /// </summary>
-    public string? DiskProblem => embeddedEngine?.Voter?.DiskProblem;
+    public string? DiskProblem => Secrets.Redact(embeddedEngine?.Voter?.DiskProblem);
 
     /// <summary>See <see cref="EmbeddedEngine.FreeDiskBytes"/>. Null when the node does not vote.</summary>
     public long? FreeDiskBytes => embeddedEngine?.FreeDiskBytes;

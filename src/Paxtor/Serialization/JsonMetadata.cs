@@ -38,7 +38,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
         : throw new NotSupportedException(
             "no JsonSerializerContext has this type, and a trimmed, Native AOT or file-based app cannot serialize by "
                 + "reflection. Add the attribute to your public or internal context (the TypeInfoResolver, if you have "
-                + $"set one), or declare one:\n[JsonSerializable(typeof({nameOf(type)}))]\n"
+                + $"set one), or declare one: [JsonSerializable(typeof({nameOf(type)}))] "
                 + "internal partial class AppJson : JsonSerializerContext;"
         );
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Cronos;
+using Paxtor.Node;
 
 namespace Paxtor.State;
 
@@ -15,11 +16,14 @@ internal static partial class CronText
     /// <exception cref="ArgumentException">The text is too long.</exception>
     public static (string Expression, string? Zone) Split(string text)
     {
-        text = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        text = TypedText.Clean(text);
         CheckLength(text);
-        return ZonePrefix().Match(text) is { Success: true } prefix
-            ? (text[prefix.Length..], prefix.Groups["zone"].Value)
-            : (text, null);
+        Match prefix = ZonePrefix().Match(text);
+        text = text[prefix.Length..];
+        // "MON - FRI" and "1, 15" are one field each. With five fields, a trailing comma is valid as it stands.
+        if (text.AsSpan().Count(' ') > 4)
+            text = text.Replace(" - ", "-", StringComparison.Ordinal).Replace(", ", ",", StringComparison.Ordinal);
+        return (text, prefix.Success ? prefix.Groups["zone"].Value.Trim() : null);
     }
 
     /// <summary>Returns the time span of <c>@every 1h30m</c>; null for other kinds of expression.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Paxtor.Foundation.Wire;
+using Paxtor.Node;
 using Paxtor.State;
 using Paxtor.Store;
 
@@ -50,6 +51,8 @@ public sealed record Schedule
     {
         ArgumentNullException.ThrowIfNull(expression);
         ArgumentNullException.ThrowIfNull(timeZone);
+        // Only clean texts are stored, which nodes of all releases read alike.
+        timeZone = TypedText.Clean(timeZone);
         (string times, string? prefix) = CronText.Split(expression);
         CronZone zone = CronSchedule.FindZone(prefix ?? timeZone);
         if (prefix is not null && timeZone != "UTC" && !CronZone.AreSame(prefix, timeZone))

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Paxtor.Node;
 using Paxtor.State;
 
 namespace Paxtor;
@@ -34,7 +35,8 @@ public sealed class ScheduleJsonConverter : JsonConverter<Schedule>
 
         string? Text(string name) => json.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;
 
-        static TimeSpan Span(string text) => TimeSpan.ParseExact(text, "c", CultureInfo.InvariantCulture);
+        static TimeSpan Span(string text) =>
+            TimeSpan.ParseExact(TypedText.Clean(text), "c", CultureInfo.InvariantCulture);
     }
 
     /// <inheritdoc/>

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 using Paxtor.Serialization;
 
@@ -123,7 +122,7 @@ internal sealed partial class StateSerializer(
                 if (rest.FindComputed(name) is { } computed)
                     omitted = omitted.Remove((rest.Info.Type, computed.Name));
                 else if (IsNew($"{rest.Info.Type}.{name}"))
-                    LogKept(log, owner.Key, VisibleText.Line($"{Difference.NameOf(rest.Info.Type)}.{name}"));
+                    LogKept(log, owner.Key, $"{Difference.NameOf(rest.Info.Type)}.{name}");
             }
         }
 

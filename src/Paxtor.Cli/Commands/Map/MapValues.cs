@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Paxtor.Cli.Pools;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
@@ -17,6 +18,7 @@ internal static partial class MapValues
     /// <summary>Reads a number of slots. Null if it equals the number of processors, which is not known.</summary>
     public static int? Slots(string text, int? processors)
     {
+        text = Compact(text);
         int sign =
             text is ['+', ..] ? 1
             : text is ['-', ..] ? -1
@@ -44,7 +46,7 @@ internal static partial class MapValues
     /// <summary>Reads a time such as 90, 0.5 or 1h30m.</summary>
     public static TimeSpan Time(string option, string text, bool allowsZero)
     {
-        Match match = Times().Match(text);
+        Match match = Times().Match(Compact(text));
         double seconds = match
             .Groups["number"]
             .Captures.Zip(match.Groups["unit"].Captures)
@@ -69,7 +71,7 @@ internal static partial class MapValues
     /// <summary>Reads a size: 10k is 10,000 bytes, and 10K or 10Ki is 10,240. It may be negative.</summary>
     public static long Size(string text)
     {
-        Match match = Sizes().Match(text);
+        Match match = Sizes().Match(Compact(text));
         string unit = match.Groups["unit"].Value;
         double size = match.Success ? double.Parse(match.Groups["number"].Value, CultureInfo.InvariantCulture) : 0;
         if (unit.Length > 0)
@@ -116,6 +118,11 @@ internal static partial class MapValues
             return e.Message;
         }
     }
+
+    private static string Compact(string text) => BlankAtUnit().Replace(TypedText.Clean(text), "");
+
+    [GeneratedRegex("(?<=[0-9]) (?=[A-Za-z%])|(?<=[A-Za-z]) (?=[0-9])")]
+    private static partial Regex BlankAtUnit();
 
     [GeneratedRegex(@"\A((?<number>(?>[0-9]{1,9}(\.[0-9]{0,9})?|\.[0-9]{1,9}))(?<unit>[smhdSMHD]|\z)){1,4}\z")]
     private static partial Regex Times();

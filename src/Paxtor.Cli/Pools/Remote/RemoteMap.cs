@@ -107,7 +107,7 @@ internal sealed class RemoteMap(CommandMap map, CommandMapOptions options, PoolO
                 string text = Commands.Output.Shorten(ByteText.ToText(ShellCommand.InSlot(one.Input.Text, end.Slot)));
                 running.Write(
                     isError: true,
-                    Encoding.UTF8.GetBytes($"paxtor: {VisibleText.Line(text)}: {VisibleText.Lines(why)}\n")
+                    Encoding.UTF8.GetBytes($"paxtor: {VisibleText.Line(text)}: {Commands.Output.Diagnostic(why)}\n")
                 );
                 end = end with { Code = ExitCodes.Fatal };
             }

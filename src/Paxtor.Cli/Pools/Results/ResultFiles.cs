@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Runtime.Versioning;
 using System.Text;
-using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Pools;
 
@@ -46,7 +45,7 @@ internal sealed class ResultFiles
         }
         catch (IOException e) when (e.HResult is NotADirectory or IsADirectory or NameTooLong)
         {
-            output.Write(isError: true, Encoding.UTF8.GetBytes($"paxtor: --results {VisibleText.Line(e.Message)}\n"));
+            output.Write(isError: true, Encoding.UTF8.GetBytes($"paxtor: --results {Node.LogLine.Show(e.Message)}\n"));
             return false;
         }
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Pool.Workers;
 
@@ -65,7 +66,7 @@ internal static class HostsFile
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             string reason = Directory.Exists(path) ? "it is a directory." : e.Message;
-            throw new PoolException($"The hosts file {path} cannot be read: {reason}", e);
+            throw new PoolException($"The hosts file {path} cannot be read: {reason}", Secrets.SafeCause(e));
         }
 
         if (bytes.Length > MaxBytes)

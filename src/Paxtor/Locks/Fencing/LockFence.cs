@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor;
 
@@ -53,7 +54,8 @@ public readonly record struct LockFence(LockKey Key, long Token)
             || token == 0
         )
             throw new FormatException(
-                $"'{text}' is not a valid lock fence: expected a token and a key, such as 812 (\"invoice\", 42)."
+                $"'{VisibleText.Line(text)}' is not a valid lock fence: expected a token and a key, "
+                    + "such as 812 (\"invoice\", 42)."
             );
         string key = text[(space + 1)..];
         return key.StartsWith(All, StringComparison.Ordinal)

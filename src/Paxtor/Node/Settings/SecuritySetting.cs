@@ -155,7 +155,9 @@ internal sealed class SecuritySetting
 
         try
         {
-            RevocationList? revoked = revocationFile is null ? null : RevocationList.FromFile(revocationFile);
+            RevocationList? revoked = revocationFile is null
+                ? null
+                : RevocationList.FromFile(SettingFile.CheckPath("Paxtor:RevocationFile", revocationFile));
             TransportSecurity security = TransportSecurity.FromCertificates(own, authorities, revoked);
             DateTimeOffset now = TimeProvider.System.GetUtcNow();
             return security.Expires > now ? security : throw new TransportException(security.ProblemAt(now)!);

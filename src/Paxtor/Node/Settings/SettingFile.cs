@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Files;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Node;
 
@@ -26,11 +27,21 @@ internal static class SettingFile
     public static bool IsUnreadable(Exception e) =>
         e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException;
 
+    /// <summary>Returns a path that errors may quote.</summary>
+    /// <exception cref="PaxtorConfigurationException">It names no file, and may be a credential itself.</exception>
+    public static string CheckPath(string setting, string path) =>
+        Secrets.MayBePassword(path)
+            ? throw new PaxtorConfigurationException(
+                $"{setting} cannot be used: no such file was found. Set it to the path of a file, not to its content. "
+                    + "The value is not shown, since it may be a secret."
+            )
+            : path;
+
     private static string Read(string setting, string path, Action<string, SafeFileHandle> check)
     {
         try
         {
-            using FileStream file = File.OpenRead(path);
+            using FileStream file = File.OpenRead(CheckPath(setting, path));
             check(path, file.SafeFileHandle);
             using StreamReader reader = new(file);
             StringBuilder text = new();

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Node;
 
@@ -17,28 +19,22 @@ internal static class SettingText
         return value.IsEmpty ? null : value.ToString();
     }
 
-    /// <summary>
-    /// Returns the clean items of a list whose entries may hold several, separated by commas or lines.
-    /// </summary>
+    /// <summary>Returns the addresses of a list, whose entries may hold several between commas or lines.</summary>
     public static string[] Split(IEnumerable<string?> entries) =>
-        [.. entries.SelectMany(static e => Clean(e)?.Split(',', '\n') ?? []).Select(Clean).OfType<string>()];
+        [
+            .. entries
+                .SelectMany(static e => Clean(e)?.Split(',', '\n') ?? [])
+                .Select(TypedText.Clean)
+                .Where(static item => item.Length > 0),
+        ];
 
     /// <summary>Returns a path without its padding, unless a file or directory really has the padded name.</summary>
     public static string? CleanPath(string? text) => Path.Exists(text) ? text : Clean(text);
 
     /// <summary>Returns a value for a message, with its invisible characters written as escapes.</summary>
     public static string Show(string text) =>
-        string.Concat(
-            text.Select(static c =>
-                c switch
-                {
-                    '\r' => @"\r",
-                    '\n' => @"\n",
-                    '\t' => @"\t",
-                    not ' ' when IsPadding(c) => $@"\u{(int)c:X4}",
-                    _ => c.ToString(),
-                }
-            )
+        VisibleText.Line(
+            new StringBuilder(text).Replace("\r", @"\r").Replace("\n", @"\n").Replace("\t", @"\t").ToString()
         );
 
     private static ReadOnlySpan<char> Trim(ReadOnlySpan<char> text)

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
+using Paxtor.Node;
 using Paxtor.State;
 
 namespace Paxtor.Processes;
@@ -76,7 +77,7 @@ internal static class CallAttributes
     {
         if (member.GetCustomAttribute<CallTimeoutAttribute>(inherit: false) is not { } attribute)
             return null;
-        string text = attribute.Timeout?.Trim() ?? "";
+        string text = TypedText.Clean(attribute.Timeout ?? "");
         if (text.Equals("infinite", StringComparison.OrdinalIgnoreCase))
             return new CallOptions { Timeout = Timeout.InfiniteTimeSpan };
         // .NET would read "30" as days, and "00:30" as minutes.

@@ -1,4 +1,3 @@
-using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
@@ -124,7 +123,7 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
     }
 
     private static string Describe(IReadOnlyList<CycleStep> cycle) =>
-        VisibleText.Line(string.Join(" → ", cycle.Append(cycle[0]).Select(static s => s.Name)));
+        string.Join(" → ", cycle.Append(cycle[0]).Select(static s => s.Name));
 
     private void Break(AwaitedCall call, IReadOnlyList<CycleStep> cycle)
     {

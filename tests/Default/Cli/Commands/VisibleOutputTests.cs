@@ -114,6 +114,26 @@ public sealed class VisibleOutputTests
         Assert.Equal("\"a\\u202eb\"", new ForeignValueException($"{key}").Message);
     }
 
+    [Fact]
+    public void LineBreak_ForgesNoEntry_AndTheApplicationsExceptionIsKept()
+    {
+        const string Name = "r\r\nfail: \e[2J";
+        const string Shown = @"r\u000d\u000afail: \u001b[2J";
+        TestLog log = new();
+        InvalidOperationException own = new("one\ntwo");
+        using GuardedLoggerFactory loggers = GuardedLoggerFactory.Of(log);
+        LoggerMessage.Define<string, int>(LogLevel.Error, default, "{Name} {Count}")(
+            loggers.CreateLogger("Paxtor.Names"),
+            Name,
+            1,
+            own
+        );
+        TestLog.Entry entry = Assert.Single(log.Entries);
+        Assert.Equal($"Error: {Shown} 1 {own}", entry.Line);
+        Assert.Equal([Shown, 1, "{Name} {Count}"], entry.Values);
+        Assert.Equal(Shown, new ContractException(Name).Message);
+    }
+
     private static string Cell(string text) =>
         Output
             .Aligned([

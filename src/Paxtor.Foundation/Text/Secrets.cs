@@ -1,0 +1,56 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.RegularExpressions;
+
+namespace Paxtor.Foundation.Text;
+
+/// <summary>
+/// Keeps credentials out of errors and logs, which quote the values that they refuse. A credential is recognized by
+/// its form, since it may have been pasted into any setting.
+/// </summary>
+internal static partial class Secrets
+{
+    public const string Mask = "***";
+
+    public static bool AreIn(ReadOnlySpan<char> text) => Credential().IsMatch(text);
+
+    [return: NotNullIfNotNull(nameof(text))]
+    public static string? Redact(string? text) => text is null ? null : Credential().Replace(text, "${kept}" + Mask);
+
+    /// <summary>Returns an inner exception, or null if it quotes a credential: its message cannot be changed.</summary>
+    public static Exception? SafeCause(Exception? cause) =>
+        cause is null || AreIn(cause.Message) || SafeCause(cause.InnerException) != cause.InnerException ? null : cause;
+
+    /// <summary>Whether the name of a credential's file may be a password, which has no form to recognize.</summary>
+    public static bool MayBePassword(string path) =>
+        !Path.Exists(path)
+        && !UsualPath().IsMatch(path)
+        && !(Path.GetDirectoryName(path) is { Length: > 1 } directory && Directory.Exists(directory));
+
+    // A password may contain any separator, so it extends to the quote that ends the whole value in the message.
+    // In a URL it is told from a port by the '@', or by its first character if a list was split at a comma in it.
+    [GeneratedRegex(
+        """
+            (?<kept> px[sr]1_ ) [\w…-]{8,}
+            | (?<kept> PRIVATE\ KEY----- ) [^'"]+
+            | (?<kept> (password|pwd|psw|secret|accountkey|accesskey) \s* = ) (?!…)
+                \s* ("[^"]*"|'[^']*')? .*? (?= ['"]([\s:.,)]|;\ |$) | $ )
+            | (?<kept> ://? [^\s:/\[]* : ) ( \S{1,2048} | (?!\d|port\b|\s) [^'"\n]{1,256} ) (?=@)
+            | (?<kept> :// [^\s:/\[]* : ) (?![\d\s:]|port\b) [^'"\n]+
+            | (?<kept> https?:// ) [^\s:/'"]+ (?=@[^@\s]*(\s|$))
+            """,
+        RegexOptions.IgnorePatternWhitespace
+            | RegexOptions.ExplicitCapture
+            | RegexOptions.Multiline
+            | RegexOptions.IgnoreCase
+            | RegexOptions.CultureInvariant,
+        Timeout.Infinite
+    )]
+    private static partial Regex Credential();
+
+    [GeneratedRegex(
+        @"^((~|\.\.?|[A-Za-z]:|/[a-z]+)[/\\][\w./\\ -]+|[\w./\\-]+\.(pem|key|crt|cer|crl|secret|txt))\z",
+        RegexOptions.ExplicitCapture,
+        Timeout.Infinite
+    )]
+    private static partial Regex UsualPath();
+}
