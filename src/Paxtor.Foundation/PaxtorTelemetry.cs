@@ -12,12 +12,12 @@ internal static class PaxtorTelemetry
     /// <summary>The source of all activities, for traces. Null if a listener has prevented its creation.</summary>
     public static readonly ActivitySource? Activities = ApplicationCode.Get(
         ApplicationCode.Span,
-        static name => new ActivitySource(name),
+        static name => Unloading.Own(new ActivitySource(name)),
         Name
     );
 
     /// <summary>The meter of all instruments. Each class of instruments has it in a field of its own.</summary>
-    public static readonly Meter Meter = new(Name);
+    public static readonly Meter Meter = Unloading.Own(new Meter(Name));
 
     /// <summary>
     /// Histogram boundaries for durations in seconds: from a sync of a fast disk to a wait that people notice.

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Diagnostics;
 using System.Reflection;
+using Paxtor.Foundation;
 
 namespace Paxtor.PostgreSql;
 
@@ -19,7 +20,7 @@ internal sealed class EnsureCreatedFilter : IObserver<DiagnosticListener>, IObse
     public static void Install()
     {
         if (!Interlocked.Exchange(ref isInstalled, true))
-            DiagnosticListener.AllListeners.Subscribe(new EnsureCreatedFilter());
+            Unloading.Own(DiagnosticListener.AllListeners.Subscribe(new EnsureCreatedFilter()));
     }
 
     public void OnNext(DiagnosticListener value)
@@ -30,7 +31,7 @@ internal sealed class EnsureCreatedFilter : IObserver<DiagnosticListener>, IObse
                 "Microsoft.EntityFrameworkCore.Diagnostics.CommandEventData, Microsoft.EntityFrameworkCore.Relational"
             )
             ?.GetProperty("Command");
-        value.Subscribe(this, static name => name == Executing);
+        Unloading.Own(value.Subscribe(this, static name => name == Executing));
     }
 
     public void OnNext(KeyValuePair<string, object?> value)

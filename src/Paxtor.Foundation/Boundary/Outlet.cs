@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Pool;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Foundation.Boundary;
@@ -115,8 +116,16 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
 
     private void Run()
     {
+        PoolGuard.LastLoopEnded += Wake;
         while (TakeBatch())
             DeliverBatch();
+        PoolGuard.LastLoopEnded -= Wake;
+    }
+
+    private void Wake()
+    {
+        lock (gate)
+            Monitor.PulseAll(gate);
     }
 
     private bool TakeBatch()
@@ -129,7 +138,7 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
             if (wanted <= delivered && waiting.Count < MaxBatch)
                 Monitor.Wait(gate, GatherMilliseconds);
             isAsleep = waiting.Count == 0;
-            if (isAsleep)
+            if (isAsleep && PoolGuard.HasLoops)
                 Monitor.Wait(gate, IdleMilliseconds);
             while (batch.Count < MaxBatch && waiting.TryDequeue(out T? item))
                 batch.Add(item);

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>
@@ -16,11 +14,10 @@ internal static class ShortTimers
     public const int MaxMilliseconds = 4;
 
     private static readonly Lock Gate = new();
-    private static readonly AutoResetEvent Woken = new(initialState: false);
+    private static readonly SharedThread Thread = new("Paxtor timers", LookAtAll);
     private static readonly List<TimerQueue> Added = [];
     private static readonly List<TimerQueue> Watched = [];
-    private static bool runs;
-    private static bool sleeps;
+    private static bool sleeps = true;
 
     /// <summary>Calls <see cref="TimerQueue.Look"/> each millisecond until that returns false. Thread-safe.</summary>
     public static void Watch(TimerQueue timers)
@@ -28,26 +25,12 @@ internal static class ShortTimers
         lock (Gate)
         {
             Added.Add(timers);
-            if (!runs)
-                new Thread(Run) { IsBackground = true, Name = "Paxtor timers" }.UnsafeStart();
-            runs = true;
             if (sleeps)
-                Woken.Set();
+                Thread.Wake();
             sleeps = false;
         }
     }
 
-    private static void Run()
-    {
-        while (true)
-            Woken.WaitOne(LookAtAll());
-    }
-
-    /// <summary>
-    /// Returns the time until the next look. A method of its own, since the variables of <see cref="Run"/> would keep a
-    /// disposed node alive while the thread sleeps.
-    /// </summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]
     private static int LookAtAll()
     {
         Watched.RemoveAll(static timers => !timers.Look());

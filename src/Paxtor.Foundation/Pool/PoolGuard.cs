@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Paxtor.Foundation.Pool;
 
 /// <summary>
@@ -19,21 +17,24 @@ internal static class PoolGuard
     private const int PeriodMilliseconds = 50;
 
     private static readonly Lock Gate = new();
-    private static readonly AutoResetEvent Woken = new(initialState: false);
+    private static readonly SharedThread Thread = new("Paxtor pool guard", LookAtAll);
     private static GuardedWork[] watched = [];
-    private static bool runs;
 
-    /// <summary>Adds work to the checks. Thread-safe.</summary>
+#pragma warning disable MA0046 // There is no sender.
+    public static event Action? LastLoopEnded;
+#pragma warning restore MA0046
+
+    /// <summary>Whether any node of this OS process runs.</summary>
+    public static bool HasLoops => Volatile.Read(ref watched).Length > 0;
+
+    /// <summary>Adds the work of a loop to the checks. Thread-safe.</summary>
     public static void Watch(GuardedWork work)
     {
         lock (Gate)
         {
             watched = [.. watched, work];
-            if (!runs)
-                new Thread(Run) { IsBackground = true, Name = "Paxtor pool guard" }.UnsafeStart();
-            runs = true;
             // Otherwise the next check comes soon, and each further one would look at all nodes of the process.
-            if (watched.Length == 1)
+            if (watched.Length == 1 || !Thread.Runs)
                 Wake();
         }
     }
@@ -43,27 +44,19 @@ internal static class PoolGuard
     {
         lock (Gate)
             watched = Array.FindAll(watched, w => !ReferenceEquals(w, work));
+        if (!HasLoops)
+            LastLoopEnded?.Invoke();
     }
 
     /// <summary>Makes the guard check at once. Thread-safe.</summary>
-    public static void Wake() => Woken.Set();
+    public static void Wake() => Thread.Wake();
 
-    private static void Run()
-    {
-        while (true)
-            Woken.WaitOne(LookAtAll());
-    }
-
-    /// <summary>
-    /// Returns the time until the next check. A method of its own, since the variables of <see cref="Run"/> would keep
-    /// a disposed node alive while the thread sleeps.
-    /// </summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]
     private static int LookAtAll()
     {
         GuardedWork[] works = Volatile.Read(ref watched);
         foreach (GuardedWork work in works)
             work.Look();
+        PoolSwitch.Look();
         return works.Length == 0 ? Timeout.Infinite : PeriodMilliseconds;
     }
 }

@@ -14,6 +14,9 @@ internal readonly struct PoolSwitch : ICriticalNotifyCompletion
     /// <summary>Always false, because the thread always changes.</summary>
     public bool IsCompleted => false;
 
+    /// <inheritdoc cref="GuardedWork.Look"/>
+    public static void Look() => Queue.Look();
+
     /// <summary>Returns the awaiter.</summary>
     public PoolSwitch GetAwaiter() => this;
 
@@ -36,8 +39,6 @@ internal readonly struct PoolSwitch : ICriticalNotifyCompletion
     private sealed class Continuations : GuardedWork
     {
         private readonly ConcurrentQueue<Action> queue = new();
-
-        public Continuations() => PoolGuard.Watch(this);
 
         public void Add(Action continuation)
         {

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Paxtor.Foundation;
 
 namespace Paxtor.Transport;
 
@@ -58,8 +59,10 @@ internal static class WindowsKeys
             if (Copies.TryGetValue(hash, out X509Certificate2? known))
                 return known;
             X509Certificate2 copy = Copies[hash] = Store(certificate);
-            AppDomain.CurrentDomain.ProcessExit += (_, _) => copy.Dispose();
-            return copy;
+            // A collectible context also unloads when the process exits.
+            if (!typeof(WindowsKeys).IsCollectible)
+                AppDomain.CurrentDomain.ProcessExit += (_, _) => copy.Dispose();
+            return Unloading.Own(copy);
         }
     }
 

@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+using Paxtor.Foundation;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Unix;
 
@@ -31,12 +33,15 @@ internal sealed partial class SocketPoller
     /// <summary>The offset of the id in an event: the struct is packed on x64 only.</summary>
     private static readonly int IdOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
     private static readonly int EventBytes = IdOffset + sizeof(ulong);
-    private static readonly SocketPoller? Shared = TryStart();
+    private static readonly SocketPoller? Shared = TryCreate();
+    private static readonly SharedThread Thread = new("Paxtor sockets", static () => Shared!.Run());
 
     [ThreadStatic]
     private static SocketPoller? current;
 
-    private readonly int port;
+    // Handles, so that they are closed if Paxtor unloads. Writing to the bell, an eventfd, ends a wait.
+    private readonly SafeFileHandle epoll = new(Create(Libc.CloseOnExec), ownsHandle: true);
+    private readonly SafeFileHandle bell = new(CreateEvent(0, Libc.CloseOnExec), ownsHandle: true);
     private readonly ConcurrentDictionary<ulong, PolledSocket> sockets = new();
     private int[] otherPorts = [];
     private ulong lastId;
@@ -44,7 +49,7 @@ internal sealed partial class SocketPoller
     /// <summary>The loop that the thread runs now; null if it waits.</summary>
     private SerialLoop? loop;
 
-    private SocketPoller(int port) => this.port = port;
+    private int Port => (int)epoll.DangerousGetHandle();
 
     /// <summary>
     /// Posts a completion to the loop of its node. If the loop is idle, the thread of the poller runs it next.
@@ -69,13 +74,11 @@ internal sealed partial class SocketPoller
             return 0;
         ulong id = Interlocked.Increment(ref poller.lastId);
         poller.sockets[id] = polled;
-        Span<byte> registration = stackalloc byte[EventBytes];
-        MemoryMarshal.Write(registration, In | Out | Broken | EdgeTriggered);
-        MemoryMarshal.Write(registration[IdOffset..], id);
         try
         {
+            Thread.Wake();
             socket.Blocking = false;
-            if (Control(poller.port, Add, socket.SafeHandle, ref MemoryMarshal.GetReference(registration)) == 0)
+            if (poller.Register(socket.SafeHandle, id))
             {
                 poller.RemoveFromOthers(socket);
                 return id;
@@ -84,9 +87,9 @@ internal sealed partial class SocketPoller
             // The limit of the system for such registrations is reached.
             socket.Blocking = true;
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        catch (Exception e) when (e is SocketException or ObjectDisposedException or OutOfMemoryException)
         {
-            // It is closed already. The first operation reports it.
+            // It is closed already, which its first operation reports, or the system allows no more threads.
         }
 
         Remove(id);
@@ -94,34 +97,44 @@ internal sealed partial class SocketPoller
     }
 
     /// <summary>Ends the wait. Thread-safe.</summary>
-    public static void Remove(ulong id) => Shared?.sockets.TryRemove(id, out _);
+    public static void Remove(ulong id)
+    {
+        if (Shared is { } poller && poller.sockets.TryRemove(id, out _) && poller.sockets.IsEmpty)
+            _ = Libc.Write(poller.bell, BitConverter.GetBytes(1L), sizeof(long));
+    }
 
-    private static SocketPoller? TryStart()
+    private static SocketPoller? TryCreate()
     {
         if (
             !OperatingSystem.IsLinux()
             || RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64)
         )
             return null;
-        int created = Create(Libc.CloseOnExec);
-        if (created < 0)
-            return null;
-        SocketPoller poller = new(created);
-        new Thread(poller.Run) { IsBackground = true, Name = "Paxtor sockets" }.UnsafeStart();
-        return poller;
+        SocketPoller poller = new();
+        return poller.Register(poller.bell, id: 0) ? poller : null;
     }
 
-    private void Run()
+    private bool Register(SafeHandle handle, ulong id)
+    {
+        Span<byte> registration = stackalloc byte[EventBytes];
+        MemoryMarshal.Write(registration, In | Out | Broken | EdgeTriggered);
+        MemoryMarshal.Write(registration[IdOffset..], id);
+        return Control(Port, Add, handle, ref registration[0]) == 0;
+    }
+
+    private int Run()
     {
         current = this;
         byte[] events = GC.AllocateArray<byte>(MaxEvents * EventBytes, pinned: true);
-        while (true)
+        while (loop is not null || !sockets.IsEmpty)
         {
-            int count = Wait(port, ref events[0], MaxEvents, loop is null ? -1 : 0);
+            int count = Wait(Port, ref events[0], MaxEvents, loop is null ? -1 : 0);
             if (count < 0 && Marshal.GetLastPInvokeError() is int error and not Libc.Interrupted)
                 throw new SocketException(error);
             Handle(events, count);
         }
+
+        return Timeout.Infinite;
     }
 
     /// <summary>
@@ -151,7 +164,7 @@ internal sealed partial class SocketPoller
     private void RemoveFromOthers(Socket socket)
     {
         if (otherPorts.Length == 0)
-            otherPorts = Array.FindAll(FindPorts(), other => other != port);
+            otherPorts = Array.FindAll(FindPorts(), other => other != Port);
         byte unused = 0;
         foreach (int other in otherPorts)
         {
@@ -178,6 +191,9 @@ internal sealed partial class SocketPoller
             return [];
         }
     }
+
+    [LibraryImport("libc", EntryPoint = "eventfd")]
+    private static partial int CreateEvent(uint count, int flags);
 
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
     private static partial int Create(int flags);

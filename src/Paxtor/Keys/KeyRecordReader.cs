@@ -1,8 +1,8 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
+using Paxtor.Foundation;
 
 namespace Paxtor;
 
@@ -12,7 +12,7 @@ namespace Paxtor;
 /// </summary>
 internal sealed class KeyRecordReader
 {
-    private static readonly ConcurrentDictionary<Type, KeyRecordReader> Known = new();
+    private static readonly WeakCache<Type, KeyRecordReader> Known = new();
 
     private readonly Type type;
     private readonly IReadOnlyList<PropertyInfo> properties;

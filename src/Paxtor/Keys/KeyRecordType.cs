@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using System.Numerics;
 using System.Reflection;
+using Paxtor.Foundation;
 using Paxtor.Trimming;
 
 namespace Paxtor;
@@ -14,7 +14,7 @@ internal sealed class KeyRecordType
     /// <summary>
     /// The instances by type; null for a type without the attribute. Never enumerated, so its order does not matter.
     /// </summary>
-    private static readonly ConcurrentDictionary<Type, KeyRecordType?> Known = new();
+    private static readonly WeakCache<Type, KeyRecordType?> Known = new();
 
     private readonly string name;
     private readonly PropertyInfo[] properties = [];

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
+using Paxtor.Foundation;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Loop;
 
@@ -11,7 +11,7 @@ namespace Paxtor.Loop;
 /// </summary>
 internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
 {
-    private static readonly ConditionalWeakTable<object, CallerQueue> Queues = [];
+    private static readonly WeakCache<object, CallerQueue> Queues = new();
 
     /// <summary>Competes with the thread pool, whose threads may all be blocked on these answers.</summary>
     private static readonly Outlet<CallerQueue> Standby = new(
@@ -33,11 +33,11 @@ internal sealed class CallerQueue : TaskScheduler, IThreadPoolWorkItem
             : null;
         // An inline continuation may block on the answer. So later answers get a new queue, and may overtake.
         if (place is not (null or IOwnPlace) && Of(place).runner == Thread.CurrentThread)
-            Queues.Remove(place);
+            Queues.Table.Remove(place);
         return place;
     }
 
-    public static CallerQueue Of(object place) => Queues.GetValue(place, static _ => new CallerQueue());
+    public static CallerQueue Of(object place) => Queues.GetOrAdd(place, static _ => new CallerQueue());
 
     /// <summary>Returns a task that the calling code may await in place of one that a loop completes.</summary>
     public static Task<T> RelayAsync<T>(EventLoop loop, Task<T> answer)

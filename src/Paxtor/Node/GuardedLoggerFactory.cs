@@ -1,6 +1,6 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Foundation;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Time;
 
@@ -14,7 +14,7 @@ internal sealed partial class GuardedLoggerFactory(ILoggerFactory inner) : ILogg
 {
     public const int Capacity = 10_000;
 
-    private static readonly ConditionalWeakTable<ILoggerFactory, GuardedLoggerFactory> Shared = [];
+    private static readonly WeakCache<ILoggerFactory, GuardedLoggerFactory> Shared = new();
 
     private readonly Outlet<Action> queue = new("Paxtor loggers", Capacity, static a => a(), TimeProvider.System);
     private Exception? lastError;
@@ -23,7 +23,7 @@ internal sealed partial class GuardedLoggerFactory(ILoggerFactory inner) : ILogg
 
     /// <summary>Returns the one guard of a factory, so that its messages stay in order.</summary>
     public static GuardedLoggerFactory Of(ILoggerFactory? loggers) =>
-        loggers as GuardedLoggerFactory ?? Shared.GetValue(loggers ?? NullLoggerFactory.Instance, static l => new(l));
+        loggers as GuardedLoggerFactory ?? Shared.GetOrAdd(loggers ?? NullLoggerFactory.Instance, static l => new(l));
 
     /// <summary>Waits for the queue of a logger, and returns a logger that bypasses it, and so may block.</summary>
     public static ILogger Bypass(ILogger logger, TimeSpan wait) => (logger as Logger)?.Bypass(wait) ?? logger;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation;
 using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Node;
@@ -26,8 +27,6 @@ internal sealed partial class NodeFailure
         this.onFatal = onFatal;
         this.patience = patience;
         this.logger = logger;
-        if (onFatal is null)
-            LastResort.Prepare();
     }
 
     /// <summary>The failure that ended the node, or null. Thread-safe.</summary>
@@ -93,23 +92,13 @@ internal sealed partial class NodeFailure
 /// </remarks>
 internal static class LastResort
 {
-    private const int StackBytes = 128 * 1024;
-
     private static readonly Process Self = Process.GetCurrentProcess();
-    private static readonly ManualResetEvent Ending = new(initialState: false);
+    private static readonly SharedThread Thread = new("Paxtor last resort", Run, ThreadPriority.Highest);
     private static readonly ManualResetEvent Never = new(initialState: false);
     private static long delayMilliseconds;
 
-    static LastResort() =>
-        new Thread(Run, StackBytes)
-        {
-            IsBackground = true,
-            Name = "Paxtor last resort",
-            Priority = ThreadPriority.Highest,
-        }.UnsafeStart();
-
-    /// <summary>Starts the thread, unless it runs. Thread-safe.</summary>
-    public static void Prepare() => _ = Self.Id;
+    /// <summary>Starts the thread, unless it runs. It stays only if the node has its loop. Thread-safe.</summary>
+    public static void Prepare() => Thread.Wake();
 
     /// <summary>
     /// Kills this program after a delay, if it still runs. Only the first call has an effect. Thread-safe.
@@ -117,13 +106,13 @@ internal static class LastResort
     public static void KillAfter(TimeSpan delay)
     {
         Interlocked.CompareExchange(ref delayMilliseconds, Math.Max(1, (long)delay.TotalMilliseconds), 0);
-        Ending.Set();
+        Thread.Wake();
     }
 
-    private static void Run()
+    private static int Run()
     {
-        Ending.WaitOne();
-        Never.WaitOne((int)Volatile.Read(ref delayMilliseconds));
-        Self.Kill();
+        if (Volatile.Read(ref delayMilliseconds) is > 0 and var delay && !Never.WaitOne((int)delay))
+            Self.Kill();
+        return Timeout.Infinite;
     }
 }

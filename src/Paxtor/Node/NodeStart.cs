@@ -52,6 +52,8 @@ internal static partial class NodeStart
             {
                 StallAllowance = settings.StallAllowance,
             };
+            if (settings.OnFatal is null)
+                LastResort.Prepare();
             INodeNetwork network = settings.Engine?.CreateNetwork(settings.Name, incarnation, loop)
                 ?? new TcpNetwork(
                     loop,

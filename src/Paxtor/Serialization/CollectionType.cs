@@ -6,6 +6,7 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Paxtor.Foundation;
 using Paxtor.Trimming;
 
 namespace Paxtor.Serialization;
@@ -73,7 +74,7 @@ internal sealed class CollectionType
         [typeof(IProducerConsumerCollection<>)] = typeof(ConcurrentBag<>),
     };
 
-    private static readonly ConditionalWeakTable<Type, CollectionType> All = [];
+    private static readonly WeakCache<Type, CollectionType> All = new();
 
     /// <summary>The generic type to build, or <see cref="Array"/>.</summary>
     private readonly Type? concrete;
@@ -134,7 +135,7 @@ internal sealed class CollectionType
 
     private CollectionBuilder Builder => builder ??= CollectionBuilder.For(arguments);
 
-    public static CollectionType Of(Type type) => All.GetValue(type, static t => new CollectionType(t));
+    public static CollectionType Of(Type type) => All.GetOrAdd(type, static t => new CollectionType(t));
 
     /// <summary>Returns how a set or dictionary compares its keys; null for anything else.</summary>
     public static KeyOrder? OrderOf(object? collection)

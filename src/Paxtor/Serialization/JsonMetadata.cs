@@ -27,7 +27,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
     /// <summary>Returns the resolver for the options of a serializer.</summary>
     public static IJsonTypeInfoResolver For(JsonSerializerOptions options) =>
         JsonSerializer.IsReflectionEnabledByDefault
-            ? options.TypeInfoResolver ?? Reflection()
+            ? (options.TypeInfoResolver ?? Reflection()).WithAddedModifier(AccessorEviction.Schedule)
             : new JsonMetadata(options.TypeInfoResolver);
 
     /// <summary>Returns the metadata of a type.</summary>
@@ -61,7 +61,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The application has turned reflection on.")]
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The application has turned reflection on.")]
-    private static IJsonTypeInfoResolver Reflection() => JsonSerializerOptions.Default.TypeInfoResolver!;
+    public static IJsonTypeInfoResolver Reflection() => JsonSerializerOptions.Default.TypeInfoResolver!;
 
     /// <summary>Corrects the properties that generated metadata treats otherwise than reflection.</summary>
     private static JsonTypeInfo Align(JsonTypeInfo info)

@@ -1,3 +1,4 @@
+using Paxtor.Foundation;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Serialization;
@@ -11,7 +12,7 @@ namespace Paxtor.Serialization;
 /// <param name="warn">Gets each change that loses no data.</param>
 internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>? warn)
 {
-    private static readonly ValueComparer OfOtherSerializers = new(static _ => false, isJson: false);
+    private static readonly WeakCache<IPayloadSerializer, ValueComparer> OfOtherSerializers = new();
 
     /// <summary>Writes an argument or result, and verifies it.</summary>
     /// <param name="json">The same serializer.</param>
@@ -55,7 +56,8 @@ internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>
             return new Difference($"can be serialized, but not deserialized: {e.Message.TrimEnd('.')}");
         }
 
-        ValueComparer comparer = (serializer as IJsonSerializer)?.Comparer ?? OfOtherSerializers;
+        ValueComparer comparer = (serializer as IJsonSerializer)?.Comparer
+            ?? OfOtherSerializers.GetOrAdd(serializer, static _ => new(static _ => false, isJson: false));
         // The query in an argument may have effects, or run only once. That in a state runs at each use anyway.
         return comparer.Compare(value, copy, typeof(T), runsQueries: isState, warn);
     }

@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using Paxtor.Foundation;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 
@@ -173,22 +173,19 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
     /// <summary>Runs code that may block on a thread of its own. Under the lock.</summary>
     private void Work(Action work)
     {
-        StartThread("Paxtor session watchdog", () =>
+        new Thread(() =>
         {
             work();
             lock (gate)
                 working--;
-        });
-        working++;
-    }
-
-    private static void StartThread(string name, ThreadStart run) =>
-        new Thread(run)
+        })
         {
             IsBackground = true,
-            Name = name,
+            Name = "Paxtor session watchdog",
             Priority = ThreadPriority.Highest,
         }.UnsafeStart();
+        working++;
+    }
 
     /// <summary>
     /// The thread that looks at the deadlines of all nodes of this OS process. A thread for each node would make a
@@ -197,19 +194,19 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
     private static class DeadlineThread
     {
         private static readonly Lock Gate = new();
-        private static readonly AutoResetEvent Woken = new(initialState: false);
+        private static readonly SharedThread Thread = new(
+            "Paxtor session deadlines",
+            LookAtAll,
+            ThreadPriority.Highest
+        );
         private static ThreadSessionWatchdog[] all = [];
-        private static bool runs;
 
         public static void Add(ThreadSessionWatchdog watchdog)
         {
             lock (Gate)
             {
                 all = [.. all, watchdog];
-                if (!runs)
-                    StartThread("Paxtor session deadlines", Run);
-                runs = true;
-                if (all.Length == 1)
+                if (all.Length == 1 || !Thread.Runs)
                     Wake();
             }
         }
@@ -221,20 +218,9 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
         }
 
         /// <summary>Makes the thread look at once.</summary>
-        public static void Wake() => Woken.Set();
+        public static void Wake() => Thread.Wake();
 
-        private static void Run()
-        {
-            while (true)
-                Woken.WaitOne(LookAtAll());
-        }
-
-        /// <summary>
-        /// Returns the time until the next look. A method of its own, since the variables of <see cref="Run"/> would
-        /// keep a disposed node alive while the thread sleeps.
-        /// </summary>
-        [MethodImpl(MethodImplOptions.NoInlining)]
-        private static TimeSpan LookAtAll()
+        private static int LookAtAll()
         {
             ThreadSessionWatchdog[] watchdogs = Volatile.Read(ref all);
             TimeSpan sleep = MaxSleep;
@@ -244,7 +230,7 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
                     sleep = next;
             }
 
-            return watchdogs.Length == 0 ? Timeout.InfiniteTimeSpan : sleep;
+            return watchdogs.Length == 0 ? Timeout.Infinite : (int)sleep.TotalMilliseconds;
         }
     }
 }

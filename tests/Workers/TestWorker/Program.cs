@@ -24,6 +24,7 @@ await (
         "name" => NameWorker.RunAsync(rest),
         "pause" => PauseWorker.RunAsync(rest),
         "peer" => PeerWorker.RunAsync(rest),
+        "plugin" => PluginWorker.RunAsync(rest),
         "query" => QueryWorker.RunAsync(rest),
         "singleton" => SingletonWorker.RunAsync(rest),
         _ => throw new ArgumentException($"There is no worker '{args[0]}'."),

@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Paxtor.Foundation;
 using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
@@ -12,7 +12,7 @@ internal static class ContractCatalog
 {
     public const string Reflects = "A contract without generated code is read by reflection, and its proxy is emitted.";
 
-    private static readonly ConcurrentDictionary<Type, Lazy<ContractDefinition>> Definitions = new();
+    private static readonly WeakCache<Type, Lazy<ContractDefinition>> Definitions = new();
 
     /// <summary>Returns the definition of a contract.</summary>
     /// <typeparam name="TContract">The contract.</typeparam>

@@ -24,10 +24,12 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     // One writer for each thread, made for the serializer that used it last. It is taken out while it is in use,
     // because a converter may call the serializer.
     [ThreadStatic]
-    private static (JsonPayloadSerializer? Owner, Utf8JsonWriter? Writer) spare;
+    private static (object? Owner, Utf8JsonWriter? Writer) spare;
 
     private static readonly ArrayBufferWriter<byte> NoTarget = new();
 
+    // Static fields must not keep the serializer alive, since it refers to types that a plug-in may unload.
+    private readonly object identity = new();
     private readonly JsonSerializerOptions options;
     private readonly JsonWriterOptions writerOptions;
     private readonly Lazy<JsonStateReader> states;
@@ -139,7 +141,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
         json.Flush();
         // Otherwise the thread would keep the target with its buffer. After an exception the writer is not kept.
         json.Reset(NoTarget);
-        spare = (this, json);
+        spare = (identity, json);
         bool isRaised = Doubt.IsRaised;
         Doubt.IsRaised = outer;
         return isRaised;
@@ -147,7 +149,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 
     private Utf8JsonWriter Take(IBufferWriter<byte> writer)
     {
-        if (spare is not (var owner, { } json) || owner != this)
+        if (spare is not (var owner, { } json) || owner != identity)
             return new Utf8JsonWriter(writer, writerOptions);
         spare = default;
         json.Reset(writer);
@@ -156,23 +158,15 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 
     private JsonTypeInfo<T> TypeInfo<T>()
     {
-        Known<T>? known = Known<T>.Last;
-        if (known is null || known.Options != options)
-            Known<T>.Last = known = new Known<T>(
-                options,
-                (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of)
-            );
-        return known.Info;
+        if (!Known<T>.Last.TryGetTarget(out JsonTypeInfo<T>? info) || info.Options != options)
+            Known<T>.Last.SetTarget(info = (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of));
+        return info;
     }
 
-    // The serializer and type information that were found last. A program has one serializer, rarely two.
-    private sealed class Known<T>(JsonSerializerOptions options, JsonTypeInfo<T> info)
+    // The type information that was found last. A program has one serializer, rarely two.
+    private static class Known<T>
     {
-        public static volatile Known<T>? Last;
-
-        public JsonSerializerOptions Options { get; } = options;
-
-        public JsonTypeInfo<T> Info { get; } = info;
+        public static readonly WeakReference<JsonTypeInfo<T>> Last = new(null!);
     }
 }
 

@@ -1,8 +1,8 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
+using Paxtor.Foundation;
 using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
@@ -13,7 +13,7 @@ namespace Paxtor.Processes;
 /// </summary>
 internal sealed class ProcessClassInfo
 {
-    private static readonly ConcurrentDictionary<Type, Lazy<ProcessClassInfo>> Infos = new();
+    private static readonly WeakCache<Type, Lazy<ProcessClassInfo>> Infos = new();
 
     // Of the thread, because the nesting may pass through the application's serializer.
     [ThreadStatic]
@@ -96,7 +96,7 @@ internal sealed class ProcessClassInfo
     /// <summary>Describes a class. Each class is examined once.</summary>
     /// <exception cref="ContractException">The class cannot be a process.</exception>
     public static ProcessClassInfo Of([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type) =>
-        (Infos.TryGetValue(type, out Lazy<ProcessClassInfo>? known) ? known : Add(type)).Value;
+        (Infos.Table.TryGetValue(type, out Lazy<ProcessClassInfo>? known) ? known : Add(type)).Value;
 
     /// <summary>
     /// Returns one value for each of <see cref="StartParameters"/>. Missing arguments get their default values, and
@@ -229,7 +229,7 @@ internal sealed class ProcessClassInfo
     {
         if (GeneratedTypes.AreNeeded)
             KeptTypes.Load(type);
-        return Infos.GetOrAdd(type, new Lazy<ProcessClassInfo>(() => new ProcessClassInfo(type)));
+        return Infos.Table.GetOrAdd(type, new Lazy<ProcessClassInfo>(() => new ProcessClassInfo(type)));
     }
 
     private static string Count(int count) => count == 1 ? "1 start argument" : $"{count} start arguments";

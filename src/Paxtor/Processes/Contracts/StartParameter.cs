@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using System.Numerics;
 using System.Reflection;
+using Paxtor.Foundation;
 using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
@@ -106,7 +106,7 @@ internal sealed record StartParameter(ParameterInfo Info, int Field)
 /// <summary>Reads and writes values of a type that is known only at run time.</summary>
 internal abstract class ArgumentCodec
 {
-    private static readonly ConcurrentDictionary<Type, ArgumentCodec> Codecs = new();
+    private static readonly WeakCache<Type, ArgumentCodec> Codecs = new();
 
     public static ArgumentCodec For(Type type) =>
         Codecs.GetOrAdd(type, static t => Instances.Of<ArgumentCodec>(typeof(ArgumentCodec<>), [t]));

@@ -5,6 +5,7 @@ using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Paxtor.Foundation;
 using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
@@ -33,7 +34,7 @@ internal struct MessageSize
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>Weak, so that assemblies can be unloaded.</summary>
-    private static readonly ConditionalWeakTable<Type, Shape> Shapes = [];
+    private static readonly WeakCache<Type, Shape> Shapes = new();
 
     /// <summary>A cache before <see cref="Shapes"/>, whose lookup takes longer than the visit of an object.</summary>
     private static readonly Shape?[] Recent = new Shape?[RecentShapes];
@@ -141,7 +142,7 @@ internal struct MessageSize
         ref Shape? recent = ref Recent[(uint)((ulong)type.TypeHandle.Value >> 3) % RecentShapes];
         if (recent is { } known && ReferenceEquals(known.Type, type))
             return known;
-        Shape shape = Shapes.GetValue(type, ShapeOf);
+        Shape shape = Shapes.GetOrAdd(type, ShapeOf);
         if (!type.IsCollectible)
             recent = shape;
         return shape;

@@ -1,9 +1,9 @@
 using System.Collections;
-using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Paxtor.Foundation;
 using Paxtor.Serialization;
 using Paxtor.Trimming;
 
@@ -21,7 +21,7 @@ internal struct ReflectedSize
     private const int MaxDepth = 16;
     private const int LargeBytes = 4096;
 
-    private static readonly ConcurrentDictionary<Type, Shape> Shapes = new();
+    private static readonly WeakCache<Type, Shape> Shapes = new();
 
     private int visited;
 

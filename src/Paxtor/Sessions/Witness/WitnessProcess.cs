@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using Paxtor.Foundation;
 using Paxtor.Transport;
 
 namespace Paxtor.Sessions;
@@ -91,7 +91,7 @@ internal sealed class WitnessProcess : IDisposable
             try
             {
                 child = await WitnessThread
-                    .RunAsync(() => ChildProcess.Start(program, [.. connections.Select(static c => c.Handle)]))
+                    .StartAsync(() => ChildProcess.Start(program, [.. connections.Select(static c => c.Handle)]))
                     .ConfigureAwait(false);
             }
             catch (Win32Exception e) when (!IsShortage(e.NativeErrorCode))
@@ -154,7 +154,7 @@ internal sealed class WitnessProcess : IDisposable
             if (!isReady)
             {
                 child.Input.Dispose();
-                _ = WitnessThread.RunAsync(child.Kill);
+                _ = WitnessThread.EndAsync(child.Kill);
             }
         }
 
@@ -173,7 +173,7 @@ internal sealed class WitnessProcess : IDisposable
         }
 
         input.Dispose();
-        await WitnessThread.RunAsync(child.Reap).ConfigureAwait(false);
+        await WitnessThread.EndAsync(child.Reap).ConfigureAwait(false);
     }
 
     /// <summary>Writes bytes in the form of the shell's <c>printf</c>.</summary>
@@ -193,33 +193,33 @@ internal sealed class WitnessProcess : IDisposable
 
     /// <summary>
     /// The thread that starts all witnesses of this process. The kernel signals the end of the thread that has started
-    /// a process, so it must live as long as this process.
+    /// a process, so it must live as long as any witness.
     /// </summary>
     private static class WitnessThread
     {
-        /// <summary>
-        /// Made with the first witness. If the system has no room for a thread, the next call tries again.
-        /// </summary>
-        private static readonly Lazy<BlockingCollection<Action>> Work = new(
-            Start,
-            LazyThreadSafetyMode.PublicationOnly
-        );
+        private static readonly SharedThread Thread = new("Paxtor witnesses", RunAll);
+        private static readonly ConcurrentQueue<Action> Work = [];
+        private static int children;
 
-        public static Task RunAsync(Action action) =>
-            RunAsync(() =>
+        public static Task<ChildProcess> StartAsync(Func<ChildProcess> start) => RunAsync(added: 1, start);
+
+        public static Task EndAsync(Action end) => RunAsync(added: -1, () =>
             {
-                action();
+                end();
                 return true;
             });
 
-        public static Task<T> RunAsync<T>(Func<T> function)
+        private static Task<T> RunAsync<T>(int added, Func<T> function)
         {
             TaskCompletionSource<T> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            Work.Value.Add(() =>
+            // If the system has no room for the thread, nothing must stay queued.
+            Thread.Wake();
+            Work.Enqueue(() =>
             {
                 try
                 {
                     done.SetResult(function());
+                    children += added;
                 }
 #pragma warning disable CA1031 // The caller gets it.
                 catch (Exception e)
@@ -228,26 +228,15 @@ internal sealed class WitnessProcess : IDisposable
                     done.SetException(e);
                 }
             });
+            Thread.Wake();
             return done.Task;
         }
 
-        private static BlockingCollection<Action> Start()
+        private static int RunAll()
         {
-            BlockingCollection<Action> work = [];
-            new Thread(() =>
-            {
-                while (true)
-                    RunNext(work);
-            })
-            {
-                IsBackground = true,
-                Name = "Paxtor witnesses",
-            }.UnsafeStart();
-            return work;
+            while (Work.TryDequeue(out Action? next))
+                next();
+            return children > 0 ? int.MaxValue : Timeout.Infinite;
         }
-
-        /// <summary>A method of its own, so that no variable keeps the last action and its node alive.</summary>
-        [MethodImpl(MethodImplOptions.NoInlining)]
-        private static void RunNext(BlockingCollection<Action> work) => work.Take()();
     }
 }
