@@ -18,6 +18,8 @@ public static class StoreRequestValidator
         {
             if ((Validate(compare.Range, limits) ?? ValidateValue(compare.Value.Length, limits)) is { } error)
                 return error;
+            if (!Enum.IsDefined(compare.Target) || !Enum.IsDefined(compare.Operator))
+                return $"A comparison has an undefined target or operator: {compare.Target}, {compare.Operator}.";
             bytes += BytesOf(compare.Range) + compare.Value.Length;
         }
 

@@ -23,7 +23,7 @@ internal sealed class DashboardAccess(PaxtorDashboardOptions options, PaxtorNode
     {
         DashboardRole? role;
         if (options.RoleOf is { } roleOf)
-            role = roleOf(context);
+            role = roleOf(context) is { } given && Enum.IsDefined(given) ? given : null;
         else if (IsDeveloper(context))
             role = DashboardRole.Operator;
         else

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Paxtor.Coordination;
 using Paxtor.Pools;
+using Paxtor.Transport;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -10,25 +12,55 @@ namespace Paxtor.AspNetCore.Dashboard;
 /// </summary>
 internal sealed class DashboardActions(PaxtorNode node)
 {
+    private const int MaxBodyBytes = 1 << 20;
+
     /// <summary>
     /// How long the page waits for an action. Some go on after that, such as the replacement of a voter.
     /// </summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>All actions, by the role that they need.</summary>
+    public static readonly (DashboardRole? Role, string[] Names)[] All =
+    [
+        (DashboardRole.Member, ["end-process", "remove-name", "drain-worker", "run-job", "pause-job", "resume-job"]),
+        (DashboardRole.Operator, ["release-lock", "move-names", "take-names", "replace-voter"]),
+    ];
+
     public Task RunAsync(HttpContext context, DashboardRole role)
     {
         if (!DashboardAccess.IsFromPage(context.Request))
-            return RefuseAsync(context, StatusCodes.Status403Forbidden, "Only the dashboard page can send actions.");
+            return DenyAsync(context, "Only the dashboard page can send actions.");
         string action = context.Request.RouteValues["action"] as string ?? "";
         if (RoleFor(action) is not { } needed)
             return RefuseAsync(context, StatusCodes.Status404NotFound, "Unknown dashboard action.");
         return role < needed
-            ? RefuseAsync(
-                context,
-                StatusCodes.Status403Forbidden,
-                $"This action requires the role {needed}, but your role is {role}."
-            )
+            ? DenyAsync(context, $"This action requires the role {needed}, but your role is {role}.")
             : RunAllowedAsync(context, action);
+    }
+
+    /// <summary>Logs a denied request, if it is for an action. Its body stays unread.</summary>
+    public void AuditDenial(HttpContext context, string reason)
+    {
+        if (context.Request.RouteValues["action"] is string action && RoleFor(action) is not null)
+            node.Admin.Audit(UserOf(context)).Denied($"use the dashboard action {action}", reason);
+    }
+
+    private Task DenyAsync(HttpContext context, string reason)
+    {
+        AuditDenial(context, reason);
+        return RefuseAsync(context, StatusCodes.Status403Forbidden, reason);
+    }
+
+    private static string UserOf(HttpContext context) => context.User.Identity?.Name ?? "A dashboard user";
+
+    /// <summary>Counts the bytes itself: a body may be chunked or compressed, and not every server limits it.</summary>
+    private static async Task<Stream> ReadBodyAsync(Stream body, CancellationToken stop)
+    {
+        byte[] bytes = new byte[MaxBodyBytes + 1];
+        int length = await body.ReadAtLeastAsync(bytes, bytes.Length, false, stop).ConfigureAwait(false);
+        return length <= MaxBodyBytes
+            ? new MemoryStream(bytes, 0, length)
+            : throw new BadHttpRequestException("The request is larger than 1 MiB. Send only the action's fields.");
     }
 
     private async Task RunAllowedAsync(HttpContext context, string action)
@@ -36,13 +68,15 @@ internal sealed class DashboardActions(PaxtorNode node)
         using CancellationTokenSource end = new(Timeout);
         try
         {
+            if (context.Request.HasJsonContentType())
+                context.Request.Body = await ReadBodyAsync(context.Request.Body, context.RequestAborted)
+                    .ConfigureAwait(false);
             ActionRequest request = await context
                 .Request.ReadFromJsonAsync(DashboardFeed.FormatOf<ActionRequest>(), context.RequestAborted)
                 .ConfigureAwait(false)
                 ?? throw new JsonException("The request body is empty.");
             // From here on, it does not matter whether the user closes the page. What is recorded is also done.
-            string user = context.User.Identity?.Name ?? "A dashboard user";
-            await PerformAsync(action, request, user, end.Token).ConfigureAwait(false);
+            await PerformAsync(action, request, UserOf(context), end.Token).ConfigureAwait(false);
             context.Response.StatusCode = StatusCodes.Status204NoContent;
         }
         catch (Exception e) when (StatusOf(e) is { } status)
@@ -78,6 +112,7 @@ internal sealed class DashboardActions(PaxtorNode node)
         {
             JsonException or FormatException or ArgumentException or BadHttpRequestException =>
                 StatusCodes.Status400BadRequest,
+            InvalidStoreRequestException => StatusCodes.Status400BadRequest,
             QuorumUnavailableException => StatusCodes.Status503ServiceUnavailable,
             AccessDeniedException => StatusCodes.Status403Forbidden,
             PaxtorException or TimeoutException or InvalidOperationException => StatusCodes.Status409Conflict,
@@ -85,14 +120,7 @@ internal sealed class DashboardActions(PaxtorNode node)
         };
 
     /// <summary>Returns the role that an action needs. Null if there is no such action.</summary>
-    private static DashboardRole? RoleFor(string action) =>
-        action switch
-        {
-            "end-process" or "remove-name" or "drain-worker" => DashboardRole.Member,
-            "run-job" or "pause-job" or "resume-job" => DashboardRole.Member,
-            "release-lock" or "move-names" or "take-names" or "replace-voter" => DashboardRole.Operator,
-            _ => null,
-        };
+    private static DashboardRole? RoleFor(string action) => Array.Find(All, a => a.Names.Contains(action)).Role;
 
     /// <summary>Records an action and does it. Jobs record their changes themselves.</summary>
     private Task PerformAsync(string action, ActionRequest request, string user, CancellationToken cancellationToken)
@@ -117,17 +145,15 @@ internal sealed class DashboardActions(PaxtorNode node)
     )
     {
         Step step = await PrepareAsync(action, request, cancellationToken).ConfigureAwait(false);
-        await node.Admin.RecordAsync($"{user} {step.Change}", cancellationToken).ConfigureAwait(false);
-        try
+        await node
+            .Admin.Audit(user)
+            .RunAsync(step.Change, (AccessRole)RoleFor(action)!, MakeAsync, cancellationToken)
+            .ConfigureAwait(false);
+
+        async Task<bool> MakeAsync()
         {
             await step.RunAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is not OperationCanceledException)
-        {
-            await node
-                .Admin.RecordAsync($"{user} could not complete the action: {e.Message}", cancellationToken)
-                .ConfigureAwait(false);
-            throw;
+            return true;
         }
     }
 
@@ -146,7 +172,7 @@ internal sealed class DashboardActions(PaxtorNode node)
                     .ConfigureAwait(false);
                 LockQueueEntry owner = queue.FirstOrDefault(e => e.IsHolder && e.Token == request.Token)
                     ?? throw new InvalidOperationException("That owner no longer holds the lock.");
-                return new($"releases the lock {released} held by {owner.Pid}.", async c =>
+                return new($"release the lock {released} held by {owner.Pid}", async c =>
                 {
                     if (!await node.Admin.ReleaseLockAsync(released, owner.Token, c).ConfigureAwait(false))
                         throw new InvalidOperationException("That owner no longer holds the lock.");
@@ -161,33 +187,33 @@ internal sealed class DashboardActions(PaxtorNode node)
                 // The request to exit has no reply. Without a connection to the node of the process, it would be lost.
                 if (!await node.Processes.IsAliveAsync(running, cancellationToken).ConfigureAwait(false))
                     throw new InvalidOperationException("That actor has already exited.");
-                return new($"asks the actor {name} ({running}) to exit.", _ =>
+                return new($"ask the actor {name} ({running}) to exit", _ =>
                 {
                     node.Processes.Exit(running, ExitReason.Shutdown);
                     return Task.CompletedTask;
                 });
             case "remove-name":
                 LockKey removed = LockKey.Parse(Given(request.Key, "key"));
-                return new($"removes the permanent actor {removed}.", async c =>
+                return new($"remove the permanent actor {removed}", async c =>
                 {
                     if (!await node.Names.RemoveAsync(removed, c).ConfigureAwait(false))
                         throw new InvalidOperationException($"There is no permanent actor {removed}.");
                 });
             case "move-names":
                 string left = Given(request.Node, "node");
-                return new($"moves all actors off {left}.", c => node.Admin.MoveNamesAsync(left, c));
+                return new($"move all actors off {left}", c => node.Admin.MoveNamesAsync(left, c));
             case "take-names":
                 string back = Given(request.Node, "node");
-                return new($"lets {back} accept actors again.", c => node.Admin.TakeNamesAsync(back, c));
+                return new($"let {back} accept actors again", c => node.Admin.TakeNamesAsync(back, c));
             case "drain-worker":
                 string worker = Given(request.Node, "node");
                 IPoolView pool = RunningPools.All.FirstOrDefault(p => p.Read().Name == request.Pool)
                     ?? throw new InvalidOperationException($"The pool {request.Pool} is no longer running.");
-                return new($"drains the worker {worker} of the pool {request.Pool}.", c => pool.DrainAsync(worker, c));
+                return new($"drain the worker {worker} of the pool {request.Pool}", c => pool.DrainAsync(worker, c));
             case "replace-voter":
                 string voter = Given(request.Voter, "voter");
                 string by = Given(request.By, "by");
-                return new($"replaces the voter {voter} with {by}.", c => node.Quorum.ReplaceAsync(voter, by, c));
+                return new($"replace the voter {voter} with {by}", c => node.Quorum.ReplaceAsync(voter, by, c));
             default:
                 throw new ArgumentException($"Unknown action '{action}'.");
         }
@@ -197,7 +223,7 @@ internal sealed class DashboardActions(PaxtorNode node)
         string.IsNullOrEmpty(value) ? throw new ArgumentException($"'{name}' is missing from the request.") : value;
 
     /// <summary>What an action does.</summary>
-    /// <param name="Change">What is recorded, after the name of the user.</param>
+    /// <param name="Change">See <see cref="Node.OperatorAudit"/>.</param>
     /// <param name="RunAsync">Does it.</param>
     private sealed record Step(string Change, Func<CancellationToken, Task> RunAsync);
 

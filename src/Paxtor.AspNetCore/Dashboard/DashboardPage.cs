@@ -66,12 +66,13 @@ internal sealed class DashboardPage(
             bool isFromOtherSite = DashboardAccess.IsFromOtherSite(context.Request);
             if (!isFromOtherSite && access.RoleOf(context) is { } role)
                 return next(context, role);
+            string reason = isFromOtherSite
+                ? "Cross-site requests to the dashboard are not allowed."
+                : DashboardAccess.Remedy;
+            actions.AuditDenial(context, reason);
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             context.Response.ContentType = "text/plain; charset=utf-8";
-            return context.Response.WriteAsync(
-                isFromOtherSite ? "Cross-site requests to the dashboard are not allowed." : DashboardAccess.Remedy,
-                context.RequestAborted
-            );
+            return context.Response.WriteAsync(reason, context.RequestAborted);
         };
 
     /// <summary>Also refuses those who may not read application data.</summary>
@@ -153,7 +154,7 @@ internal sealed class DashboardPage(
                 )
                 .ConfigureAwait(false);
         }
-        catch (Exception e) when (e is FormatException or PaxtorException && DashboardActions.StatusOf(e) is { } status)
+        catch (Exception e) when (!context.Response.HasStarted && DashboardActions.StatusOf(e) is { } status)
         {
             await DashboardActions.RefuseAsync(context, status, e.Message).ConfigureAwait(false);
         }

@@ -6,8 +6,8 @@ namespace Paxtor;
 public sealed class PaxtorDashboardOptions
 {
     /// <summary>
-    /// Returns what the user of a request may do; null for nothing, not even look. The dashboard never allows more than
-    /// the credential of its node does.
+    /// Returns what the user of a request may do; null or an undefined value, such as 0, denies all access. The
+    /// dashboard never allows more than the credential of its node does.
     /// </summary>
     /// <remarks>
     /// Without this function, everyone whom the application has authorized may look, and act only in the environment

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Microsoft.Extensions.Logging;
-using Paxtor.Transport;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
@@ -38,9 +38,11 @@ internal static class ClientAction
                 Output.Warn(slip);
             }
 
-            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
             PaxtorOptions options = cluster.ReadToAsk(parsed);
             engine.Apply(parsed, options, use);
+            // Without voters, only this process has the audit entries.
+            bool audit = options.Engine is not null && parsed.GetResult(log) is not { Implicit: false };
+            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log), audit);
             PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
             await using (node.ConfigureAwait(false))
             {
@@ -50,35 +52,6 @@ internal static class ClientAction
         });
     }
 
-    /// <summary>
-    /// Does what the user has asked for, after the voters have recorded it. If it fails, they record that too. Without
-    /// the role that it needs, nothing is recorded, because the command is refused.
-    /// </summary>
-    /// <typeparam name="T">The type of the result.</typeparam>
-    /// <param name="node">The node of the command.</param>
-    /// <param name="change">The change, such as "releases the lock invoice".</param>
-    /// <param name="action">Makes the change.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    public static async Task<T> RecordedAsync<T>(
-        PaxtorNode node,
-        string change,
-        Func<Task<T>> action,
-        CancellationToken cancellationToken
-    )
-    {
-        if (node.Role != AccessRole.Operator)
-            return await action().ConfigureAwait(false);
-        await RecordAsync($"{change}.").ConfigureAwait(false);
-        try
-        {
-            return await action().ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is PaxtorException or TimeoutException)
-        {
-            await RecordAsync($"could not complete the action: {e.Message}").ConfigureAwait(false);
-            throw;
-        }
-
-        Task RecordAsync(string text) => node.Admin.RecordAsync($"{Environment.UserName} {text}", cancellationToken);
-    }
+    /// <summary>Returns the audit for the user of the command.</summary>
+    public static OperatorAudit Audit(this PaxtorNode node) => node.Admin.Audit(Environment.UserName);
 }

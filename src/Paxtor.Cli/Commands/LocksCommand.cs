@@ -2,6 +2,7 @@ using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
+using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -161,10 +162,10 @@ internal static class LocksCommand
                 {
                     if (one is null ? !entry.IsHolder : entry.Token != one)
                         continue;
-                    bool isReleased = await ClientAction
-                        .RecordedAsync(
-                            node,
-                            $"releases the lock {name} held by {entry.Pid}",
+                    bool isReleased = await node.Audit()
+                        .RunAsync(
+                            $"release the lock {name} held by {entry.Pid}",
+                            AccessRole.Operator,
                             () => node.Admin.ReleaseLockAsync(name, entry.Token, cancellationToken),
                             cancellationToken
                         )

@@ -7,6 +7,7 @@ using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
 using Paxtor.State;
+using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -162,13 +163,9 @@ internal static class MigrateCommand
                     + $"{plan.Replaced.Count}, such as {Describe(plan.Replaced[0].Key)}. Check that it is the right "
                     + "cluster. To discard its data, pass --replace."
             );
-        bool isUndisturbed = await ClientAction
-            .RecordedAsync(
-                node,
-                $"imports {path}",
-                () => ApplyAsync(node, import, plan, cancellationToken),
-                cancellationToken
-            )
+        Task<bool> MakeAsync() => ApplyAsync(node, import, plan, cancellationToken);
+        bool isUndisturbed = await node.Audit()
+            .RunAsync($"import {path}", AccessRole.Member, MakeAsync, cancellationToken)
             .ConfigureAwait(false);
         if (!isUndisturbed)
             return Output.Fail(

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Paxtor.Node;
+using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -86,9 +87,9 @@ internal static class NamesCommand
             return Unreadable.Report(skipped);
         });
         command.Add(CreateRemove());
-        command.Add(CreateForNode("move", MoveDescription, static name => $"moves all actors off {name}", MoveAsync));
+        command.Add(CreateForNode("move", MoveDescription, static name => $"move all actors off {name}", MoveAsync));
         command.Add(
-            CreateForNode("take", TakeDescription, static name => $"lets {name} accept actors again", TakeAsync)
+            CreateForNode("take", TakeDescription, static name => $"let {name} accept actors again", TakeAsync)
         );
         return command;
     }
@@ -128,8 +129,9 @@ internal static class NamesCommand
             async (node, parsed, cancellationToken) =>
             {
                 string other = parsed.GetValue(target)!;
-                string done = await ClientAction
-                    .RecordedAsync(node, change(other), () => action(node, other, cancellationToken), cancellationToken)
+                Task<string> MakeAsync() => action(node, other, cancellationToken);
+                string done = await node.Audit()
+                    .RunAsync(change(other), AccessRole.Operator, MakeAsync, cancellationToken)
                     .ConfigureAwait(false);
                 Output.Line(done);
                 return ExitCodes.Ok;
@@ -175,9 +177,12 @@ internal static class NamesCommand
                     return ExitCodes.Usage;
                 KeySearch search = await SearchAsync(node, given, cancellationToken).ConfigureAwait(false);
                 string absent = $"there is no permanent actor {name}.";
+                Task<bool> RemoveAsync() => node.Names.RemoveAsync(search.Take(), cancellationToken);
                 if (
                     search.Exists
-                    && await node.Names.RemoveAsync(search.Take(), cancellationToken).ConfigureAwait(false)
+                    && await node.Audit()
+                        .RunOnKeyAsync($"remove the permanent actor {name}", name, RemoveAsync, cancellationToken)
+                        .ConfigureAwait(false)
                 )
                     return ExitCodes.Ok;
                 return Output.Fail(

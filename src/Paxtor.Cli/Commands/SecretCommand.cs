@@ -60,18 +60,25 @@ internal static class SecretCommand
                 parsed.AddError(
                     "--role and --from must be used together: a credential is derived from the cluster secret."
                 );
-            else if (parsed.GetResult(prefixes) is not null && parsed.GetValue(role) != "member")
+            else if (
+                parsed.GetResult(prefixes) is not null
+                && parsed.GetResult(role)?.Tokens is not [{ Value: "member" }]
+            )
                 parsed.AddError("--key-prefix applies only to members: add --role member.");
-            else if (parsed.GetValue(prefixes)?.Contains(string.Empty) == true)
+            else if (parsed.GetResult(prefixes)?.Tokens.Any(static t => t.Value.Length == 0) == true)
                 parsed.AddError("--key-prefix is empty, which would allow all keys.");
+            else if (parsed.GetResult(from) is { Tokens: [var source] } && SettingText.CleanPath(source.Value) is null)
+                parsed.AddError("--from is empty. Specify the file that contains the cluster secret.");
+            else if (parsed.GetResult(file)?.Tokens is [{ Value: "" }])
+                parsed.AddError("FILE is empty. Specify a file, or omit it to print the secret.");
         });
         make.SetAction(
             (parsed, _) =>
                 StorageErrors.RunAsync(async () =>
                 {
-                    string secret = SettingText.CleanPath(parsed.GetValue(from)) is { } source
+                    string secret = parsed.GetValue(from) is { } source
                         ? Derive(
-                            source,
+                            Variables.PathOf(source),
                             new PeerAccess(
                                 Enum.Parse<AccessRole>(parsed.GetValue(role)!, ignoreCase: true),
                                 parsed.GetValue(prefixes) is { Length: > 0 } limits ? limits : null

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Paxtor.Sessions;
+using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -85,10 +86,12 @@ internal static class TokensCommand
         Command command = new("raise", RaiseDescription) { above, json };
         ClientAction.Set(
             command,
-            async (node, parsed, _) =>
+            async (node, parsed, stop) =>
             {
-                (TokenState state, bool raised) = await node
-                    .Admin.RaiseTokensAsync(parsed.GetValue(above))
+                long token = parsed.GetValue(above);
+                Task<(TokenState, bool)> RaiseAsync() => node.Admin.RaiseTokensAsync(token);
+                (TokenState state, bool raised) = await node.Audit()
+                    .RunAsync($"raise the fencing tokens above {token}", AccessRole.Operator, RaiseAsync, stop)
                     .ConfigureAwait(false);
                 if (parsed.GetValue(json))
                     Output.Json(

@@ -31,6 +31,8 @@ internal static class UnknownOptions
         // Help and completion accept any command line.
         if (parsed.Action is not ParseErrorAction && parsed.Action != parsed.CommandResult.Command.Action)
             return null;
+        if (parsed.Errors.Count == 0)
+            WarnOfEmptyValues(parsed.CommandResult);
         List<CommandResult> path = [];
         for (SymbolResult? result = parsed.CommandResult; result is CommandResult command; result = result.Parent)
             path.Insert(0, command);
@@ -62,6 +64,23 @@ internal static class UnknownOptions
             return $"unknown option '{unknown.Value}'. {remedy}";
         Output.Warn($"'{odd[0].Value}' is not an option, and is taken as an argument. {remedy}");
         return null;
+    }
+
+    /// <summary>An empty value overrides the environment: <c>--revocation-file "$UNSET"</c> revokes nothing.</summary>
+    private static void WarnOfEmptyValues(CommandResult command)
+    {
+        foreach (OptionResult given in command.Children.OfType<OptionResult>())
+        {
+            if (
+                given.Option
+                    is { HelpName: "file" or "directory" }
+                        or { Name: "--etcd-prefix" or "--etcd-user" or "--by" }
+                && given.Tokens.Any(static t => string.IsNullOrWhiteSpace(t.Value))
+            )
+                Output.Warn(
+                    $"{given.Option.Name} is empty. If it comes from a shell variable, check that this is set."
+                );
+        }
     }
 
     /// <summary>Whether a word is a long option of the command, but for its dashes, its case or a slip.</summary>

@@ -34,6 +34,9 @@ internal sealed record EngineChoice(
                 $"{subject} has Target Session Attributes={keywords.TargetSessionAttributes}, but only the primary "
                     + "can grant locks. Remove that keyword."
             );
+        // Npgsql accepts any number, and then connects without TLS.
+        if (!Enum.IsDefined(keywords.SslMode))
+            throw new PaxtorConfigurationException($"{subject} has an unknown SSL Mode. Use a name, like VerifyFull.");
         if (Database.DataSource is not null)
             CheckDataSource(keywords, subject);
         else if (PasswordFile is not null && keywords.Password is not null)

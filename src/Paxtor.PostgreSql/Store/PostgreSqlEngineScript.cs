@@ -25,6 +25,13 @@ public static class PostgreSqlEngineScript
                 $"The user must have 1 to {MaxNameBytes} bytes, and no control characters.",
                 nameof(user)
             );
+        // Quoting makes every other spelling, such as PUBLIC, the name of an ordinary role.
+        if (user is "public")
+            throw new ArgumentException(
+                "The user 'public' means every database user, who could then read and delete all locks and states. "
+                    + "Specify the application's user. For the schema, use --schema public, or the parameter 'schema'.",
+                nameof(user)
+            );
         string role = $"\"{user.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
         string[] tables = ["head", "kv", "leases", "changes"];
         string[] routines =

@@ -12,7 +12,7 @@ namespace Paxtor.Quorum.Voter;
 /// <remarks>
 /// With a shared secret, a node chooses the name in these lines itself; only a certificate proves it. The text after
 /// "reports:", including the user's name, is the claim of the reporting node. A request that a node rejects because of
-/// its own credential never reaches a voter, and so is not logged here.
+/// its own credential is logged only if the node reports it, as it does for an operator's action.
 /// </remarks>
 internal sealed partial class AuditTrail(ILogger log, TimeProvider clock)
 {

@@ -69,10 +69,15 @@ public sealed class ClusterSecret
     /// <param name="access">The access of nodes with the credential.</param>
     /// <param name="time">The clock; null for the system's.</param>
     /// <exception cref="TransportException">This is a credential with a role, not the secret.</exception>
-    /// <exception cref="ArgumentException">The list of key prefixes is empty, or has an empty text.</exception>
+    /// <exception cref="ArgumentException">The role is undefined, or a key prefix or their list is empty.</exception>
     public ClusterSecret Derive(PeerAccess access, TimeProvider? time = null)
     {
         ArgumentNullException.ThrowIfNull(access);
+        if (!Enum.IsDefined(access.Role))
+            throw new ArgumentException(
+                $"{access.Role} is not a role. Use Viewer, Member or Operator.",
+                nameof(access)
+            );
         if (access.KeyPrefixes is { } prefixes && (prefixes.Count == 0 || prefixes.Contains(string.Empty)))
             throw new ArgumentException(
                 "The list of key prefixes is empty, or contains an empty prefix. Pass non-empty prefixes, or null for "

@@ -42,13 +42,7 @@ public sealed record PeerAccess(AccessRole Role, IReadOnlyList<string>? KeyPrefi
             : $"{NameOf(Role)} of the keys {string.Join(", ", KeyPrefixes.Select(static p => $"{p}…"))}";
 
     /// <summary>Returns the name of a role.</summary>
-    internal static string NameOf(AccessRole role) =>
-        role switch
-        {
-            AccessRole.Viewer => "viewer",
-            AccessRole.Member => "member",
-            _ => "operator",
-        };
+    internal static string NameOf(AccessRole role) => role.ToString().ToLowerInvariant();
 
     /// <summary>
     /// Reads the access from a chain of certificates, the root first. A certificate can only reduce the access that

@@ -28,7 +28,11 @@ public sealed record NameOptions
     /// The treatment of a process whose node has lost its session. The process is requested to exit. Default
     /// <see cref="Paxtor.OnLost.FailFast"/>: if it has not ended when another may start, the node is ended.
     /// </summary>
-    public OnLost OnLost { get; set; } = OnLost.FailFast;
+    public OnLost OnLost
+    {
+        get;
+        set => field = Enum.IsDefined(value) ? value : OnLost.FailFast;
+    } = OnLost.FailFast;
 
     /// <summary>
     /// Chooses the node on which a use of the name starts the process. It gets the members whose class has the

@@ -43,7 +43,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         deferredProcesses = new DeferredProcesses(AwaitStartAsync);
         deferredNames = new NodeNames(settings.Declarations, deferredProcesses) { Start = AwaitStartAsync };
         deferredLocks = new DeferredLocks(AwaitStartAsync);
-        Admin = new ClusterAdmin(this, settings, () => Started, this.loggers);
+        Admin = new ClusterAdmin(this, settings, () => Started, this.loggers.CreateLogger("Paxtor.Audit"));
         Quorum = new PaxtorQuorum(() => Started);
     }
 

@@ -30,10 +30,13 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
 
     public string? Refuse(PeerAccess access, string peer, ReadOnlySpan<byte> request, StoreStateMachine state)
     {
+        StoreRequestChecker checker = new(limits);
+        bool isValid = checker.Check(request, out StoreRequestKind kind);
+        if (isValid && kind == StoreRequestKind.Transaction && NoteIn(request) is { Node: "", Lease: 0 } attempt)
+            return $"'{peer}' ({access}) reports: {attempt.Text}"; // see OperatorAudit
         if (access.Role == AccessRole.Viewer)
             return KeyAccess.ViewerOnlyReads(peer);
-        StoreRequestChecker checker = new(limits);
-        if (!checker.Check(request, out StoreRequestKind kind))
+        if (!isValid)
             return checker.Refusal;
         switch (kind)
         {
@@ -95,6 +98,12 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
         {
             return null; // another program may have written it
         }
+    }
+
+    private static LogNote? NoteIn(ReadOnlySpan<byte> transaction)
+    {
+        OperationEnumerator operations = new(transaction);
+        return operations.MoveNext() ? LogNote.TryRead(OperationView.Read(operations.Current).Range.Start) : null;
     }
 
     private static string? Describe(OperationView operation) =>

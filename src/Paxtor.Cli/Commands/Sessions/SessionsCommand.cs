@@ -87,9 +87,9 @@ internal static class SessionsCommand
         Confirmation confirmation = new(command);
         ClientAction.Set(command, async (node, parsed, stop) =>
         {
-            RequireOperator(node);
-            TimeSpan? time = parsed.GetValue(watch) is { } seconds ? ClusterOptions.Seconds("--watch", seconds) : null;
             string name = parsed.GetRequiredValue(target);
+            await RequireOperatorAsync(node, $"end the session of {name}", stop).ConfigureAwait(false);
+            TimeSpan? time = parsed.GetValue(watch) is { } seconds ? ClusterOptions.Seconds("--watch", seconds) : null;
             NodeSession[] all = await ClusterUsers.ReadSessionsAsync(node, stop).ConfigureAwait(false);
             NodeSession[] found = Array.FindAll(all, s => s.Names.Contains(name));
             if (found.Length > 1)
@@ -112,8 +112,8 @@ internal static class SessionsCommand
             if (isRenewed is null && all.Any(s => s.Lease == session.Lease))
                 return Output.Fail(ExitCodes.Busy, $"cannot watch {session}. If its node is dead, add --watch 0.");
             Task<bool> EndAsync() => node.Admin.EndSessionAsync(session.Lease);
-            bool ended = await ClientAction
-                .RecordedAsync(node, $"ends {session}", EndAsync, stop)
+            bool ended = await node.Audit()
+                .RunAsync($"end {session}", AccessRole.Operator, EndAsync, stop)
                 .ConfigureAwait(false);
             Output.Line(ended ? $"Ended {session}." : $"Nothing to do: {session} has ended meanwhile.");
             return ExitCodes.Ok;
@@ -128,11 +128,11 @@ internal static class SessionsCommand
         Confirmation confirmation = new(command);
         ClientAction.Set(command, async (node, parsed, stop) =>
         {
-            RequireOperator(node);
+            await RequireOperatorAsync(node, "end any pause", stop).ConfigureAwait(false);
             await confirmation.AskAsync(parsed, Warning, stop).ConfigureAwait(false);
             Task<bool> ResumeAsync() => EngineLeases.ResumeAsync(node);
-            bool ended = await ClientAction
-                .RecordedAsync(node, "ends any pause", ResumeAsync, stop)
+            bool ended = await node.Audit()
+                .RunAsync("end any pause", AccessRole.Operator, ResumeAsync, stop)
                 .ConfigureAwait(false);
             Output.Line(ended ? "Resumed: locks are granted again." : "The cluster is not paused.");
             return ExitCodes.Ok;
@@ -140,11 +140,9 @@ internal static class SessionsCommand
         return command;
     }
 
-    private static void RequireOperator(PaxtorNode node)
+    private static Task RequireOperatorAsync(PaxtorNode node, string change, CancellationToken stop)
     {
-        if (node.Role != AccessRole.Operator)
-            throw new AccessDeniedException(
-                $"The credential has the role {node.Role}, but only an operator may do this."
-            );
+        string reason = $"The credential has the role {node.Role}, but only an operator may do this.";
+        return node.Role == AccessRole.Operator ? Task.CompletedTask : node.Audit().DenyAsync(change, reason, stop);
     }
 }

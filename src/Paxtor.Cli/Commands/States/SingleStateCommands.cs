@@ -143,13 +143,8 @@ internal static class SingleStateCommands
                     return Output.Fail(ExitCodes.Refused, $"nothing was stored: {problem}");
                 if (problem is not null)
                     Output.Warn(problem);
-                return await ChangeAsync(
-                        node,
-                        address,
-                        parsed.GetValue(stop),
-                        () => node.Admin.States.ChangeAsync(address, Next),
-                        cancellationToken
-                    )
+                Task<Pid?> SetAsync() => node.Admin.States.ChangeAsync(address, Next);
+                return await ChangeAsync(node, "set", address, parsed.GetValue(stop), SetAsync, cancellationToken)
                     .ConfigureAwait(false);
 
                 StateRecord Next(StateRecord? record)
@@ -197,13 +192,8 @@ internal static class SingleStateCommands
                     );
                 }
 
-                return await ChangeAsync(
-                        node,
-                        address,
-                        parsed.GetValue(stop),
-                        () => node.Admin.States.DeleteAsync(address),
-                        cancellationToken
-                    )
+                Task<Pid?> DeleteAsync() => node.Admin.States.DeleteAsync(address);
+                return await ChangeAsync(node, "delete", address, parsed.GetValue(stop), DeleteAsync, cancellationToken)
                     .ConfigureAwait(false);
             },
             ClusterUse.Changes
@@ -268,24 +258,32 @@ internal static class SingleStateCommands
     }
 
     /// <summary>Makes a change, which returns the process that prevents it. Returns the exit code.</summary>
-    private static async Task<int> ChangeAsync(
+    private static Task<int> ChangeAsync(
         PaxtorNode node,
+        string verb,
         StateAddress address,
         bool stops,
         Func<Task<Pid?>> change,
         CancellationToken cancellationToken
     )
     {
-        for (int left = MaxStops; ; left--)
+        string owner = address.IsSingleton ? "singleton" : "actor";
+        string text = $"{verb} the state of the {owner} {address.Key}{(stops ? " with --stop" : "")}";
+        return node.Audit().RunOnKeyAsync(text, address.Key, MakeAsync, cancellationToken);
+
+        async Task<int> MakeAsync()
         {
-            if (await change().ConfigureAwait(false) is not { } pid)
-                return ExitCodes.Ok;
-            if (!stops || address.IsSingleton || left == 0)
-                return Output.Fail(ExitCodes.Busy, InUse(address, pid));
-            // The next process may start before the change. Then that one is ended too.
-            Task end = node.Processes.WaitForExitAsync(pid, cancellationToken);
-            node.Processes.Exit(pid, ExitReason.Killed);
-            await end.ConfigureAwait(false);
+            for (int left = MaxStops; ; left--)
+            {
+                if (await change().ConfigureAwait(false) is not { } pid)
+                    return ExitCodes.Ok;
+                if (!stops || address.IsSingleton || left == 0)
+                    throw new TimeoutException(InUse(address, pid));
+                // The next process may start before the change. Then that one is ended too.
+                Task end = node.Processes.WaitForExitAsync(pid, cancellationToken);
+                node.Processes.Exit(pid, ExitReason.Killed);
+                await end.ConfigureAwait(false);
+            }
         }
     }
 

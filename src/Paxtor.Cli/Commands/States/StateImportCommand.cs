@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Paxtor.Node;
 using Paxtor.State;
+using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -54,8 +55,15 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
                 }
 
                 Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
-                return await new StateImportCommand(node, parsed.GetValue(replace), stores)
-                    .RunAsync(file, cancellationToken)
+                StateImportCommand import = new(node, parsed.GetValue(replace), stores);
+                string change = $"import {file.Count} states{(parsed.GetValue(replace) ? " with --replace" : "")}";
+                return await node.Audit()
+                    .RunAsync(
+                        change,
+                        AccessRole.Member,
+                        () => import.RunAsync(file, cancellationToken),
+                        cancellationToken
+                    )
                     .ConfigureAwait(false);
             },
             ClusterUse.Creates

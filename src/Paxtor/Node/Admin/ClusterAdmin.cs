@@ -7,18 +7,12 @@ namespace Paxtor.Node;
 /// <summary>
 /// The commands that operators give through the CLI and the dashboard. The node must have started. Thread-safe.
 /// </summary>
-internal sealed class ClusterAdmin(
-    PaxtorNode node,
-    NodeSettings settings,
-    Func<NodeRuntime> runtime,
-    ILoggerFactory loggers
-)
+internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<NodeRuntime> runtime, ILogger auditLog)
 {
-    private readonly ClusterReporter reporter = new(
-        settings.Name,
-        settings.Security.Access,
-        loggers.CreateLogger("Paxtor.Audit")
-    );
+    private readonly ClusterReporter reporter = new(settings.Name, settings.Security.Access, auditLog);
+
+    /// <summary>Returns the audit through which a user's changes must run.</summary>
+    public OperatorAudit Audit(string user) => new(node, settings.Security.Access, auditLog, user);
 
     /// <summary>Reads the greatest fencing token of the cluster so far.</summary>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
@@ -114,7 +108,7 @@ internal sealed class ClusterAdmin(
         node.OnStoreAsync(_ => runtime().Activity.ReadAsync(dials: node.Engine is not null))
             .WaitAsync(cancellationToken);
 
-    /// <summary>Records a change that an operator is about to make. Call it before the change.</summary>
+    /// <summary>Writes an entry of <see cref="OperatorAudit"/> to the audit log and the events.</summary>
     /// <param name="change">The change, such as "ada released the lock invoice".</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum. Do not make the change.</exception>

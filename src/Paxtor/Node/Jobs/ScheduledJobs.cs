@@ -78,13 +78,13 @@ internal sealed class ScheduledJobs : IScheduledJobs
     }
 
     public Task<DateTimeOffset> RunNowAsync(LockKey key, CancellationToken cancellationToken = default) =>
-        ChangeAsync(key, "requests a run of", JobOrders.RunNowAsync, cancellationToken);
+        ChangeAsync(key, "request a run of", JobOrders.RunNowAsync, cancellationToken);
 
     public Task PauseAsync(LockKey key, CancellationToken cancellationToken = default) =>
-        ChangeAsync(key, "pauses", JobOrders.PauseAsync, cancellationToken);
+        ChangeAsync(key, "pause", JobOrders.PauseAsync, cancellationToken);
 
     public Task ResumeAsync(LockKey key, CancellationToken cancellationToken = default) =>
-        ChangeAsync(key, "resumes", JobOrders.ResumeAsync, cancellationToken);
+        ChangeAsync(key, "resume", JobOrders.ResumeAsync, cancellationToken);
 
     private async Task<(StoredJob Stored, Schedule Schedule)> FindAsync(
         LockKey key,
@@ -112,28 +112,18 @@ internal sealed class ScheduledJobs : IScheduledJobs
     )
     {
         (StoredJob stored, _) = await FindAsync(key, cancellationToken).ConfigureAwait(false);
-        // The voters check this too, but only after the audit entry.
+        OperatorAudit audit = node.Admin.Audit(user);
+        string change = $"{verb} the job {key}";
+        // PostgreSQL and etcd would not check this.
         if (KeyAccess.Refuse(node.LockService!.Access, node.Name, key) is { } denied)
-            throw new AccessDeniedException(denied);
+            await audit.DenyAsync(change, denied, cancellationToken).ConfigureAwait(false);
         if (stored is { Item: null, Leader: { } leader } && !registered.ContainsKey(key))
             throw new ContractException(
                 $"The job {key} is unchanged: its leader {leader} keeps no record of it, and would ignore the change. "
                     + "Upgrade Paxtor on the voters and on all nodes that register the job, then retry."
             );
-        await node.Admin.RecordAsync($"{user} {verb} the job {key}.", cancellationToken).ConfigureAwait(false);
-        try
-        {
-            return await node.OnStoreAsync(store => order(store, key))
-                .WaitAsync(cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (PaxtorException e) when (e is not QuorumUnavailableException)
-        {
-            await node
-                .Admin.RecordAsync($"{user} could not complete the action: {e.Message}", cancellationToken)
-                .ConfigureAwait(false);
-            throw;
-        }
+        Task<T> OrderAsync() => node.OnStoreAsync(store => order(store, key)).WaitAsync(cancellationToken);
+        return await audit.RunOnKeyAsync(change, key, OrderAsync, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads the record of each job; null for one that cannot be read.</summary>
