@@ -96,6 +96,10 @@ internal sealed class ClusterOptions
     /// <summary>Reads the settings from the command line and the environment.</summary>
     public PaxtorOptions Read(ParseResult result)
     {
+        string? ofThisRun =
+            isClient || result.CommandResult.Command.Name == LockCommand.Name
+                ? ProjectSettings.Load(result, result.GetValue(cluster) ?? Variables.ReadClean("PAXTOR_CLUSTER"))
+                : null;
         PaxtorOptions options = new()
         {
             Name = isClient ? null : result.GetValue(name) ?? Variables.Read("PAXTOR_NAME"),
@@ -108,7 +112,9 @@ internal sealed class ClusterOptions
             // Whatever DOTNET_ENVIRONMENT says. A guarded command goes on while this process is paused.
             SurvivePauses = false,
         };
-        if (options.SecretFile is null)
+        if (ofThisRun is not null)
+            (options.Secret, options.SecretFile, options.IsLoopbackOnly) = (ofThisRun, null, true);
+        else if (options.SecretFile is null)
             options.Secret = Variables.Read(Credentials.Secret);
         if (!isClient && result.GetValue(sessionTimeToLive) is { } timeToLive)
             options.SessionTimeToLive = Seconds("--session-ttl", timeToLive);

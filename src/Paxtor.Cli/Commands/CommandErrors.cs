@@ -26,7 +26,15 @@ internal static class CommandErrors
             string hint = e.Message.Contains("Paxtor:", StringComparison.Ordinal)
                 ? " On the command line, settings are options: see --help."
                 : "";
-            return Output.Fail(ExitCodes.Configuration, $"{e.Message}{hint}");
+            string message =
+                e.Message.StartsWith("Paxtor:Quorum is missing", StringComparison.Ordinal)
+                    ? "Paxtor:Quorum is missing: pass the voters with --quorum NAME@HOST:PORT,… or PAXTOR_QUORUM. Clients "
+                        + "also take --engine or PAXTOR_ENGINE, or find a running application in its project's folder."
+                // The library's remedies include a call in C#.
+                : e.Message.Split([", or pass the name of", " Or pass the name of"], 2, default) is [var cause, _]
+                    ? $"{cause.TrimEnd('.')}, or pass --engine postgres --connection-string."
+                : e.Message;
+            return Output.Fail(ExitCodes.Configuration, $"{message}{hint}");
         }
         catch (QuorumUnavailableException e)
         {

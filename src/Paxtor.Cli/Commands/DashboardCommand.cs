@@ -63,12 +63,12 @@ internal static class DashboardCommand
         engine.AddTo(command);
         CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
         {
-            PaxtorOptions options = cluster.Read(parsed);
-            engine.Apply(parsed, options);
-            MemberSigner? signer = ReadSigner(parsed.GetValue(data), options);
             if (!Running.AspNetCore.IsPresent)
                 return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
 
+            PaxtorOptions options = cluster.Read(parsed);
+            engine.Apply(parsed, options);
+            MemberSigner? signer = ReadSigner(parsed.GetValue(data), options);
             using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log), audit: true);
             PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
             await using (node.ConfigureAwait(false))

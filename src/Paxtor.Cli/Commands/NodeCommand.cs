@@ -96,7 +96,7 @@ internal static class NodeCommand
             TaskCompletionSource<Exception> fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
             options.OnFatal = e => fatal.TrySetResult(e);
             using ILoggerFactory logging = Logging.Factory(result.GetValue(log));
-            using HealthServer? probes = HealthServer.Open(SettingText.Clean(result.GetValue(health)));
+            using HealthServer? probes = HealthServer.Open(EndpointSetting.ReadListen(result.GetValue(health)));
             PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
             await using (node.ConfigureAwait(false))
             {

@@ -8,6 +8,9 @@ internal static class Variables
 {
     public const string Data = "PAXTOR_DATA";
 
+    /// <summary>The values of variables that are not set, from <see cref="ProjectSettings"/>.</summary>
+    public static Dictionary<string, string?> Defaults { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Returns a variable as it is, or null if it is blank. The node removes its padding.</summary>
     public static string? Read(string name) =>
         ReadExact(name) is { } value && SettingText.Clean(value) is not null ? value : null;
@@ -18,7 +21,7 @@ internal static class Variables
         (Environment.GetEnvironmentVariable(name) ?? Environment.GetEnvironmentVariable("\uFEFF" + name))
             is { Length: > 0 } value
             ? value
-            : null;
+            : Defaults.GetValueOrDefault(name);
 
     /// <summary>Returns a variable without its padding, or null if it is blank.</summary>
     public static string? ReadClean(string name) => SettingText.Clean(ReadExact(name));
@@ -41,6 +44,7 @@ internal static class Variables
     public static SettingOrigin? ReadList(ParseResult result, Option<string[]> option, string name) =>
         result.GetValue(option) is { Length: > 0 } given
             ? new SettingOrigin(SettingText.Split(given), $"{SettingOrigin.CommandLine} ({option.Name})")
+        : Defaults.GetValueOrDefault(name) is { } own ? new SettingOrigin(SettingText.Split([own]), "the application")
         : Read(name) is { } text ? new SettingOrigin(SettingText.Split([text]), $"{SettingOrigin.Environment} ({name})")
         : null;
 }

@@ -50,7 +50,7 @@ internal sealed class CommandSource(CommandMapOptions options)
         catch (CommandRefusedException e)
         {
             // It is only shown and logged. As a comment, it runs nothing where someone pastes it.
-            return ("# " + CompletedCommands.OneLine(command.FillAsGnuParallel(filling)), e.Message);
+            return ("# " + command.FillAsGnuParallel(filling).Replace('\n', ' '), e.Message);
         }
     }
 
@@ -75,15 +75,27 @@ internal sealed class CommandSource(CommandMapOptions options)
         if (options.Completed is not { HasMore: true } completed)
             return false;
         bool needsNumber = options.NamesByNumber || !options.Command.ShowsInput || filling.Values.Length == 0;
-        return Spellings(text, filling)
-            .SelectMany(s =>
-                s.Contains(ShellWords.Slot, StringComparison.Ordinal)
-                    ? Enumerable
-                        .Range(1, Math.Max(options.Jobs, SlotsTried))
-                        .Select(slot => ShellCommand.InSlot(s, slot))
-                    : [s]
-            )
-            .Any(s => completed.Take(s, filling.Number, needsNumber, block, line => options.Log?.Write(line)));
+        IEnumerable<string> spellings = (completed.IsExact ? [text] : Spellings(text, filling)).SelectMany(s =>
+            s.Contains(ShellWords.Slot, StringComparison.Ordinal)
+                ? Enumerable.Range(1, Math.Max(options.Jobs, SlotsTried)).Select(slot => ShellCommand.InSlot(s, slot))
+                : [s]
+        );
+        if (spellings.Any(Take))
+            return true;
+        if (completed.IsExact || !text.Contains('\n', StringComparison.Ordinal))
+            return false;
+        // Older releases log a line break as a blank, so only its number tells such an input from one with a blank.
+        string[] blanked = [.. spellings.Select(static s => s.Replace('\n', ' ')).Where(s => completed.Has(s, 0))];
+        if (blanked is [] || !filling.Values.Any(static v => v.Contains('\n', StringComparison.Ordinal)))
+            return blanked.Any(Take);
+        bool isDone = blanked.Any(s => completed.Has(s, filling.Number) && Take(s));
+        Commands.Output.Warn(
+            $"input {filling.Number} has a line break where the job log has a blank, as older releases write it. "
+                + (isDone ? "Skipping it, since its number matches. To run it, remove that line." : "Running it.")
+        );
+        return isDone;
+
+        bool Take(string s) => completed.Take(s, filling.Number, needsNumber, block, line => options.Log?.Write(line));
     }
 
     /// <summary>Returns a command as each program writes it to a log.</summary>

@@ -40,21 +40,17 @@ internal sealed class PoolServer : IAsyncDisposable
             File.Delete(socket.Path);
         }
 
-        Socket opened = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            opened.Bind(socket.EndPoint);
-            opened.Listen();
+            PoolServer server = new(socket, Transport.Listener.Bind(socket.EndPoint));
+            server.serving = server.ServeAsync();
+            return server;
         }
-        catch
+        catch (Exception e) when (e is SocketException or ArgumentOutOfRangeException)
         {
-            opened.Dispose();
-            throw;
+            string why = e is SocketException ? e.Message : "The path is too long";
+            throw new PaxtorConfigurationException($"Cannot listen on {socket.Path}: {why}. Change PAXTOR_POOLS.", e);
         }
-
-        PoolServer server = new(socket, opened);
-        server.serving = server.ServeAsync();
-        return server;
     }
 
     /// <summary>Sets the pool, once it has started.</summary>

@@ -23,6 +23,7 @@ internal static class FirstProcess
         PosixSignals.SetDefault(Libc.SIGCHLD);
         string[] words = [.. Self.Words, .. args];
         int own = new ProgramStart(words[0], words, OwnProcess.Variables()).Run();
+        relay.Started();
         child.SetResult(own);
         while (true)
         {

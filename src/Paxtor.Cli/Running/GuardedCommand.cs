@@ -49,14 +49,7 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
         }
 
         int id = process.Id;
-        using SignalRelay relay = new(
-            (signal, isFromTerminal) =>
-            {
-                if (!isFromTerminal)
-                    PosixSignals.Send(id, signal);
-            },
-            stop
-        );
+        using SignalRelay relay = SignalRelay.To(Task.FromResult(id), stop);
         using ITimer killer = Detached.CreateTimer(time, _ => KillAll(process), null);
         using CancellationTokenRegistration onLost = lost.UnsafeRegister(
             _ =>

@@ -33,7 +33,7 @@ internal sealed class HealthServer : IDisposable
     private HealthServer(Socket socket) => this.socket = socket;
 
     /// <summary>
-    /// Takes the port and begins to measure, so call it before the node starts. Connections are refused until
+    /// Takes the port and begins to measure, so call it before the node starts. Connections wait until
     /// <see cref="Start"/>.
     /// </summary>
     /// <param name="endpoint">An IP address, or <c>*</c> for all addresses, and a port. Null for no server.</param>
@@ -49,25 +49,22 @@ internal sealed class HealthServer : IDisposable
                 $"--health is '{endpoint}'; expected 'address:port', such as 127.0.0.1:4701, "
                     + "or *:4701 for all addresses."
             );
-        Socket opened = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            if (address.Address.Equals(IPAddress.IPv6Any))
-                opened.DualMode = true;
-            opened.Bind(address);
-            return new HealthServer(opened);
+            return new HealthServer(Listener.Bind(address, isDualMode: address.Address.Equals(IPAddress.IPv6Any)));
         }
         catch (SocketException e)
         {
-            opened.Dispose();
-            throw new PaxtorConfigurationException($"--health: cannot listen on '{endpoint}': {e.Message}.", e);
+            throw new PaxtorConfigurationException(
+                $"--health: cannot listen on '{endpoint}': {e.Message}. Choose another address or port.",
+                e
+            );
         }
     }
 
     /// <summary>Begins to answer.</summary>
     public void Start(PaxtorNode node, ILoggerFactory? loggers = null)
     {
-        socket.Listen();
         TimeProvider time = TimeProvider.System;
         ILogger logger = Node.GuardedLoggerFactory.Of(loggers).CreateLogger("Paxtor.Transport");
         TransportLogMessages log = new(logger, "The health port", time);

@@ -32,6 +32,7 @@ internal static class LocalCommand
             return GuardedCommand.CannotRun(command[0], e.NativeErrorCode, e.Message);
         }
 
+        relay.Started();
         started.SetResult(id);
         return await UserProgram.WaitAsync(id).ConfigureAwait(false);
     }

@@ -101,6 +101,9 @@ internal static partial class PosixSignals
         _ = Libc.Poll(ref entries[0], 2, -1);
     }
 
+    [LibraryImport("libc", EntryPoint = "getpgid")]
+    public static partial int GroupOf(int processId);
+
     [LibraryImport("libc", EntryPoint = "sigaction")]
     private static partial int ChangeAction(int signal, nint action, Span<nint> previous);
 

@@ -10,11 +10,11 @@ internal sealed partial class SignalRelay : IDisposable
 
     private readonly List<PosixSignalRegistration> registrations = [];
     private readonly CancellationTokenRegistration onStop;
+    private readonly GroupSignals group = new();
     private volatile bool relayed;
 
     /// <param name="relay">
-    /// Called on any thread with the signal's number, and with whether it seems to come from the terminal. A terminal
-    /// sends Ctrl-C to the whole process group, so a command that runs has got it too.
+    /// Called on any thread with the signal's number, and with whether the whole process group has got it.
     /// </param>
     /// <param name="stop">Cancelled by a signal that may have come before this object existed.</param>
     public SignalRelay(Action<int, bool> relay, CancellationToken stop)
@@ -49,30 +49,42 @@ internal sealed partial class SignalRelay : IDisposable
                     context.Cancel = true;
                     if (number is Libc.SIGINT or Libc.SIGTERM)
                         relayed = true;
-                    relay(number, number is Libc.SIGINT or Libc.SIGQUIT && IsInForeground());
+                    relay(number, group.Take(number) ?? (number is Libc.SIGINT or Libc.SIGQUIT && IsInForeground()));
                 }));
     }
 
-    /// <summary>Relays signals to a child in this process group, and holds them back until it has started.</summary>
+    /// <summary>Relays the signals that a child has not got itself, and holds them back until it has started.</summary>
     public static SignalRelay To(Task<int> child, CancellationToken stop) =>
         new(
-            (signal, isFromTerminal) =>
+            (signal, isForGroup) =>
             {
-                if (!isFromTerminal || !child.IsCompleted)
-                    _ = child.ContinueWith(id => PosixSignals.Send(id.Result, signal), TaskScheduler.Default);
+                bool isShared = isForGroup && child.IsCompleted;
+                _ = child.ContinueWith(id => Send(id.Result, signal, isShared), TaskScheduler.Default);
             },
             stop
         );
+
+    /// <summary>Call it when the child has started, which may have missed a SIGTERM for the group.</summary>
+    public void Started() => _ = group.Take(Libc.SIGTERM);
 
     public void Dispose()
     {
         onStop.Dispose();
         registrations.ForEach(static r => r.Dispose());
+        group.Dispose();
     }
 
-    /// <summary>Whether standard input is a terminal whose keys signal this process.</summary>
+    private static void Send(int child, int signal, bool isForGroup)
+    {
+        if (!OperatingSystem.IsWindows() && (!isForGroup || PosixSignals.GroupOf(child) != Libc.OwnGroup()))
+            PosixSignals.Send(child, signal);
+    }
+
+    /// <summary>Whether standard input or error is a terminal whose keys signal this process.</summary>
     private static bool IsInForeground() =>
-        OperatingSystem.IsLinux() ? ForegroundGroup(0) == Libc.OwnGroup() : !Console.IsInputRedirected;
+        OperatingSystem.IsLinux()
+            ? Math.Max(ForegroundGroup(0), ForegroundGroup(2)) == Libc.OwnGroup()
+            : !(Console.IsInputRedirected && Console.IsErrorRedirected);
 
     [LibraryImport("libc", EntryPoint = "__libc_current_sigrtmin")]
     private static partial int FirstRealTimeSignal();

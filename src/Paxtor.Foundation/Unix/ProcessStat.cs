@@ -44,6 +44,14 @@ internal readonly record struct ProcessStat(int Parent, long Started, bool IsThr
         };
     }
 
+    /// <summary>Returns the signals that wait for a process, with signal 1 in bit 0. Null if it is gone.</summary>
+    public static ulong? PendingSignals(int id)
+    {
+        ReadOnlySpan<byte> text = ReadStart($"/proc/{(uint)id}/status", stackalloc byte[8192]);
+        int at = text.IndexOf("ShdPnd:\t"u8);
+        return at >= 0 && Utf8Parser.TryParse(text[(at + 8)..], out ulong set, out _, 'x') ? set : null;
+    }
+
     /// <summary>Lists the ids of all processes, while it reads the directory. Linux only.</summary>
     public static IEnumerable<int> AllIds()
     {

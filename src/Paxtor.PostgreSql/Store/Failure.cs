@@ -101,8 +101,7 @@ internal sealed record Failure(string Message, FailureKind Kind)
 
         Failure NoDatabase() =>
             new(
-                $"{server} lacks the database: {said} Create it, or correct Database in the connection string. Locks "
-                    + "need it, so with EF Core call IRelationalDatabaseCreator.CreateAsync before taking one.",
+                $"{server} lacks the database: {said} Create it, or correct Database in the connection string.",
                 FailureKind.Unusable
             )
             {

@@ -33,20 +33,8 @@ internal sealed class Listener : IDisposable
         try
         {
             IPAddress address = AddressOf(endpoint, loopbackOnly);
-            var opened = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                if (endpoint.IsAny && address.AddressFamily == AddressFamily.InterNetworkV6)
-                    opened.DualMode = true;
-                opened.Bind(new IPEndPoint(address, endpoint.Port));
-                opened.Listen(Backlog);
-                return new Listener(opened, log);
-            }
-            catch
-            {
-                opened.Dispose();
-                throw;
-            }
+            bool isDualMode = endpoint.IsAny && address.AddressFamily == AddressFamily.InterNetworkV6;
+            return new Listener(Bind(new IPEndPoint(address, endpoint.Port), isDualMode), log);
         }
         catch (SocketException e)
         {
@@ -61,6 +49,29 @@ internal sealed class Listener : IDisposable
                 $"Cannot listen on '{text}': {why}. Set Paxtor:Listen; without it, a voter listens on the port of its endpoint in Paxtor:Quorum.",
                 e
             );
+        }
+    }
+
+    /// <summary>Takes an endpoint. That includes listening: until then, another socket can bind to it too.</summary>
+    public static Socket Bind(EndPoint endpoint, bool isDualMode = false)
+    {
+        var opened = new Socket(
+            endpoint.AddressFamily,
+            SocketType.Stream,
+            endpoint is IPEndPoint ? ProtocolType.Tcp : 0
+        );
+        try
+        {
+            if (isDualMode)
+                opened.DualMode = true;
+            opened.Bind(endpoint);
+            opened.Listen(Backlog);
+            return opened;
+        }
+        catch
+        {
+            opened.Dispose();
+            throw;
         }
     }
 

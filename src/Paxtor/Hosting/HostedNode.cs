@@ -41,6 +41,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         this.section = section;
         this.environment = environment;
         log = GuardedLoggerFactory.Of(loggers).CreateLogger("Paxtor.Node");
+        DevelopmentPort.Open(options);
         settings = NodeSettings.Read(options);
         startupTimeout = settings.Engine is null ? default : ReadStartupTimeout(services);
         Node = new PaxtorNode(settings, loggers, services) { StartOnRequest = StartEarlyAsync };
@@ -98,6 +99,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         {
             await Node.StartAsync(cancellationToken).ConfigureAwait(false);
             DevelopmentDefaults.IgnoreInGit(settings.DataDirectory, environment, log);
+            DevelopmentPort.Publish(options, Node);
             using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             if (startupTimeout > TimeSpan.Zero)
                 patience.CancelAfter(startupTimeout / 4);
@@ -140,6 +142,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
                 request.Fail(
                     new QuorumUnavailableException(
                         $"The host cannot start, because it waits for the lock {request.Key}. {Node.Status.Problem} "
+                            + "With EF Core, call IRelationalDatabaseCreator.CreateAsync before taking a lock. "
                             + "To wait for another program that creates it, pass a timeout."
                     )
                 );

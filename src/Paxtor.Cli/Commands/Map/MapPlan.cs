@@ -96,7 +96,7 @@ internal sealed class MapPlan : IDisposable
             Tag = tag,
             Results = results,
             Files = files,
-            Log = log is null || parsed.GetValue(flags.DryRun) ? null : new JobLog(log, completed?.WholeBytes),
+            Log = log is null || parsed.GetValue(flags.DryRun) ? null : new JobLog(log, completed),
         };
     }
 

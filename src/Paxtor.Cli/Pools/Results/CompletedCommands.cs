@@ -26,9 +26,11 @@ internal sealed class CompletedCommands
 
     /// <param name="log">The log, which is read twice.</param>
     /// <param name="failedAgain">Whether commands that failed run again.</param>
+    /// <param name="isExact">Whether it has a <see cref="JobLogStamp"/>.</param>
     /// <exception cref="InvalidDataException">It is no job log.</exception>
-    public CompletedCommands(Stream log, bool failedAgain)
+    public CompletedCommands(Stream log, bool failedAgain, bool isExact = false)
     {
+        IsExact = isExact;
         // The first pass refuses another kind of file before any memory is taken.
         entries = new Entry[Read(log).Count()];
         foreach ((Entry entry, string line, bool isWhole) in Read(log).Take(entries.Length))
@@ -61,6 +63,8 @@ internal sealed class CompletedCommands
         Unmatched = count = kept;
     }
 
+    public bool IsExact { get; }
+
     /// <summary>The length of the log without a last line that has no line break.</summary>
     public long WholeBytes { get; private set; }
 
@@ -70,8 +74,16 @@ internal sealed class CompletedCommands
     /// <summary>Whether any command may still be found.</summary>
     public bool HasMore => Unmatched > 0 || last is not null;
 
-    /// <summary>Returns a command as a line of the log has it.</summary>
-    public static string OneLine(string command) => command.Replace('\n', ' ');
+    /// <summary>Returns a command as a line of the log has it. GNU parallel also writes a null byte.</summary>
+    public static string OneLine(string command) => command.Replace('\n', '\0');
+
+    /// <summary>Whether the log has a command under a number, or for 0 under any.</summary>
+    public bool Has(string command, int number)
+    {
+        Hash hash = HashOf(command);
+        int at = FirstFrom(new Entry(hash, number, 0, 0, false));
+        return at < count && entries[at].Hash == hash && (number == 0 || entries[at].Number == number);
+    }
 
     /// <summary>Finds a command, and takes it off the list.</summary>
     /// <param name="command">Its text.</param>
@@ -116,10 +128,10 @@ internal sealed class CompletedCommands
     private static uint SentOf(string text) =>
         long.TryParse(text, CultureInfo.InvariantCulture, out long sent) ? (uint)sent : 0;
 
-    // GNU parallel writes a line break as a null byte. A carriage return may belong to the line's end.
-    private static Hash HashOf(string command) =>
+    // An editor may have changed the ends of the lines.
+    private Hash HashOf(string command) =>
         MemoryMarshal.Read<Hash>(
-            SHA256.HashData(ByteText.ToBytes(OneLine(command).Replace('\0', ' ').TrimEnd('\r', ' ', '\t')))
+            SHA256.HashData(ByteText.ToBytes(OneLine(IsExact ? command : command.TrimEnd('\r', ' ', '\t'))))
         );
 
     private static bool IsNumber(string text, out int number) =>
@@ -157,7 +169,7 @@ internal sealed class CompletedCommands
                     $"it has more than {MaxLines} lines. Split the inputs into several runs"
                 );
             WholeBytes += isWhole ? raw.Length + 1 : 0;
-            string line = (raw is ['\xEF', '\xBB', '\xBF', .. var rest] ? rest : raw).TrimEnd('\r');
+            string line = IsExact ? raw : (raw is ['\xEF', '\xBB', '\xBF', .. var rest] ? rest : raw).TrimEnd('\r');
             string[] fields = line.Split('\t', Columns);
             if (
                 fields.Length == Columns

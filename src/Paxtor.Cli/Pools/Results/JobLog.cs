@@ -11,14 +11,17 @@ internal sealed class JobLog : IDisposable
     public const string Heading = "Seq\tHost\tStarttime\tJobRuntime\tSend\tReceive\tExitval\tSignal\tCommand";
 
     private readonly Descriptor file;
+    private readonly bool isExact;
 
     /// <summary>Opens the log.</summary>
     /// <param name="name">A file or a pipe, <c>-</c> for standard output, or <c>+file</c> to append.</param>
-    /// <param name="kept">The number of its bytes that stay, if a run is resumed.</param>
+    /// <param name="earlier">Its content, if a run is resumed.</param>
     /// <exception cref="PaxtorConfigurationException">It cannot be written.</exception>
-    public JobLog(string name, long? kept = null)
+    public JobLog(string name, CompletedCommands? earlier = null)
     {
+        long? kept = earlier?.WholeBytes;
         Path = PathOf(name);
+        isExact = Path == name && earlier is null or { WholeBytes: 0 } or { IsExact: true };
         try
         {
             file = Path switch
@@ -58,7 +61,7 @@ internal sealed class JobLog : IDisposable
             )
                 throw new InvalidDataException("it is not a regular file");
             using FileStream log = Descriptor.OpenRead(path);
-            return new CompletedCommands(log, failedAgain);
+            return new CompletedCommands(log, failedAgain, JobLogStamp.IsOn(log.SafeFileHandle));
         }
         catch (IOException e) when (e.HResult == NoSuchFile)
         {
@@ -94,7 +97,13 @@ internal sealed class JobLog : IDisposable
     }
 
     /// <exception cref="IOException">It cannot be written.</exception>
-    public void Write(string line) => file.Write(ByteText.ToBytes(line + "\n"));
+    public void Write(string line)
+    {
+        file.Write(ByteText.ToBytes(line + "\n"));
+        // After each line, since a run that is resumed may have been killed.
+        if (isExact && file != Descriptor.Output && file != Descriptor.Errors)
+            JobLogStamp.PutOn(file);
+    }
 
     public void Dispose() => file.Dispose();
 

@@ -154,12 +154,12 @@ internal sealed class CommandGuard : IDisposable
 
     private static void Say(string message) => Console.Error.WriteLine($"paxtor: {message}");
 
-    private void Relay(int signal, bool isFromTerminal)
+    private void Relay(int signal, bool isForGroup)
     {
         lock (gate)
         {
             if (guard != 0)
-                channel!.Send(GuardMessageKind.Signal, signal, isFromTerminal ? 1 : 0);
+                channel!.Send(GuardMessageKind.Signal, signal, isForGroup ? 1 : 0);
         }
     }
 

@@ -12,9 +12,7 @@ internal enum GuardMessageKind
     /// <summary>To the guard: the number of arguments, and the length of the command that follows.</summary>
     Start,
 
-    /// <summary>
-    /// To the guard: a signal for the command, and 1 if the terminal has sent it to the process group.
-    /// </summary>
+    /// <summary>To the guard: a signal for the command, and 1 if the wrapper's process group has got it.</summary>
     Signal,
 
     /// <summary>From the guard: the command runs.</summary>

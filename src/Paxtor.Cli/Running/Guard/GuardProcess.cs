@@ -43,6 +43,7 @@ internal sealed class GuardProcess(GuardChannel channel)
     private readonly GuardAlarm alarm = new();
     private readonly ProcessTree tree = new();
     private readonly List<int> earlySignals = [];
+    private readonly int wrappersGroup = Libc.OwnGroup();
     private string[] arguments = [];
     private string[] environment = [];
     private int command;
@@ -166,7 +167,7 @@ internal sealed class GuardProcess(GuardChannel channel)
             case GuardMessageKind.Signal when command == 0:
                 earlySignals.Add((int)message.First);
                 break;
-            case GuardMessageKind.Signal when message.Second == 0:
+            case GuardMessageKind.Signal when message.Second == 0 || HasMissed((int)message.First):
                 if (exitCode is null)
                     PosixSignals.Send(command, (int)message.First);
                 else
@@ -176,6 +177,14 @@ internal sealed class GuardProcess(GuardChannel channel)
 
         return true;
     }
+
+    /// <summary>
+    /// Whether the command may lack a signal for the group: it has left the group, as <c>timeout</c> does, or the guard
+    /// has the signal too, which then preceded the command or went to single processes, as with <c>pkill -P</c>.
+    /// </summary>
+    private bool HasMissed(int signal) =>
+        PosixSignals.GroupOf(command) != wrappersGroup
+        || (ProcessStat.PendingSignals(Environment.ProcessId) & Sessions.ProgramStart.SetOf(signal)) > 0;
 
     /// <summary>Reaps the children that have exited, and returns whether any is left.</summary>
     private bool Reap()

@@ -1,0 +1,89 @@
+using System.ComponentModel;
+using Paxtor.Foundation.Unix;
+using Paxtor.Sessions;
+
+namespace Paxtor.Cli.Running;
+
+/// <summary>
+/// Tells a signal for the process group, such as Ctrl+C, from one for this process alone, which the kernel does not. An
+/// idle <c>cat</c> in the group blocks all signals, so <c>/proc</c> lists those that it has got. Thread-safe.
+/// </summary>
+internal sealed class GroupSignals : IDisposable
+{
+    /// <summary>A signal is forgotten after two of these: one for <c>cat</c> alone must not hide a later one.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(80);
+
+    private readonly Lock gate = new();
+    private readonly ITimer timer;
+    private (int Id, int Input)? cat = Start();
+    private ulong recent;
+    private ulong older;
+
+    public GroupSignals() => timer = TimeProvider.System.CreateTimer(_ => Age(), null, Interval, Interval);
+
+    /// <summary>Returns whether the group has just got a signal, and forgets it. Null without <c>cat</c>.</summary>
+    public bool? Take(int signal)
+    {
+        lock (gate)
+        {
+            (ulong bit, ulong seen) = (ProgramStart.SetOf(signal), older | (recent |= Collect()));
+            (recent, older) = (recent & ~bit, older & ~bit);
+            return cat is null ? null : (seen & bit) != 0;
+        }
+    }
+
+    public void Dispose()
+    {
+        timer.Dispose();
+        lock (gate)
+            Replace(null);
+    }
+
+    private static (int, int)? Start()
+    {
+        if (!ProcessTree.IsVisible)
+            return null;
+        (int near, int far) = ProgramStart.SocketPair();
+        using GuardChannel other = new(far);
+        try
+        {
+            return (
+                new ProgramStart("cat", ["cat"], []) { Descriptors = [(far, 0)], BlockedSignals = ~0UL }.Run(),
+                near
+            );
+        }
+        catch (Win32Exception)
+        {
+            _ = Libc.Close(near);
+            return null; // as in a distroless image
+        }
+    }
+
+    private void Age()
+    {
+        lock (gate)
+            (older, recent) = (recent, Collect());
+    }
+
+    /// <summary>Returns the new signals. They stay pending, so only another <c>cat</c> can show the next.</summary>
+    private ulong Collect()
+    {
+        ulong? pending = cat is var (id, _) ? ProcessStat.PendingSignals(id) : null;
+        if (pending != 0)
+            Replace((pending & ProgramStart.SetOf(Libc.SIGKILL)) == 0 ? Start() : null);
+        return pending ?? 0;
+    }
+
+    private void Replace((int, int)? next)
+    {
+        if (cat is var (id, input))
+        {
+            // If it was reaped with the orphans, its id may be another process's.
+            if (PosixSignals.Reap(id, waits: false, out _) == 0 && Libc.Kill(id, Libc.SIGKILL) == 0)
+                _ = PosixSignals.Reap(id, waits: true, out _);
+            _ = Libc.Close(input);
+        }
+
+        cat = next;
+    }
+}

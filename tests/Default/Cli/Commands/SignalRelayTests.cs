@@ -1,0 +1,93 @@
+using System.Globalization;
+using Paxtor.Cli.Tests.Processes;
+
+namespace Paxtor.Cli.Tests.Commands;
+
+/// <summary>On a terminal, a command gets each signal once, whether it was for paxtor or for the group.</summary>
+[Trait("Run", "Full")]
+public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
+{
+    private const string Script = """
+        $| = 1; $SIG{$_} = sub { print "got $_[0]\n" } for qw(HUP INT QUIT TERM USR1);
+        print "got ready\n"; select(undef, undef, undef, 0.05) while 1
+        """;
+
+    [Theory]
+    [InlineData("lock a --")]
+    [InlineData("lock b </dev/null --")]
+    [InlineData("lock c -- setsid")]
+    [InlineData("pool run </dev/null --")]
+    public async Task EachSignal_ArrivesOnce(string words)
+    {
+        await using ChildProcess terminal = Start(words);
+        int paxtor = await ReadyAsync(terminal);
+        foreach ((int signal, string name) in new[] { (1, "HUP"), (2, "INT"), (3, "QUIT"), (15, "TERM") })
+        {
+            foreach (int target in (int[])[-paxtor, paxtor])
+            {
+                Signals.Send(target, signal);
+                await GetsAsync(terminal, paxtor, name);
+            }
+        }
+
+        await terminal.Input.WriteAsync('\u0003');
+        await GetsAsync(terminal, paxtor, "INT");
+        await terminal.Input.WriteAsync('\u001c');
+        await GetsAsync(terminal, paxtor, "QUIT");
+    }
+
+    [Theory]
+    [InlineData(Signals.SIGTERM)]
+    [InlineData(Signals.SIGKILL)]
+    public async Task Terminate_IsRelayed_AfterASignalForPaxtorsChildren(int signal)
+    {
+        await using ChildProcess terminal = Start($"lock k{signal} --");
+        int paxtor = await ReadyAsync(terminal);
+        foreach (
+            int id in Foundation
+                .Unix.ProcessStat.AllIds()
+                .Where(id => Foundation.Unix.ProcessStat.Read(id)?.Parent == paxtor)
+                .ToArray()
+        )
+        {
+            string name = await File.ReadAllTextAsync($"/proc/{id}/comm");
+            if (name == "cat\n" || (name, signal) == ("lock-guard\n", Signals.SIGTERM))
+                Signals.Send(id, signal);
+        }
+
+        Signals.Send(paxtor, Signals.SIGTERM);
+        await GetsAsync(terminal, paxtor, "TERM");
+    }
+
+    private static async Task<int> ReadyAsync(ChildProcess terminal)
+    {
+        int paxtor = int.Parse(await terminal.LineAsync(), CultureInfo.InvariantCulture);
+        await GetsAsync(terminal, paxtor, "ready");
+        return paxtor;
+    }
+
+    /// <summary>A duplicate would arrive in place of the relayed signal that follows.</summary>
+    private static async Task GetsAsync(ChildProcess terminal, int paxtor, string name)
+    {
+        Assert.Equal(name, await NextAsync());
+        Signals.Send(paxtor, 10);
+        Assert.Equal("USR1", await NextAsync());
+
+        async Task<string> NextAsync() =>
+            (await terminal.LineAsync()).Split("got ") is [_, var got] ? got : await NextAsync();
+    }
+
+    private ChildProcess Start(string words) =>
+        ChildProcess.Start(
+            "env",
+            "--default-signal",
+            "SHELL=/bin/sh",
+            $"PAXTOR_QUORUM={quorum.Address}",
+            $"PROGRAM={Path.Combine(AppContext.BaseDirectory, Cluster.Program)}",
+            $"SCRIPT={Script}",
+            "script",
+            "-qec",
+            $"echo $$; exec \"$PROGRAM\" {words} perl -e \"$SCRIPT\"",
+            "/dev/null"
+        );
+}
