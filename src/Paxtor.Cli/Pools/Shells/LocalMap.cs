@@ -50,7 +50,6 @@ internal sealed class LocalMap(CommandMap map, CommandMapOptions options)
         CancellationToken cancellationToken
     )
     {
-        using ShellSlot own = slot;
         try
         {
             for (ShellCommand? command = first; command is not null; command = Next(commands))

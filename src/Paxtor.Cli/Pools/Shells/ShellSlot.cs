@@ -11,7 +11,7 @@ namespace Paxtor.Cli.Pools;
 /// is only a program with its arguments needs no shell. Not thread-safe.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
-internal sealed class ShellSlot : IDisposable
+internal sealed class ShellSlot
 {
     /// <summary>Linux limits each argument of a program, so a longer command reaches the shell as a file.</summary>
     private const int MaxArgumentBytes = (128 << 10) - 1;
@@ -23,7 +23,6 @@ internal sealed class ShellSlot : IDisposable
     private readonly bool readsWords;
     private readonly bool lacksShell;
     private ShellStart? own;
-    private EchoShell? echo;
     private long lastPrinted;
 
     /// <param name="settings">How commands run.</param>
@@ -105,8 +104,6 @@ internal sealed class ShellSlot : IDisposable
         }
     }
 
-    public void Dispose() => echo?.Dispose();
-
     private static IEnumerable<ReadOnlyMemory<byte>> InputOf(ShellCommand command)
     {
         yield return command.Data;
@@ -138,13 +135,6 @@ internal sealed class ShellSlot : IDisposable
         int id = 0;
         try
         {
-            if (words is ["echo", ..] && text.Length <= EchoShell.MaxBytes && Shell() is { Wrap: null } plain)
-            {
-                echo ??= WithShell(() => new EchoShell(plain.Words[0], variables));
-                output.Write(isError: false, echo.Run(text));
-                return (0, false);
-            }
-
             using CommandPipes pipes = new(expectsLittle: lastPrinted < buffer.Length);
             id = Start(text, words, Shell, directory, pipes.Open(command.Data is not null, !settings.SharesTerminal));
             guard?.Note(Number, id);

@@ -103,47 +103,15 @@ internal sealed class ReflectedStream<TContract, TMarker, TItem> : ReflectedMeth
 /// <summary>A call without a result, without generated code.</summary>
 /// <typeparam name="TContract">The contract.</typeparam>
 /// <typeparam name="TMarker">The number of the method, as a type.</typeparam>
-internal sealed class ReflectedEmptyCall<TContract, TMarker> : ReflectedMethod
+internal sealed class ReflectedEmptyCall<TContract, TMarker>(ReflectedArguments method)
+    : ReflectedCall<TContract, TMarker, Nothing>(method)
     where TContract : class
 {
-    // Each closed type stands for one method. Set once, before the definition of the contract is returned.
-    private static ReflectedArguments? method;
-    private static CallMethod<TContract, Request, Nothing>? description;
-
-    public ReflectedEmptyCall(ReflectedArguments arguments)
-    {
-        method = arguments;
-        description = new(
-            ContractName.Of(typeof(TContract)),
-            arguments.Method.Name,
-            arguments.Method.TakesToken,
-            arguments.Types
-        );
-    }
-
-    public override ContractMethod Description => description!;
-
     public override object? Send(ProcessEndpoint endpoint, object?[] arguments)
     {
-        Request request = new(method!.Split(arguments, out CancellationToken token));
+        Request request = new(Arguments.Split(arguments, out CancellationToken token));
         ValueTask answer = endpoint.CallAsync<TContract, Request>(request, token);
-        return method.Method.Info.ReturnType == typeof(Task) ? answer.AsTask() : answer;
-    }
-
-    /// <summary>The arguments.</summary>
-    internal readonly struct Request(object?[]? sent) : ICallRequest<Request, TContract, Nothing>
-    {
-        public static CallMethod<TContract, Request, Nothing> Method => description!;
-
-        public static Request Read(ref PayloadReader reader) => new(method!.Read(ref reader));
-
-        public void Write(ref PayloadWriter writer) => method!.Write(ref writer, sent);
-
-        public ValueTask<Nothing> InvokeAsync(TContract target, CancellationToken cancellationToken)
-        {
-            object? result = method!.Invoke(target, sent, cancellationToken);
-            return result is ValueTask answer ? Nothing.From(answer) : Nothing.From((Task)result!);
-        }
+        return Arguments.Method.Info.ReturnType == typeof(Task) ? answer.AsTask() : answer;
     }
 }
 
@@ -151,12 +119,14 @@ internal sealed class ReflectedEmptyCall<TContract, TMarker> : ReflectedMethod
 /// <typeparam name="TContract">The contract.</typeparam>
 /// <typeparam name="TMarker">The number of the method, as a type.</typeparam>
 /// <typeparam name="TResult">The result.</typeparam>
-internal sealed class ReflectedCall<TContract, TMarker, TResult> : ReflectedMethod
+internal class ReflectedCall<TContract, TMarker, TResult> : ReflectedMethod
     where TContract : class
 {
     // Each closed type stands for one method. Set once, before the definition of the contract is returned.
     private static ReflectedArguments? method;
     private static CallMethod<TContract, Request, TResult>? description;
+
+    protected static ReflectedArguments Arguments => method!;
 
     public ReflectedCall(ReflectedArguments arguments)
     {
@@ -190,6 +160,8 @@ internal sealed class ReflectedCall<TContract, TMarker, TResult> : ReflectedMeth
         public ValueTask<TResult> InvokeAsync(TContract target, CancellationToken cancellationToken)
         {
             object? result = method!.Invoke(target, sent, cancellationToken);
+            if (typeof(TResult) == typeof(Nothing))
+                result = result is ValueTask done ? Nothing.From(done) : Nothing.From((Task)result!);
             return result is ValueTask<TResult> answer ? answer : new ValueTask<TResult>((Task<TResult>)result!);
         }
     }
