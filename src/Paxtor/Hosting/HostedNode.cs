@@ -69,7 +69,9 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         lock (gate)
         {
             hostStart = cancellationToken;
-            return starting?.WaitAsync(cancellationToken) ?? (starting = RunStartAsync(cancellationToken));
+            if (starting is not null)
+                return starting.WaitAsync(cancellationToken);
+            return starting = RunStartAsync(cancellationToken);
         }
     }
 
