@@ -58,7 +58,7 @@ internal sealed class Listener : IDisposable
         var opened = new Socket(
             endpoint.AddressFamily,
             SocketType.Stream,
-            endpoint is IPEndPoint ? ProtocolType.Tcp : 0
+            endpoint is IPEndPoint ? ProtocolType.Tcp : ProtocolType.Unspecified
         );
         try
         {
