@@ -33,7 +33,7 @@ try
 catch (Exception e) when (e is FormatException or InvalidOperationException)
 {
     // The parser throws the latter when a command's validator reads a malformed value.
-    return Output.Fail(ExitCodes.Usage, e.Message);
+    return Output.Fail(ExitCodes.Usage, ParserErrors.Hide(e.Message, args));
 }
 catch (FileNotFoundException e) when (e.FileName == CommandPlatform.Shell)
 {
@@ -43,7 +43,7 @@ catch (FileNotFoundException e) when (e.FileName == CommandPlatform.Shell)
 if (EmbeddedOnly.Check(args, parsed) is { } refusal)
     return Output.Fail(ExitCodes.Configuration, refusal);
 if (UnknownOptions.Check(parsed) is { } unknown)
-    return Output.Fail(ExitCodes.Usage, unknown);
+    return Output.Fail(ExitCodes.Usage, ParserErrors.Hide(unknown, args));
 
 // Their help is long, and would hide the error.
 if (

@@ -20,7 +20,8 @@ internal static class Unloading
         {
             // A plug-in may dispose of its node in response to this event.
             PoolGuard.LastLoopEnded += () => release(value);
-            release(value);
+            if (!PoolGuard.HasLoops)
+                release(value);
         };
         return value;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Paxtor.Cli.Running;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 
@@ -50,7 +51,7 @@ internal static class LooseLockWords
         ];
         string taken = string.Concat(options.Select(static o => $"{o.Option.Name}{(o.Tokens.Count > 0 ? " …" : "")} "));
         Output.Warn(
-            $"taking '{key}' as the key, and '{program}' as the "
+            $"taking '{Secrets.Cut(key)}' as the key, and '{program}' as the "
                 + $"command. To leave no doubt, write: paxtor lock {taken}"
                 + (key is ['-', ..] ? "--key=KEY -- COMMAND" : "KEY -- COMMAND")
                 + (key is "" ? ", with a key that is not empty" : "")

@@ -13,10 +13,15 @@ internal sealed class ParserErrors(string[] args) : TextWriter
     public override void Write(string? value)
     {
         string text = value?.TrimEnd('\r', '\n') ?? "";
-        string? end = value?[text.Length..];
-        // The word after a guessed option, such as --etcd-password.
+        Console.Error.Write(Output.Diagnostic(Hide(text, args)) + value?[text.Length..]);
+    }
+
+    /// <summary>Hides the passwords of a command line, even after a guessed option such as --etcd-password.</summary>
+    public static string Hide(string text, string[] args)
+    {
         foreach (string word in args.Skip(1).Where((_, i) => args[i].Split('-') is ["", .., "password" or "secret"]))
             text = text.Replace($"'{word}'", $"'{Secrets.Mask}'", StringComparison.Ordinal);
-        Console.Error.Write(Output.Diagnostic(text) + end);
+        return args.Except([""])
+            .Aggregate(text, static (t, w) => t.Replace(w, Secrets.Cut(w), StringComparison.Ordinal));
     }
 }

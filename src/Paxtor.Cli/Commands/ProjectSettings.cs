@@ -58,7 +58,9 @@ internal static class ProjectSettings
         if (EmbeddedOnly.Check([parsed.Tokens[0].Value], parsed) is { } refusal)
             throw new PaxtorConfigurationException(refusal);
         if (!Has("--secret-file", "--certificate", "PAXTOR_SECRET", "PAXTOR_SECRET_FILE", "PAXTOR_CERTIFICATE"))
-            Copy("", "SECRET_FILE", "CERTIFICATE", "CERTIFICATE_KEY", "AUTHORITY", "REVOCATION_FILE", "SECRET");
+            Copy("", "SECRET_FILE", "CERTIFICATE", "CERTIFICATE_KEY", "SECRET");
+        if (Has("--certificate", "PAXTOR_CERTIFICATE"))
+            Copy("", "AUTHORITY", "REVOCATION_FILE");
         if (engine == EngineOptions.Etcd)
         {
             Set("ETCD_ENDPOINTS", endpoints);
@@ -134,8 +136,8 @@ internal static class ProjectSettings
             ?? IdentityStore.FindNodeName(SettingText.Clean(section["DataDirectory"]) ?? "");
         if (name is null || (running?.Endpoint ?? EndpointSetting.ReadListen(section["Listen"])) is not { } listen)
             throw new PaxtorConfigurationException(
-                "The application is not running: start it, and pass --cluster if it names its cluster. Outside "
-                    + "Development, or with a credential, a one-node cluster also needs the setting Listen."
+                "The application is not running: start it, or pass --engine or --cluster if its code selects them. "
+                    + "Outside Development, or with a credential, a one-node cluster also needs the setting Listen."
             );
         int colon = Math.Max(0, listen.LastIndexOf(':'));
         return $"{name}={(listen[..colon] is "*" or "0.0.0.0" or "[::]" ? "localhost" + listen[colon..] : listen)}";

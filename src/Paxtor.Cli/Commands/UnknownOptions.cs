@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 
@@ -62,7 +63,7 @@ internal static class UnknownOptions
             { } unknown
         )
             return $"unknown option '{unknown.Value}'. {remedy}";
-        Output.Warn($"'{odd[0].Value}' is not an option, and is taken as an argument. {remedy}");
+        Output.Warn($"'{Secrets.Cut(odd[0].Value)}' is not an option, and is taken as an argument. {remedy}");
         return null;
     }
 

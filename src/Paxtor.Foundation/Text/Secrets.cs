@@ -11,14 +11,18 @@ internal static partial class Secrets
 {
     public const string Mask = "***";
 
-    public static bool AreIn(ReadOnlySpan<char> text) => Credential().IsMatch(text);
+    /// <summary>Cuts a whole argument or variable off at its password, whose end need not be guessed then.</summary>
+    public static string Cut(string value) =>
+        PasswordStart().Match(value) is { Success: true } start ? value[..(start.Index + start.Length)] + Mask : value;
 
     [return: NotNullIfNotNull(nameof(text))]
     public static string? Redact(string? text) => text is null ? null : Credential().Replace(text, "${kept}" + Mask);
 
     /// <summary>Returns an inner exception, or null if it quotes a credential: its message cannot be changed.</summary>
     public static Exception? SafeCause(Exception? cause) =>
-        cause is null || AreIn(cause.Message) || SafeCause(cause.InnerException) != cause.InnerException ? null : cause;
+        cause is { InnerException: var next } && !Credential().IsMatch(cause.Message) && SafeCause(next) == next
+            ? cause
+            : null;
 
     /// <summary>Whether the name of a credential's file may be a password, which has no form to recognize.</summary>
     public static bool MayBePassword(string path) =>
@@ -33,7 +37,7 @@ internal static partial class Secrets
             (?<kept> px[sr]1_ ) [\w…-]{8,}
             | (?<kept> PRIVATE\ KEY----- ) [^'"]+
             | (?<kept> (password|pwd|psw|secret|accountkey|accesskey) \s* = ) (?!…)
-                \s* ("[^"]*"|'[^']*')? .*? (?= ['"]([\s:.,)]|;\ |$) | $ )
+                \s* ("[^"]*"|'[^']*')? .*? (?= ['"][:.,);]{0,3}(\s|$) | $ )
             | (?<kept> ://? [^\s:/\[]* : ) ( \S{1,2048} | (?!\d|port\b|\s) [^'"\n]{1,256} ) (?=@)
             | (?<kept> :// [^\s:/\[]* : ) (?![\d\s:]|port\b) [^'"\n]+
             | (?<kept> https?:// ) [^\s:/'"]+ (?=@[^@\s]*(\s|$))
@@ -46,6 +50,9 @@ internal static partial class Secrets
         Timeout.Infinite
     )]
     private static partial Regex Credential();
+
+    [GeneratedRegex(@"(?isn)(password|pwd|psw)\s*=|://[^:]*:(?=.*@)", RegexOptions.CultureInvariant, Timeout.Infinite)]
+    public static partial Regex PasswordStart();
 
     [GeneratedRegex(
         @"^((~|\.\.?|[A-Za-z]:|/[a-z]+)[/\\][\w./\\ -]+|[\w./\\-]+\.(pem|key|crt|cer|crl|secret|txt))\z",

@@ -37,7 +37,7 @@ internal static class SecretVariables
             && name.Contains("POSTGRES", StringComparison.OrdinalIgnoreCase)
             && name.Replace("_", "", StringComparison.Ordinal)
                 .EndsWith("CONNECTIONSTRING", StringComparison.OrdinalIgnoreCase)
-            && Secrets.AreIn(value)
+            && Secrets.PasswordStart().IsMatch(value)
         );
 
     /// <summary>Removes them from the environment of a program that is about to start.</summary>

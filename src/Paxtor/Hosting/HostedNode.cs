@@ -53,12 +53,12 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     /// Returns the locks for a service: those of the process for which the service is made, if it runs in this cluster,
     /// or else the node's.
     /// </summary>
-    public ILocks LocksFor(ProcessCell? process) => IsOf(process) ? process.Locks : Node.DeferredLocks;
+    public ILocks LocksFor(ProcessCell? process) => IsOf(process) ? process.Locks : Node.Early.Locks;
 
     /// <summary>Returns the processes for a service, in the same way. Then links belong to the process.</summary>
-    public IProcesses ProcessesFor(ProcessCell? process) => IsOf(process) ? process.Processes : Node.EarlyProcesses;
+    public IProcesses ProcessesFor(ProcessCell? process) => IsOf(process) ? process.Processes : Node.Early.Processes;
 
-    public INames Names => Node.EarlyNames;
+    public INames Names => Node.Early.Names;
 
     /// <summary>Whether singletons, jobs and supervisors run.</summary>
     public bool RunsServices => options.Host != HostKind.DocumentTool;

@@ -15,17 +15,22 @@ internal sealed class LogLine(string message, IList<KeyValuePair<string, object?
     {
         string shown = Show(message);
         var values = state as IEnumerable<KeyValuePair<string, object?>> ?? [];
-        return new LogLine(shown, [.. shown == message ? values : values.Select(Escape)]);
+        if (shown == message)
+            return new LogLine(message, [.. values]);
+        // A password ends with its value: a key such as "reset-password=42" must not hide the rest of the line.
+        string each = message;
+        foreach (string text in values.Select(TextOf).Except([""]).OrderByDescending(static t => t.Length))
+            each = each.Replace(text, Secrets.Redact(text), StringComparison.Ordinal);
+        return new LogLine(each == message ? shown : VisibleText.Line(each), [.. values.Select(Escape)]);
     }
 
     public static string Show(string text) => VisibleText.Line(Secrets.Redact(text));
 
     public override string ToString() => message;
 
-    private static KeyValuePair<string, object?> Escape(KeyValuePair<string, object?> value)
-    {
-        string text = Convert.ToString(value.Value, CultureInfo.InvariantCulture) ?? "";
-        string shown = Show(text);
-        return shown == text ? value : new(value.Key, shown);
-    }
+    private static KeyValuePair<string, object?> Escape(KeyValuePair<string, object?> value) =>
+        Show(TextOf(value)) is var shown && shown == TextOf(value) ? value : new(value.Key, shown);
+
+    private static string TextOf(KeyValuePair<string, object?> value) =>
+        Convert.ToString(value.Value, CultureInfo.InvariantCulture) ?? "";
 }

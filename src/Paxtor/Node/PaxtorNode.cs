@@ -91,14 +91,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The name of the store that the nodes use, such as <c>etcd</c>. Null with the embedded quorum.</summary>
     internal string? Engine => settings.Engine?.Name;
 
-    /// <summary>The locks for services that are injected before the start.</summary>
-    internal ILocks DeferredLocks => deferredLocks;
-
-    /// <summary>The processes for services that are injected before the start.</summary>
-    internal IProcesses EarlyProcesses => deferredProcesses;
-
-    /// <summary>The names for services that are injected before the start.</summary>
-    internal INames EarlyNames => deferredNames;
+    /// <summary>For services, which may be injected before the start.</summary>
+    internal (ILocks Locks, IProcesses Processes, INames Names) Early =>
+        (deferredLocks, deferredProcesses, deferredNames);
 
     /// <summary>The problem with the free space on the voter's disk, or null.</summary>
     internal string? DiskProblem => Runtime?.DiskProblem;

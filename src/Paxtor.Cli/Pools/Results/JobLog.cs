@@ -21,7 +21,7 @@ internal sealed class JobLog : IDisposable
     {
         long? kept = earlier?.WholeBytes;
         Path = PathOf(name);
-        isExact = Path == name && earlier is null or { WholeBytes: 0 } or { IsExact: true };
+        isExact = earlier is null ? Path == name || !File.Exists(Path) : earlier.IsExact || kept == 0;
         try
         {
             file = Path switch

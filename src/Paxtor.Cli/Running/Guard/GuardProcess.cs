@@ -183,7 +183,7 @@ internal sealed class GuardProcess(GuardChannel channel)
     /// has the signal too, which then preceded the command or went to single processes, as with <c>pkill -P</c>.
     /// </summary>
     private bool HasMissed(int signal) =>
-        PosixSignals.GroupOf(command) != wrappersGroup
+        (exitCode is null && PosixSignals.GroupOf(command) != wrappersGroup)
         || (ProcessStat.PendingSignals(Environment.ProcessId) & Sessions.ProgramStart.SetOf(signal)) > 0;
 
     /// <summary>Reaps the children that have exited, and returns whether any is left.</summary>

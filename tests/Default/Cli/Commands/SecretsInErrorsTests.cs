@@ -29,6 +29,7 @@ public sealed partial class SecretsInErrorsTests : IDisposable
         $"https://me@shop:1/{Mark}@#{Mark}@127.0.0.1:0",
         $"https://me:{Mark} {Mark},{Mark}@127.0.0.1:0",
         $"Host=127.0.0.1;Password=a@{Mark} {Mark}'s;Port=0",
+        $"Host=127.0.0.1;Password=a'.{Mark}",
         $"Host=127.0.0.1; PWD = '{Mark};{Mark}'",
         $"-----BEGIN EC PRIVATE KEY-----\n{Mark}\n{Mark}/+==\n-----END EC PRIVATE KEY-----\n",
     ];
@@ -122,6 +123,22 @@ public sealed partial class SecretsInErrorsTests : IDisposable
     [InlineData("/no/mount/secret")]
     public void MissingFile_IsNamed(string path) =>
         Assert.Contains($"'{path}'", ErrorOf("Paxtor:SecretFile", path, ""), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData($"postgres://me:1 {Mark}@127.0.0.1:0/db")]
+    [InlineData($"Host=127.0.0.1;Password=a' {Mark}")]
+    public async Task WholeValue_IsNeitherInheritedNorRepeated(string value)
+    {
+        Assert.True(Foundation.Unix.SecretVariables.Contains("PAXTOR_POSTGRES_CONNECTION_STRING", value));
+        Hides(await RunAsync(["status", "--conection-string", value]));
+    }
+
+    [Fact]
+    public void KeyThatLooksLikeAPassword_KeepsTheRestOfItsLogLine()
+    {
+        Dictionary<string, object?> values = new() { ["Key"] = "reset-password=42", ["Why"] = "a\nb" };
+        Assert.Equal(@"reset-password=*** lost: a\u000ab", $"{LogLine.Of("reset-password=42 lost: a\nb", values)}");
+    }
 
     [Fact]
     public async Task Parser_HidesAndEscapesTheWordsThatItRefuses()
