@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Paxtor.Node;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 

@@ -78,9 +78,7 @@ internal static class UnknownOptions
                         or { Name: "--etcd-prefix" or "--etcd-user" or "--by" }
                 && given.Tokens.Any(static t => string.IsNullOrWhiteSpace(t.Value))
             )
-                Output.Warn(
-                    $"{given.Option.Name} is empty. If it comes from a shell variable, check that this is set."
-                );
+                Output.Warn($"{given.Option.Name} is empty. If it comes from a shell variable, set that first.");
         }
     }
 

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Paxtor;
 using Paxtor.Hosting;
+using Paxtor.Node;
 using Paxtor.Processes;
 using Paxtor.Transport;
 

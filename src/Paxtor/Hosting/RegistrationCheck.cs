@@ -34,9 +34,7 @@ internal sealed partial class RegistrationCheck(IServiceCollection registered, I
         where TFilter : class
     {
         string role = typeof(TFilter).Name;
-        foreach (
-            ServiceDescriptor filter in registered.Where(static d => d.ServiceType.IsAssignableTo(typeof(TFilter)))
-        )
+        foreach (var filter in registered.Where(static d => d.ServiceType.IsAssignableTo(typeof(TFilter))))
         {
             if (filter.ServiceType != typeof(TFilter))
             {

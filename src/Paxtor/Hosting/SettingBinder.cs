@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 using Microsoft.Extensions.Configuration;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 using Paxtor.State;
 

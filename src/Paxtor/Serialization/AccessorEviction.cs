@@ -12,7 +12,7 @@ internal static class AccessorEviction
 {
     private static readonly Lazy<ITimer> Timer = new(static () => Detached.CreateTimer(TimeProvider.System, Run, null));
 
-    public static void Schedule(JsonTypeInfo info)
+    public static void Request(JsonTypeInfo info)
     {
         if (info.Type.IsCollectible)
             Timer.Value.Change(TimeSpan.FromSeconds(1.5), Timeout.InfiniteTimeSpan);

@@ -27,7 +27,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
     /// <summary>Returns the resolver for the options of a serializer.</summary>
     public static IJsonTypeInfoResolver For(JsonSerializerOptions options) =>
         JsonSerializer.IsReflectionEnabledByDefault
-            ? (options.TypeInfoResolver ?? Reflection()).WithAddedModifier(AccessorEviction.Schedule)
+            ? (options.TypeInfoResolver ?? Reflection()).WithAddedModifier(AccessorEviction.Request)
             : new JsonMetadata(options.TypeInfoResolver);
 
     /// <summary>Returns the metadata of a type.</summary>

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Cronos;
-using Paxtor.Node;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.State;
 

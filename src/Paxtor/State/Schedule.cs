@@ -1,6 +1,6 @@
 using System.Globalization;
+using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
-using Paxtor.Node;
 using Paxtor.State;
 using Paxtor.Store;
 

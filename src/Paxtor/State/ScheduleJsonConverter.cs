@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Paxtor.Node;
+using Paxtor.Foundation.Text;
 using Paxtor.State;
 
 namespace Paxtor;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Paxtor.Cli.Pools;
-using Paxtor.Node;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Node;
 

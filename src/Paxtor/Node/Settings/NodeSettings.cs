@@ -2,7 +2,6 @@ using System.Net;
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
-using Paxtor.Hosting;
 using Paxtor.Processes;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;

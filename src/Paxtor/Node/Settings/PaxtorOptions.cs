@@ -1,4 +1,3 @@
-using Paxtor.Hosting;
 using Paxtor.Node;
 using Paxtor.Quorum.Voter;
 
@@ -284,7 +283,7 @@ public sealed class PaxtorOptions
     /// </remarks>
     public Action<Exception>? OnFatal { get; set; }
 
-    /// <summary>Removes the settings that tie a node to a real cluster: engine, addresses, files and credentials.</summary>
+    /// <summary>Removes what ties a node to a real cluster: engine, addresses, files and credentials.</summary>
     internal void ClearDeployment()
     {
         Engine = null;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Paxtor.Foundation.Text;
 
@@ -11,13 +10,7 @@ namespace Paxtor.Node;
 internal static class SettingText
 {
     /// <summary>Returns the value without its padding, or null if nothing else is left.</summary>
-    public static string? Clean(string? text)
-    {
-        ReadOnlySpan<char> value = Trim(text);
-        if (value is [var open, .. var inner, var close] && AreQuotes(open, close) && !inner.Contains(close))
-            value = Trim(inner);
-        return value.IsEmpty ? null : value.ToString();
-    }
+    public static string? Clean(string? text) => TypedText.Unpad(text);
 
     /// <summary>Returns the addresses of a list, whose entries may hold several between commas or lines.</summary>
     public static string[] Split(IEnumerable<string?> entries) =>
@@ -36,19 +29,4 @@ internal static class SettingText
         VisibleText.Line(
             new StringBuilder(text).Replace("\r", @"\r").Replace("\n", @"\n").Replace("\t", @"\t").ToString()
         );
-
-    private static ReadOnlySpan<char> Trim(ReadOnlySpan<char> text)
-    {
-        while (!text.IsEmpty && IsPadding(text[0]))
-            text = text[1..];
-        while (!text.IsEmpty && IsPadding(text[^1]))
-            text = text[..^1];
-        return text;
-    }
-
-    private static bool IsPadding(char c) =>
-        char.IsWhiteSpace(c) || char.IsControl(c) || char.GetUnicodeCategory(c) == UnicodeCategory.Format;
-
-    private static bool AreQuotes(char open, char close) =>
-        (open, close) is ('"', '"') or ('\'', '\'') or ('“', '”') or ('‘', '’');
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
-using Paxtor.Node;
+using Paxtor.Foundation.Text;
 using Paxtor.State;
 
 namespace Paxtor.Processes;

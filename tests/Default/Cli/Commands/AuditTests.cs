@@ -41,7 +41,7 @@ public sealed class AuditTests
         const string LoggedByVoters = "quorum set,quorum replace,quorum policy,quorum recover,restore";
         const string RunsANode = "node,lock,dashboard";
         const string HasNoCluster =
-            "postgres script,secret new,completion,demo,pool start,pool status,pool stop,pool attach,pool detach,"
+            "postgres script,secret new,completion,demo,pool start,pool status,pool stop,pool attach,pool drain,"
             + "pool map,pool run";
         string[] others = $"{Reads},{LoggedByVoters},{RunsANode},{HasNoCluster}".Split(',');
         Assert.Empty(CommandsOf(CommandTree.Create(), "").Except(others).Except(Changes.Select(static c => c.Command)));

@@ -2,7 +2,7 @@ using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-namespace Paxtor.Hosting;
+namespace Paxtor.Node;
 
 /// <summary>What has built the application's host. Only <see cref="Application"/> is a real instance.</summary>
 internal enum HostKind
