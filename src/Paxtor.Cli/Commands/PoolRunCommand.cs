@@ -56,6 +56,8 @@ internal static class PoolRunCommand
                     : OperatingSystem.IsLinux()
                         ? ShellStart.Apply(program, new ShellProbe(variables), cancellationToken)
                     : program;
+                // The parser would add its signal handlers after the relay's, and they would run first and block.
+                parsed.InvocationConfiguration.ProcessTerminationTimeout = null;
                 return await LocalCommand.RunAsync(program, variables, cancellationToken).ConfigureAwait(false);
             }
 

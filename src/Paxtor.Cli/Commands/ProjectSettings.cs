@@ -114,10 +114,8 @@ internal static class ProjectSettings
     {
         const string Folder = DevelopmentDefaults.Folder;
         string usual = SettingText.Clean(section["DataDirectory"]) ?? Path.Join(Folder, "data");
-        string[] others = Directory.Exists(Folder)
-            ? Directory.GetDirectories(Folder, "*", new EnumerationOptions())
-            : [];
-        foreach (string directory in others.Prepend(usual))
+        string[] all = Directory.Exists(Folder) ? Directory.GetDirectories(Folder, "*", new EnumerationOptions()) : [];
+        foreach (string directory in all.Prepend(usual))
         {
             string? wanted = cluster ?? (directory == usual ? null : section["Cluster"] ?? "paxtor");
             if (DevelopmentPort.Find(directory) is not { } port || port.Cluster != (wanted ?? port.Cluster))

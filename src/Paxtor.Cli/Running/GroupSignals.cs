@@ -11,7 +11,7 @@ namespace Paxtor.Cli.Running;
 internal sealed class GroupSignals : IDisposable
 {
     /// <summary>A signal is forgotten after two of these: one for <c>cat</c> alone must not hide a later one.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(80);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly Lock gate = new();
     private readonly ITimer timer;

@@ -71,6 +71,7 @@ public sealed class AuditTests
         }.Patient();
         await using PaxtorNode node = await PaxtorNode.StartAsync(options, log);
         await RunAsync(PeerAccess.Full, "migrate export empty");
+        LockHandle? held = null;
         foreach ((string command, string arguments, string verb, string target) in Changes)
         {
             log.Clear();
@@ -82,9 +83,11 @@ public sealed class AuditTests
             await ExpectAsync("Information: ", $"{verb}s {target}");
             Assert.False(log.Has(Contents));
             if (command == Changes[0].Command)
-                await FillAsync(node);
+                held = await FillAsync(node);
         }
 
+        // A handle that is collected releases its lock.
+        GC.KeepAlive(held);
         Assert.Equal(77, (await RunAsync(new(AccessRole.Member, ["orders/"]), "jobs pause report")).Code);
         await ExpectAsync("Warning: Denied: ", "tries to pause the job");
 
@@ -146,14 +149,14 @@ public sealed class AuditTests
         }
     }
 
-    private static async Task FillAsync(PaxtorNode node)
+    private static async Task<LockHandle> FillAsync(PaxtorNode node)
     {
-        Assert.True((await node.Locks.LockAsync("held")).IsAcquired);
         RunRecord run = new(Schedule.Cron("@daily"), DateTimeOffset.UnixEpoch);
         Transaction fill = Transaction.Of(
             Operation.Put(StateKeys.OfSingleton("report"), new StateRecord { Run = run.Encode() }.Encode()),
             Operation.Put(NameKeys.Spec("till"), new byte[1])
         );
         await node.OnStoreAsync(store => store.CommitAsync(fill));
+        return await node.Locks.AcquireAsync("held");
     }
 }

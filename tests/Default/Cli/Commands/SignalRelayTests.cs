@@ -5,12 +5,21 @@ namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary>On a terminal, a command gets each signal once, whether it was for paxtor or for the group.</summary>
 [Trait("Run", "Full")]
-public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
+public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>, IDisposable
 {
     private const string Script = """
         $| = 1; $SIG{$_} = sub { print "got $_[0]\n" } for qw(HUP INT QUIT TERM USR1);
         print "got ready\n"; select(undef, undef, undef, 0.05) while 1
         """;
+
+    private int group;
+
+    /// <summary>The command survives the hangup of its terminal.</summary>
+    public void Dispose()
+    {
+        if (group != 0)
+            Signals.TrySend(-group, Signals.SIGKILL);
+    }
 
     [Theory]
     [InlineData("lock a --")]
@@ -59,9 +68,9 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
         await GetsAsync(terminal, paxtor, "TERM");
     }
 
-    private static async Task<int> ReadyAsync(ChildProcess terminal)
+    private async Task<int> ReadyAsync(ChildProcess terminal)
     {
-        int paxtor = int.Parse(await terminal.LineAsync(), CultureInfo.InvariantCulture);
+        int paxtor = group = int.Parse(await terminal.LineAsync(), CultureInfo.InvariantCulture);
         await GetsAsync(terminal, paxtor, "ready");
         return paxtor;
     }
