@@ -50,7 +50,8 @@ internal static class ProjectSettings
                     ? EngineOptions.Postgres
                 : null
             );
-        if (!hasRun && folder.Sources is [] && !own.Exists() && root[ConnectionString.KeyOf(name)] is null)
+        bool isEmpty = !hasRun && folder.Sources is [] && !own.Exists() && root[ConnectionString.KeyOf(name)] is null;
+        if (isEmpty || engine is not (null or "quorum" or EngineOptions.Etcd or EngineOptions.Postgres))
             return null;
         Output.Warn($"using the application's settings: {string.Join(", ", [.. folder.Sources, "the environment"])}.");
         Set("ENGINE", engine);

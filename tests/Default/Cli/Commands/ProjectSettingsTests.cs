@@ -71,6 +71,7 @@ public sealed class ProjectSettingsTests : IDisposable
     [InlineData("{}", "paxtor locks", "PAXTOR_QUORUM")]
     [InlineData("""{ "Paxtor:Quorum": "single" }""", "paxtor node", "--quorum")]
     [InlineData("{\n\"Secret\": topsecret }", "paxtor locks", "appsettings.json: Line 2 is not valid JSON. Correct")]
+    [InlineData("""{ "Paxtor:Quorum": "n@127.0.0.1:1" }""", "PAXTOR_ENGINE=etdc paxtor locks", "is 'etdc'")]
     [InlineData("{}", "truncate -s 1G appsettings.json; paxtor locks", "longer than 4 MiB")]
     [InlineData("""{ "ConnectionStrings:paxtor": "Host=localhost" }""", "paxtor backup b", "pg_dump")]
     [InlineData("""{ "ConnectionStrings:a": "x" }""", "paxtor locks --engine postgres", "--connection-string")]
