@@ -127,8 +127,9 @@ public sealed class CycleTests
     [InlineData(false, "itself", "cart ada → cart ada")]
     [InlineData(false, "stock calls back", "cart ada → stock 7 → cart ada")]
     [InlineData(true, "stock calls back", "cart ada → stock 7 → cart ada")]
-    [InlineData(true, "both start", "cart ada → stock 7 → cart ada")]
-    [InlineData(true, "stock starts", "cart ada → stock 7 → cart ada")]
+    // Both calls are blocked. From its third sweep on, each one's probe breaks the cycle without yielding to the other.
+    [InlineData(true, "both start", "cart ada → stock 7 → cart ada|stock 7 → cart ada → stock 7")]
+    [InlineData(true, "stock starts", "cart ada → stock 7 → cart ada|stock 7 → cart ada → stock 7")]
     public async Task ACycleThroughOnStartAsync_Fails(bool isSpread, string how, string cycle)
     {
         await using Shop shop = await Shop.StartAsync(isSpread);
@@ -143,7 +144,7 @@ public sealed class CycleTests
         ProcessException error = await Assert.ThrowsAnyAsync<ProcessException>(async () =>
             await shop.Cart.RunAsync(callsStock)
         );
-        Assert.Contains(cycle, error.Message, StringComparison.Ordinal);
+        Assert.Matches(cycle, error.Message);
     }
 
     [Theory]

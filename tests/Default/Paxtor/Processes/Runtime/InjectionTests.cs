@@ -18,16 +18,15 @@ public sealed class InjectionTests
         builder.Services.AddKeyedSingleton("key", "keyed");
         using IHost host = builder.Build();
 
-        // Asked for before the node has started: it waits.
         IProcesses processes = host.Services.GetRequiredService<IProcesses>();
         Assert.Empty(processes.Members);
-        Task<Pid> early = processes.StartAsync(ProcessSpec.For<Injected>(7), new StartOptions { Name = "early" });
-        Task<string> call = processes.Get<IInjected>(ProcessRef.Named("early")).TellAsync();
-        Assert.False(early.IsCompleted);
         Assert.Throws<InvalidOperationException>(() =>
         {
             processes.Start(static (_, _) => Task.CompletedTask);
         });
+        // The first asynchronous request starts the node.
+        Task<Pid> early = processes.StartAsync(ProcessSpec.For<Injected>(7), new StartOptions { Name = "early" });
+        Task<string> call = processes.Get<IInjected>(ProcessRef.Named("early")).TellAsync();
         await host.StartAsync();
         Pid first = await early.WaitAsync(Wait.Limit);
         IInjected one = processes.Get<IInjected>(first);
