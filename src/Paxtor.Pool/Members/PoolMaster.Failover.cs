@@ -226,10 +226,9 @@ internal sealed partial class PoolMaster
     private async Task AbdicateAsync(string reason)
     {
         LogAbdicates(log, Node.Name, options.Name, reason);
-#pragma warning disable VSTHRD103, CA1849, MA0042 // Nothing that is registered there takes long.
-        stopping.Cancel();
-#pragma warning restore VSTHRD103, CA1849, MA0042
+        Task abandoned = AbandonStartsAsync();
         lifelines?.Dispose();
+        await abandoned.WaitAsync(LeaveTime, Node.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await CloseAsync().ConfigureAwait(false);
     }
 

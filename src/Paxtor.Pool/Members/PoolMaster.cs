@@ -519,14 +519,7 @@ internal sealed partial class PoolMaster
     {
         try
         {
-            // Starts that are under way are abandoned. They leave nothing behind.
-#pragma warning disable VSTHRD103, CA1849, MA0042 // Nothing that is registered there takes long.
-            stopping.Cancel();
-#pragma warning restore VSTHRD103, CA1849, MA0042
-            Task[] underWay;
-            lock (gate)
-                underWay = [.. starts];
-            await Task.WhenAll(underWay).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await AbandonStartsAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await starter.DisposeAsync().ConfigureAwait(false);
             PoolMemberInfo[] others = [.. Node.Members.Where(m => m.Node != Node.Name)];
             Task[] gone =
@@ -550,6 +543,16 @@ internal sealed partial class PoolMaster
             lifelines?.Dispose();
             await CloseAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Await it before the process exits: a shell is suspended while its tree is being killed.</summary>
+    private Task AbandonStartsAsync()
+    {
+#pragma warning disable VSTHRD103, CA1849, MA0042 // Nothing that is registered there takes long.
+        stopping.Cancel();
+#pragma warning restore VSTHRD103, CA1849, MA0042
+        lock (gate)
+            return Task.WhenAll([.. starts, .. starting.Values]);
     }
 
     // If something throws, such as a service of the application, the rest is closed all the same.

@@ -269,6 +269,34 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
         await workers.GoneAsync();
     }
 
+    /// <summary>
+    /// The master's process may exit as soon as the pool has stopped. A shell that it is killing then stays suspended.
+    /// </summary>
+    [Fact]
+    public async Task Stop_WhileAStandbysStartIsAbandoned_ReturnsWhenItsProcessesAreGone()
+    {
+        WorkerProcesses workers = new();
+        string dotNet = Path.Combine(Home.Path, workers.Tag);
+        // A chain of processes, which are killed one by one.
+        const string Script = """
+            #!/bin/sh
+            nest() { if [ $1 = 0 ]; then sleep 600; else (nest $(($1 - 1))); fi; :; }
+            nest 20
+            """;
+        await ChildProcess.RunAsync("sh", "-c", "echo \"$1\" >\"$0\"; chmod +x \"$0\"", dotNet, Script);
+        PoolOptions options = new()
+        {
+            Hosts = [],
+            MasterFailover = true,
+            DotNet = dotNet,
+            StartTimeout = TimeSpan.FromSeconds(1),
+        };
+        await using WorkerPool pool = await WorkerPool.StartAsync(options);
+        await workers.GoneAsync([.. workers.Running.Take(2)]);
+        await pool.StopAsync().WaitAsync(Wait.Limit);
+        Assert.Empty(workers.Running);
+    }
+
     [Fact]
     public async Task Start_WithTooLittleTimeToFindTheNextMaster_IsRefused()
     {

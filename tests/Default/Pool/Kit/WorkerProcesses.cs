@@ -54,7 +54,10 @@ internal sealed class WorkerProcesses
     {
         // A search of /proc is expensive, so the next one waits until the processes of the last one are gone.
         int[] left = [];
-        return Wait.UntilAsync(() => !left.Any(HasTag) && (left = Running) is [], () => $"the end of {Describe(left)}");
+        return Wait.UntilAsync(
+            () => !left.Any(HasTag) && (left = Running) is [],
+            () => $"the end of {Describe(Running)}"
+        );
     }
 
     /// <summary>Waits until some of the processes are gone.</summary>
@@ -73,7 +76,12 @@ internal sealed class WorkerProcesses
     private bool HasTag(int id) => CommandLineOf(id).Contains(Tag, StringComparison.Ordinal);
 
     private static string Describe(int[] processes) =>
-        string.Join(", ", processes.Select(static id => $"{id} {Read(id, "cmdline").Replace('\0', ' ')}"));
+        string.Join(
+            ", ",
+            processes.Select(static id =>
+                $"{string.Join(' ', Read(id, "stat").Split(' ').Take(4))} {Read(id, "cmdline").Replace('\0', ' ')}"
+            )
+        );
 
     /// <summary>
     /// Returns the arguments of a process; empty if it has ended. Waits while the process is in <c>exec</c>: its
