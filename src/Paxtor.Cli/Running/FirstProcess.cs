@@ -22,7 +22,7 @@ internal static class FirstProcess
         // The relay has made .NET install its handler, which it does only once.
         PosixSignals.SetDefault(Libc.SIGCHLD);
         string[] words = [.. Self.Words, .. args];
-        int own = new ProgramStart(words[0], words, OwnProcess.Variables()).Run();
+        int own = new ProgramStart(words[0], words, OwnProcess.Variables()).Run(relay.Starting);
         relay.Started();
         child.SetResult(own);
         while (true)

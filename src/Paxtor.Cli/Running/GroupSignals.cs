@@ -68,14 +68,16 @@ internal sealed class GroupSignals : IDisposable
     /// <summary>Returns the new signals. They stay pending, so only another <c>cat</c> can show the next.</summary>
     private ulong Collect()
     {
-        ulong? pending = cat is var (id, _) ? ProcessStat.PendingSignals(id) : null;
+        ulong? pending = Pending();
         if (pending != 0)
-            Replace((pending & ProgramStart.SetOf(Libc.SIGKILL)) == 0 ? Start() : null);
+            pending |= Replace((pending & ProgramStart.SetOf(Libc.SIGKILL)) == 0 ? Start() : null);
         return pending ?? 0;
     }
 
-    private void Replace((int, int)? next)
+    /// <returns>The signals of the last one, including those that arrived while the next one started.</returns>
+    private ulong Replace((int, int)? next)
     {
+        ulong pending = Pending() ?? 0;
         if (cat is var (id, input))
         {
             // If it was reaped with the orphans, its id may be another process's.
@@ -85,5 +87,8 @@ internal sealed class GroupSignals : IDisposable
         }
 
         cat = next;
+        return pending;
     }
+
+    private ulong? Pending() => cat is var (id, _) ? ProcessStat.PendingSignals(id) : null;
 }

@@ -50,6 +50,7 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
 
         int id = process.Id;
         using SignalRelay relay = SignalRelay.To(Task.FromResult(id), stop);
+        relay.Starting();
         using ITimer killer = Detached.CreateTimer(time, _ => KillAll(process), null);
         using CancellationTokenRegistration onLost = lost.UnsafeRegister(
             _ =>

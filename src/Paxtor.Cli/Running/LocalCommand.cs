@@ -25,7 +25,7 @@ internal static class LocalCommand
         int id;
         try
         {
-            id = new UserProgram(command) { Variables = variables }.Start();
+            id = new UserProgram(command) { Variables = variables, Starting = relay.Starting }.Start();
         }
         catch (Win32Exception e)
         {

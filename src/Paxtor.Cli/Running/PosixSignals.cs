@@ -81,6 +81,15 @@ internal static partial class PosixSignals
     /// <summary>Gives a signal its default action.</summary>
     public static void SetDefault(int signal) => _ = SetHandler(signal, 0);
 
+    /// <summary>Removes those of a set of blocked signals that are pending, and returns them. Linux only.</summary>
+    public static ulong TakePending(ulong set)
+    {
+        ulong taken = 0;
+        while (WaitForSignal([set, .. new ulong[15]], 0, [0, 0]) is > 0 and var signal)
+            taken |= Sessions.ProgramStart.SetOf(signal);
+        return taken;
+    }
+
     /// <summary>Returns whether a descriptor has data, or has been closed at its other end.</summary>
     public static bool IsReadable(int descriptor)
     {
@@ -106,6 +115,9 @@ internal static partial class PosixSignals
 
     [LibraryImport("libc", EntryPoint = "sigaction")]
     private static partial int ChangeAction(int signal, nint action, Span<nint> previous);
+
+    [LibraryImport("libc", EntryPoint = "sigtimedwait")]
+    private static partial int WaitForSignal(ReadOnlySpan<ulong> set, nint about, ReadOnlySpan<long> timeout);
 
     [LibraryImport("libc", EntryPoint = "signal")]
     private static partial nint SetHandler(int signal, nint handler);

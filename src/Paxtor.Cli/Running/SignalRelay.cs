@@ -10,7 +10,7 @@ internal sealed partial class SignalRelay : IDisposable
 
     private readonly List<PosixSignalRegistration> registrations = [];
     private readonly CancellationTokenRegistration onStop;
-    private readonly GroupSignals group = new();
+    private volatile GroupSignals? group;
     private volatile bool relayed;
 
     /// <param name="relay">
@@ -49,7 +49,8 @@ internal sealed partial class SignalRelay : IDisposable
                     context.Cancel = true;
                     if (number is Libc.SIGINT or Libc.SIGTERM)
                         relayed = true;
-                    relay(number, group.Take(number) ?? (number is Libc.SIGINT or Libc.SIGQUIT && IsInForeground()));
+                    bool? isForGroup = group is null ? false : group.Take(number);
+                    relay(number, isForGroup ?? (number is Libc.SIGINT or Libc.SIGQUIT && IsInForeground()));
                 }));
     }
 
@@ -58,20 +59,23 @@ internal sealed partial class SignalRelay : IDisposable
         new(
             (signal, isForGroup) =>
             {
-                bool isShared = isForGroup && child.IsCompleted;
+                bool isShared = isForGroup && (child.IsCompleted || signal != Libc.SIGTERM);
                 _ = child.ContinueWith(id => Send(id.Result, signal, isShared), TaskScheduler.Default);
             },
             stop
         );
 
+    /// <summary>Call it just before the child starts. Until then, every signal is for this process alone.</summary>
+    public void Starting() => group ??= new();
+
     /// <summary>Call it when the child has started, which may have missed a SIGTERM for the group.</summary>
-    public void Started() => _ = group.Take(Libc.SIGTERM);
+    public void Started() => _ = group?.Take(Libc.SIGTERM);
 
     public void Dispose()
     {
         onStop.Dispose();
         registrations.ForEach(static r => r.Dispose());
-        group.Dispose();
+        group?.Dispose();
     }
 
     private static void Send(int child, int signal, bool isForGroup)

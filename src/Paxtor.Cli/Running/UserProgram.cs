@@ -59,6 +59,9 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
     /// <summary>Whether <c>sh</c> runs a script without <c>#!</c>. Otherwise that cannot be started.</summary>
     public bool RunsScripts { get; init; } = true;
 
+    /// <summary>See <see cref="ProgramStart.Run"/>.</summary>
+    public Action? Starting { get; init; }
+
     /// <summary>Waits until a program has exited, and reaps it.</summary>
     /// <returns>Its exit code; 128 + n if signal n killed it.</returns>
     /// <exception cref="Win32Exception">It is no child of this process, or was reaped already.</exception>
@@ -180,7 +183,7 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
             Directory = directory,
             LeadsSession = LeadsSession,
             DefaultSignals = DefaultSignals,
-        }.Run();
+        }.Run(Starting);
     }
 
     /// <summary>A program for another processor must not be run as a script.</summary>

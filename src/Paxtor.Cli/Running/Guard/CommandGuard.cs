@@ -87,6 +87,7 @@ internal sealed class CommandGuard : IDisposable
             );
         tree.ExcludePresent(except: guard);
         using SignalRelay relay = new(Relay, stop);
+        relay.Starting();
         using ITimer updates = Time.CreateTimer(_ => Update(held, grace), null, UpdateInterval, UpdateInterval);
         using CancellationTokenRegistration onLost = held.Lost.UnsafeRegister(_ => Update(held, grace), null);
         lock (gate)
@@ -138,8 +139,7 @@ internal sealed class CommandGuard : IDisposable
         {
             // The socket keeps its number, since any other may be a descriptor that the command must inherit.
             Descriptors = [(socket, socket)],
-            // All but those of faults, of the C library and of the garbage collector.
-            BlockedSignals = ~ProgramStart.SetOf(4, 5, 6, 7, 8, 11, 32, 33, 34, 35),
+            BlockedSignals = GuardProcess.Blocked,
             // While it is ignored, the kernel discards exit codes.
             DefaultSignals = ProgramStart.SetOf(Libc.SIGCHLD),
         };

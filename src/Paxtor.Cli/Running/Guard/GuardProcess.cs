@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
+using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 
@@ -40,12 +41,16 @@ internal sealed class GuardProcess(GuardChannel channel)
     private const int SetDescriptorFlags = 2;
     private const int CloseOnExec = 1;
 
+    /// <summary>All signals but those of faults, of the C library and of the garbage collector.</summary>
+    public static readonly ulong Blocked = ~ProgramStart.SetOf(4, 5, 6, 7, 8, 11, 32, 33, 34, 35);
+
     private readonly GuardAlarm alarm = new();
     private readonly ProcessTree tree = new();
     private readonly List<int> earlySignals = [];
     private readonly int wrappersGroup = Libc.OwnGroup();
     private string[] arguments = [];
     private string[] environment = [];
+    private ulong missed;
     private int command;
     private int? exitCode;
     private long lostAt = Never;
@@ -103,6 +108,7 @@ internal sealed class GuardProcess(GuardChannel channel)
         channel.Send(GuardMessageKind.Started);
         foreach (int signal in earlySignals)
             PosixSignals.Send(command, signal);
+        missed &= ~ProgramStart.SetOf([.. earlySignals]);
         return true;
     }
 
@@ -117,8 +123,10 @@ internal sealed class GuardProcess(GuardChannel channel)
     /// </remarks>
     private int StartInWrappersGroup()
     {
-        int id = new UserProgram(arguments).Start(environment);
+        int id = new UserProgram(arguments) { Starting = NoteMissed }.Start(environment);
         _ = Libc.NewSession();
+        // The command has got these too, except in the instant of its creation. SIGTERM had better arrive twice.
+        _ = PosixSignals.TakePending(Blocked & ~ProgramStart.SetOf(Libc.SIGTERM));
         return id;
     }
 
@@ -167,7 +175,7 @@ internal sealed class GuardProcess(GuardChannel channel)
             case GuardMessageKind.Signal when command == 0:
                 earlySignals.Add((int)message.First);
                 break;
-            case GuardMessageKind.Signal when message.Second == 0 || HasMissed((int)message.First):
+            case GuardMessageKind.Signal when TakeMissed((int)message.First) || message.Second == 0:
                 if (exitCode is null)
                     PosixSignals.Send(command, (int)message.First);
                 else
@@ -182,9 +190,15 @@ internal sealed class GuardProcess(GuardChannel channel)
     /// Whether the command may lack a signal for the group: it has left the group, as <c>timeout</c> does, or the guard
     /// has the signal too, which then preceded the command or went to single processes, as with <c>pkill -P</c>.
     /// </summary>
-    private bool HasMissed(int signal) =>
-        (exitCode is null && PosixSignals.GroupOf(command) != wrappersGroup)
-        || (ProcessStat.PendingSignals(Environment.ProcessId) & Sessions.ProgramStart.SetOf(signal)) > 0;
+    private bool TakeMissed(int signal)
+    {
+        NoteMissed();
+        ulong bit = missed & ProgramStart.SetOf(signal);
+        missed &= ~bit;
+        return bit != 0 || (exitCode is null && PosixSignals.GroupOf(command) != wrappersGroup);
+    }
+
+    private void NoteMissed() => missed |= PosixSignals.TakePending(Blocked);
 
     /// <summary>Reaps the children that have exited, and returns whether any is left.</summary>
     private bool Reap()

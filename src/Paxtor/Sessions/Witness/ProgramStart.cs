@@ -77,9 +77,10 @@ internal sealed partial class ProgramStart(
     }
 
     /// <summary>Starts the program.</summary>
+    /// <param name="starting">Called at the last moment at which the process does not exist.</param>
     /// <returns>Its process id.</returns>
     /// <exception cref="Win32Exception">The program cannot be started.</exception>
-    public unsafe int Run()
+    public unsafe int Run(Action? starting = null)
     {
         byte[] path = Text(file);
         byte[] texts = Join([.. arguments, .. environment], out int[] starts);
@@ -121,6 +122,7 @@ internal sealed partial class ProgramStart(
             {
                 for (int i = 0; i < starts.Length; i++)
                     pointers[i < arguments.Count ? i : i + 1] = (nint)(first + starts[i]);
+                starting?.Invoke();
                 Check(Spawn(&id, path, actions, attributes, pointers, pointers + arguments.Count + 1));
             }
 

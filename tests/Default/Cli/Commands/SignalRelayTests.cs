@@ -9,7 +9,7 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
 {
     private const string Script = """
         $| = 1; $SIG{$_} = sub { print "got $_[0]\n" } for qw(HUP INT QUIT TERM USR1);
-        print "got ready\n"; select(undef, undef, undef, 0.05) while 1
+        @ARGV ? kill($ARGV[0], 0) : print "got ready\n"; select(undef, undef, undef, 0.05) while 1
         """;
 
     private int group;
@@ -45,6 +45,19 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
         await GetsAsync(terminal, paxtor, "QUIT");
     }
 
+    /// <summary>The command signals its group while strace still holds its parent in a system call.</summary>
+    [Theory]
+    [InlineData("lock d --", "INT", "setsid", "enter")]
+    [InlineData("pool run --", "HUP", "clone,clone3", "exit")]
+    public async Task Signal_AsTheCommandStarts_ArrivesOnce(string words, string signal, string calls, string point)
+    {
+        string slow = $"strace -DDD -fqq -o /dev/null --seccomp-bpf -e {calls} -e inject={calls}:delay_{point}=200ms";
+        await using ChildProcess terminal = Start(words, slow, signal);
+        int paxtor = await ReadyAsync(terminal, signal);
+        await terminal.Input.WriteAsync('\u0003');
+        await GetsAsync(terminal, paxtor, "INT");
+    }
+
     [Theory]
     [InlineData(Signals.SIGTERM)]
     [InlineData(Signals.SIGKILL)]
@@ -66,12 +79,16 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
 
         Signals.Send(paxtor, Signals.SIGTERM);
         await GetsAsync(terminal, paxtor, "TERM");
+        if (signal == Signals.SIGKILL)
+            return;
+        Signals.Send(-paxtor, Signals.SIGTERM);
+        await GetsAsync(terminal, paxtor, "TERM");
     }
 
-    private async Task<int> ReadyAsync(ChildProcess terminal)
+    private async Task<int> ReadyAsync(ChildProcess terminal, string first = "ready")
     {
         int paxtor = group = int.Parse(await terminal.LineAsync(), CultureInfo.InvariantCulture);
-        await GetsAsync(terminal, paxtor, "ready");
+        await GetsAsync(terminal, paxtor, first);
         return paxtor;
     }
 
@@ -86,7 +103,7 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
             (await terminal.LineAsync()).Split("got ") is [_, var got] ? got : await NextAsync();
     }
 
-    private ChildProcess Start(string words) =>
+    private ChildProcess Start(string words, string wrapper = "", string argument = "") =>
         ChildProcess.Start(
             "env",
             "--default-signal",
@@ -96,7 +113,7 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
             $"SCRIPT={Script}",
             "script",
             "-qec",
-            $"echo $$; exec \"$PROGRAM\" {words} perl -e \"$SCRIPT\"",
+            $"echo $$; exec {wrapper} \"$PROGRAM\" {words} perl -e \"$SCRIPT\" {argument}",
             "/dev/null"
         );
 }
