@@ -30,15 +30,15 @@ internal static partial class Secrets
         && !UsualPath().IsMatch(path)
         && !(Path.GetDirectoryName(path) is { Length: > 1 } directory && Directory.Exists(directory));
 
-    // A password may contain any separator, so it extends to the quote that ends the whole value in the message.
+    // A password may contain any separator, so it extends to the last closing quote before the next opening one.
     // In a URL it is told from a port by the '@', or by its first character if a list was split at a comma in it.
     [GeneratedRegex(
         """
             (?<kept> px[sr]1_ ) [\w…-]{8,}
             | (?<kept> PRIVATE\ KEY----- ) [^'"]+
             | (?<kept> (password|pwd|psw|secret|accountkey|accesskey) \s* = ) (?!…)
-                \s* ("[^"]*"|'[^']*')? .*? (?= ['"][:.,);]{0,3}(\s|$) | $ )
-            | (?<kept> ://? [^\s:/\[]* : ) ( \S{1,2048} | (?!\d|port\b|\s) [^'"\n]{1,256} ) (?=@)
+                \s* ("[^"]*"|'[^']*')? .*? (?= ['"][:.,);]{0,3}(\s|$) (?![^'\n]*[^\s']'[:.,);]{0,3}(\s|$)) | $ )
+            | (?<kept> ://? [^\s:/\[]* : ) ( \S{1,2048} | ((?<='\w+://\w+:)|(?!\d|port\b|\s)) [^'"\n]{1,256} ) (?=@)
             | (?<kept> :// [^\s:/\[]* : ) (?![\d\s:]|port\b) [^'"\n]+
             | (?<kept> https?:// ) [^\s:/'"]+ (?=@[^@\s]*(\s|$))
             """,

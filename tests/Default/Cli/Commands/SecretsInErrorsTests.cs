@@ -131,6 +131,7 @@ public sealed partial class SecretsInErrorsTests : IDisposable
     {
         Assert.True(Foundation.Unix.SecretVariables.Contains("PAXTOR_POSTGRES_CONNECTION_STRING", value));
         Hides(await RunAsync(["status", "--conection-string", value]));
+        Hides(ErrorOf("Paxtor:Quorum", value, ""));
     }
 
     [Fact]
