@@ -48,6 +48,8 @@ internal static class PostgresCommand
         try
         {
             schema ??= Variables.ReadClean(PostgresOptions.SchemaVariable) ?? new PostgreSqlEngineOptions().Schema;
+            if (user is ['p', 'g', '_', ..])
+                Output.Warn($"all members of the predefined role '{user}' get write access. Specify the nodes' user.");
             // Not as visible text: an escaped name would be another name.
             Console.Out.WriteLine(PostgreSqlEngineScript.Create(schema, user).TrimEnd());
             return ExitCodes.Ok;

@@ -9,6 +9,7 @@ public sealed class SlipTests
     [Theory]
     [InlineData(64, "--from is empty", "secret new --role viewer --from ''")]
     [InlineData(64, "--schema public", "postgres script --user public")]
+    [InlineData(0, "predefined role", "postgres script --user pg_read_all_data", Traits = ["Run", "Full"])]
     [InlineData(64, "--from is empty", "secret new --role viewer --from $' \\r'", Traits = ["Run", "Full"])]
     [InlineData(64, "--key-prefix", "secret new --role member --from s --key-prefix", Traits = ["Run", "Full"])]
     [InlineData(64, "FILE is empty", "secret new ''", Traits = ["Run", "Full"])]
