@@ -58,7 +58,7 @@ internal static class PoolRunCommand
                     : program;
                 // The parser would add its signal handlers after the relay's, and they would run first and block.
                 parsed.InvocationConfiguration.ProcessTerminationTimeout = null;
-                return await LocalCommand.RunAsync(program, variables, cancellationToken).ConfigureAwait(false);
+                return await LocalCommand.RunAsync(program, variables).ConfigureAwait(false);
             }
 
             PoolOptions options = new() { Name = Name };

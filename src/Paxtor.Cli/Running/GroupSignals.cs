@@ -21,14 +21,14 @@ internal sealed class GroupSignals : IDisposable
 
     public GroupSignals() => timer = TimeProvider.System.CreateTimer(_ => Age(), null, Interval, Interval);
 
-    /// <summary>Returns whether the group has just got a signal, and forgets it. Null without <c>cat</c>.</summary>
-    public bool? Take(int signal)
+    /// <summary>Whether the group has just got any of these signals. Forgets them. Null without <c>cat</c>.</summary>
+    public bool? Take(ulong set)
     {
         lock (gate)
         {
-            (ulong bit, ulong seen) = (ProgramStart.SetOf(signal), older | (recent |= Collect()));
-            (recent, older) = (recent & ~bit, older & ~bit);
-            return cat is null ? null : (seen & bit) != 0;
+            ulong seen = older | (recent |= Collect());
+            (recent, older) = (recent & ~set, older & ~set);
+            return cat is null ? null : (seen & set) != 0;
         }
     }
 

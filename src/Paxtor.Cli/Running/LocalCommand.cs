@@ -8,20 +8,14 @@ internal static class LocalCommand
     /// <summary>Runs the command to its end, and returns the exit code to end with.</summary>
     /// <param name="command">The program and its arguments.</param>
     /// <param name="variables">More variables for it.</param>
-    /// <param name="stop">Cancelled when this program must stop, also before the command can get signals.</param>
-    public static async Task<int> RunAsync(
-        string[] command,
-        IReadOnlyDictionary<string, string> variables,
-        CancellationToken stop
-    )
+    public static async Task<int> RunAsync(string[] command, IReadOnlyDictionary<string, string> variables)
     {
         if (!OperatingSystem.IsLinux())
             return await new GuardedCommand(command, variables)
-                .RunAsync(CancellationToken.None, TimeSpan.Zero, TimeProvider.System, stop)
+                .RunAsync(CancellationToken.None, TimeSpan.Zero, TimeProvider.System, CancellationToken.None)
                 .ConfigureAwait(false);
-        stop.ThrowIfCancellationRequested();
         TaskCompletionSource<int> started = new();
-        using SignalRelay relay = SignalRelay.To(started.Task, stop);
+        using SignalRelay relay = SignalRelay.To(started.Task, CancellationToken.None);
         int id;
         try
         {

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
+using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 
@@ -10,7 +11,8 @@ internal sealed partial class SignalRelay : IDisposable
 
     private readonly List<PosixSignalRegistration> registrations = [];
     private readonly CancellationTokenRegistration onStop;
-    private volatile GroupSignals? group;
+    private readonly GroupSignals group = new();
+    private volatile bool hasChild;
     private volatile bool relayed;
 
     /// <param name="relay">
@@ -49,7 +51,7 @@ internal sealed partial class SignalRelay : IDisposable
                     context.Cancel = true;
                     if (number is Libc.SIGINT or Libc.SIGTERM)
                         relayed = true;
-                    bool? isForGroup = group is null ? false : group.Take(number);
+                    bool? isForGroup = hasChild ? group.Take(ProgramStart.SetOf(number)) : false;
                     relay(number, isForGroup ?? (number is Libc.SIGINT or Libc.SIGQUIT && IsInForeground()));
                 }));
     }
@@ -66,16 +68,20 @@ internal sealed partial class SignalRelay : IDisposable
         );
 
     /// <summary>Call it just before the child starts. Until then, every signal is for this process alone.</summary>
-    public void Starting() => group ??= new();
+    public void Starting()
+    {
+        _ = group.Take(~0UL);
+        hasChild = true;
+    }
 
     /// <summary>Call it when the child has started, which may have missed a SIGTERM for the group.</summary>
-    public void Started() => _ = group?.Take(Libc.SIGTERM);
+    public void Started() => _ = group.Take(ProgramStart.SetOf(Libc.SIGTERM));
 
     public void Dispose()
     {
         onStop.Dispose();
         registrations.ForEach(static r => r.Dispose());
-        group?.Dispose();
+        group.Dispose();
     }
 
     private static void Send(int child, int signal, bool isForGroup)

@@ -53,9 +53,7 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
     {
         string slow = $"strace -DDD -fqq -o /dev/null --seccomp-bpf -e {calls} -e inject={calls}:delay_{point}=200ms";
         await using ChildProcess terminal = Start(words, slow, signal);
-        int paxtor = await ReadyAsync(terminal, signal);
-        await terminal.Input.WriteAsync('\u0003');
-        await GetsAsync(terminal, paxtor, "INT");
+        await GetsAsync(terminal, await GroupAsync(terminal), signal);
     }
 
     [Theory]
@@ -85,10 +83,13 @@ public sealed class SignalRelayTests(LocalQuorum quorum) : IClassFixture<LocalQu
         await GetsAsync(terminal, paxtor, "TERM");
     }
 
-    private async Task<int> ReadyAsync(ChildProcess terminal, string first = "ready")
+    private async Task<int> GroupAsync(ChildProcess terminal) =>
+        group = int.Parse(await terminal.LineAsync(), CultureInfo.InvariantCulture);
+
+    private async Task<int> ReadyAsync(ChildProcess terminal)
     {
-        int paxtor = group = int.Parse(await terminal.LineAsync(), CultureInfo.InvariantCulture);
-        await GetsAsync(terminal, paxtor, first);
+        int paxtor = await GroupAsync(terminal);
+        await GetsAsync(terminal, paxtor, "ready");
         return paxtor;
     }
 
