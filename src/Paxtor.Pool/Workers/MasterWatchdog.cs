@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Unix;
 using Paxtor.Pool.Members;
 using Paxtor.Transport;
 
@@ -9,7 +10,7 @@ namespace Paxtor.Pool.Workers;
 /// <summary>
 /// Ends a worker that has lost its master, whatever its jobs do. It has two threads with blocking calls, and does not
 /// use the thread pool. One thread talks to the master. The other only reads the clock, so nothing that the first one
-/// waits for can delay it. On Linux, <see cref="KernelKillTimer"/> ends the process if no code of the runtime runs any
+/// waits for can delay it. On Linux, <see cref="SignalTimer"/> ends the process if no code of the runtime runs any
 /// more.
 /// </summary>
 /// <remarks>
@@ -78,7 +79,7 @@ internal sealed class MasterWatchdog : IDisposable
     private int members;
 
     private Action<string>? found;
-    private readonly KernelKillTimer? killTimer;
+    private readonly SignalTimer? killTimer;
     private readonly MasterParent? parent;
 
     /// <summary>The present connection. Closing its receiving half ends the wait for the next beat.</summary>
@@ -106,7 +107,7 @@ internal sealed class MasterWatchdog : IDisposable
         JoinCredentials credentials,
         string name,
         Action<string> end,
-        KernelKillTimer? killTimer = null,
+        SignalTimer? killTimer = null,
         MasterParent? parent = null
     )
     {
@@ -259,7 +260,7 @@ internal sealed class MasterWatchdog : IDisposable
         Volatile.Write(ref contactAt, at);
         if (isAnswered)
             Volatile.Write(ref wasReached, true);
-        killTimer?.Set(at, Allowed + AfterGrace);
+        killTimer?.Set(at + time.ToTimestamp(Allowed + AfterGrace));
     }
 
     private void EndOnce(string reason)

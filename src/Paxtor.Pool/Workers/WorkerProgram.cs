@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Foundation.Unix;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Output;
 
@@ -47,7 +48,7 @@ internal static class WorkerProgram
                 settings.Credentials,
                 settings.Name,
                 end,
-                KernelKillTimer.TryCreate(),
+                SignalTimer.TryCreate(Libc.SIGKILL),
                 MasterParent.Find(Environment.ProcessId, settings.MasterProcess)
             );
             WorkerLoggerFactory log = new(settings.Name);
