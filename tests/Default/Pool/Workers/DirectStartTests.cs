@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using Paxtor.Pool.Tests.Kit;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
 
@@ -117,7 +118,7 @@ public sealed class DirectStartTests(ITestOutputHelper output)
             [
                 output,
                 Path.Combine(cache, "worker"),
-                .. Directory.GetDirectories(Path.Combine(cache, "worker")),
+                Path.Combine(cache, "worker", WorkerFiles.OfThisProcess().Hash),
                 Path.Combine(cache, "code"),
             ];
             Assert.DoesNotContain(made, static p => (File.GetUnixFileMode(p) & (UnixFileMode)0b000_111_111) != 0);
