@@ -89,9 +89,27 @@ public ref struct ProtoReader
     }
 
     /// <summary>Reads the value of a string field.</summary>
-    public string String()
+    public string String() => Text(Bytes());
+
+    internal uint UInt32() =>
+        UInt64() is <= uint.MaxValue and var value
+            ? (uint)value
+            : throw new WireFormatException("a 32-bit value is out of range");
+
+    internal long SInt64()
     {
-        ReadOnlySpan<byte> bytes = Bytes();
+        ulong zigzag = UInt64();
+        return (long)(zigzag >> 1) ^ -(long)(zigzag & 1);
+    }
+
+    /// <summary>Returns the part of a message's memory that one of its fields occupies, without a copy.</summary>
+    internal static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> message, ReadOnlySpan<byte> field) =>
+        field.IsEmpty ? default
+        : message.Span.Overlaps(field, out int offset) ? message.Slice(offset, field.Length)
+        : throw new ArgumentException("The field was read from other memory.", nameof(field));
+
+    internal static string Text(ReadOnlySpan<byte> bytes)
+    {
         try
         {
             return StrictUtf8.GetString(bytes);
