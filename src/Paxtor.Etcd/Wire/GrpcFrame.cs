@@ -9,11 +9,13 @@ internal static class GrpcFrame
     public const int HeaderBytes = 5;
 
     /// <summary>Frames the message that a writer holds.</summary>
-    public static byte[] Of(ProtoWriter message)
+    public static byte[] Of(ProtoWriter message) => Of(message.Written);
+
+    public static byte[] Of(ReadOnlySpan<byte> message)
     {
         byte[] frame = new byte[HeaderBytes + message.Length];
         BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), message.Length);
-        message.Written.CopyTo(frame.AsSpan(HeaderBytes));
+        message.CopyTo(frame.AsSpan(HeaderBytes));
         return frame;
     }
 

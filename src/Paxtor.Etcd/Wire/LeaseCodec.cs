@@ -21,8 +21,7 @@ internal sealed class LeaseCodec
     public byte[] WriteGrant(LeaseId lease, long seconds)
     {
         writer.Clear();
-        writer.Int64(1, seconds);
-        writer.Int64(2, lease.Value);
+        new LeaseGrantRequestProto(seconds, lease.Value).Write(writer);
         return GrpcFrame.Of(writer);
     }
 
@@ -30,7 +29,7 @@ internal sealed class LeaseCodec
     public byte[] WriteId(LeaseId lease)
     {
         writer.Clear();
-        writer.Int64(1, lease.Value);
+        new LeaseKeepAliveRequestProto(lease.Value).Write(writer);
         return GrpcFrame.Of(writer);
     }
 
@@ -39,31 +38,9 @@ internal sealed class LeaseCodec
     /// </summary>
     public static LeaseAnswer Read(ReadOnlySpan<byte> answer)
     {
-        ResponseHeader header = default;
-        long lease = 0,
-            seconds = 0;
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    header = ResponseHeader.Read(reader.Bytes());
-                    break;
-                case 2:
-                    lease = reader.Int64();
-                    break;
-                case 3:
-                    seconds = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (seconds is < -MaxTimeToLiveSeconds or > MaxTimeToLiveSeconds)
+        LeaseGrantResponseProto read = LeaseGrantResponseProto.Read(answer);
+        if (read.Ttl is < -MaxTimeToLiveSeconds or > MaxTimeToLiveSeconds)
             throw new WireFormatException("a TTL is out of range");
-        return new LeaseAnswer(header, new LeaseId(lease), seconds);
+        return new LeaseAnswer(ResponseHeader.Read(read.Header), new LeaseId(read.Id), read.Ttl);
     }
 }

@@ -40,182 +40,54 @@ internal static class MaintenanceCodec
     public static byte[] Empty { get; } = GrpcFrame.Of(new ProtoWriter(16));
 
     /// <summary>A framed request for a token.</summary>
-    public static byte[] WriteAuthenticate(string user, string password)
-    {
-        ProtoWriter writer = new(128);
-        writer.String(1, user);
-        writer.String(2, password);
-        return GrpcFrame.Of(writer);
-    }
+    public static byte[] WriteAuthenticate(string user, string password) =>
+        GrpcFrame.Of(new AuthenticateRequestProto(user, password).ToArray());
 
     /// <summary>Reads a token.</summary>
-    public static string ReadToken(ReadOnlySpan<byte> answer)
-    {
-        string token = "";
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
-        {
-            if (field == 2)
-                token = reader.String();
-            else
-                reader.Skip();
-        }
-
-        return token;
-    }
+    public static string ReadToken(ReadOnlySpan<byte> answer) => AuthenticateResponseProto.Read(answer).Token;
 
     /// <summary>A framed request to compact the history up to a revision.</summary>
-    public static byte[] WriteCompact(long revision)
-    {
-        ProtoWriter writer = new(32);
-        writer.Int64(1, revision);
-        writer.Bool(2, true);
-        return GrpcFrame.Of(writer);
-    }
+    public static byte[] WriteCompact(long revision) =>
+        GrpcFrame.Of(new CompactionRequestProto(revision, physical: true).ToArray());
 
     /// <summary>Reads a member's status.</summary>
     public static EtcdMemberStatus ReadStatus(ReadOnlySpan<byte> answer)
     {
-        ResponseHeader header = default;
-        string version = "";
-        ulong leader = 0;
-        long committed = 0,
-            term = 0,
-            applied = 0;
-        List<string> errors = [];
-        bool isLearner = false;
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
+        StatusResponseProto read = StatusResponseProto.Read(answer);
+        return new EtcdMemberStatus(ResponseHeader.Read(read.Header), read.Version, read.Leader)
         {
-            switch (field)
-            {
-                case 1:
-                    header = ResponseHeader.Read(reader.Bytes());
-                    break;
-                case 2:
-                    version = reader.String();
-                    break;
-                case 4:
-                    leader = reader.UInt64();
-                    break;
-                case 5:
-                    committed = reader.Int64();
-                    break;
-                case 6:
-                    term = reader.Int64();
-                    break;
-                case 7:
-                    applied = reader.Int64();
-                    break;
-                case 8:
-                    errors.Add(reader.String());
-                    break;
-                case 10:
-                    isLearner = reader.Bool();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new EtcdMemberStatus(header, version, leader)
-        {
-            CommitIndex = committed,
-            AppliedIndex = applied,
-            Term = term,
-            Errors = errors,
-            IsLearner = isLearner,
+            CommitIndex = (long)read.RaftIndex,
+            AppliedIndex = (long)read.RaftAppliedIndex,
+            Term = (long)read.RaftTerm,
+            Errors = read.Errors.Strings(),
+            IsLearner = read.IsLearner,
         };
     }
 
     /// <summary>Reads the list of alarms, and writes them as <see cref="EtcdMemberStatus.Errors"/> has them.</summary>
-    public static IReadOnlyList<string> ReadAlarms(ReadOnlySpan<byte> answer)
-    {
-        List<string> alarms = [];
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
-        {
-            if (field == 2)
-                alarms.Add(ReadAlarm(reader.Bytes()));
-            else
-                reader.Skip();
-        }
-
-        return alarms;
-    }
+    public static IReadOnlyList<string> ReadAlarms(ReadOnlySpan<byte> answer) =>
+        AlarmResponseProto.Read(answer).Alarms.Select(ReadAlarm);
 
     /// <summary>Reads the list of members.</summary>
-    public static IReadOnlyList<ListedMember> ReadMembers(ReadOnlySpan<byte> answer)
-    {
-        List<ListedMember> members = [];
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
-        {
-            if (field == 2)
-                members.Add(ReadMember(reader.Bytes()));
-            else
-                reader.Skip();
-        }
-
-        return members;
-    }
+    public static IReadOnlyList<ListedMember> ReadMembers(ReadOnlySpan<byte> answer) =>
+        MemberListResponseProto.Read(answer).Members.Select(ReadMember);
 
     private static string ReadAlarm(ReadOnlySpan<byte> message)
     {
-        ulong member = 0;
-        long type = 0;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                member = reader.UInt64();
-            else if (field == 2)
-                type = reader.Int64();
-            else
-                reader.Skip();
-        }
-
-        string name = type switch
+        AlarmMemberProto read = AlarmMemberProto.Read(message);
+        string name = read.Alarm switch
         {
             1 => "NOSPACE",
             2 => "CORRUPT",
-            _ => type.ToString(CultureInfo.InvariantCulture),
+            _ => read.Alarm.ToString(CultureInfo.InvariantCulture),
         };
-        return string.Create(CultureInfo.InvariantCulture, $"memberID:{member} alarm:{name}");
+        return string.Create(CultureInfo.InvariantCulture, $"memberID:{read.MemberId} alarm:{name}");
     }
 
     private static ListedMember ReadMember(ReadOnlySpan<byte> message)
     {
-        ulong id = 0;
-        string name = "";
-        List<string> clientUrls = [];
-        bool isLearner = false;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    id = reader.UInt64();
-                    break;
-                case 2:
-                    name = reader.String();
-                    break;
-                case 4:
-                    clientUrls.Add(reader.String());
-                    break;
-                case 5:
-                    isLearner = reader.Bool();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (name.Length == 0)
-            name = id.ToString("x", CultureInfo.InvariantCulture);
-        return new ListedMember(id, name, clientUrls, isLearner);
+        MemberProto read = MemberProto.Read(message);
+        string name = read.Name.Length > 0 ? read.Name : read.Id.ToString("x", CultureInfo.InvariantCulture);
+        return new ListedMember(read.Id, name, read.ClientUrls.Strings(), read.IsLearner);
     }
 }

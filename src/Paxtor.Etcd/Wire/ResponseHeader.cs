@@ -1,5 +1,3 @@
-using Paxtor.Foundation.Wire;
-
 namespace Paxtor.Etcd.Wire;
 
 /// <summary>The header of every response of etcd.</summary>
@@ -12,47 +10,10 @@ internal readonly record struct ResponseHeader(ulong Cluster, ulong Member, long
     /// <summary>Reads a header.</summary>
     public static ResponseHeader Read(ReadOnlySpan<byte> bytes)
     {
-        ulong cluster = 0,
-            member = 0,
-            term = 0;
-        long revision = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    cluster = reader.UInt64();
-                    break;
-                case 2:
-                    member = reader.UInt64();
-                    break;
-                case 3:
-                    revision = reader.Int64();
-                    break;
-                case 4:
-                    term = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new ResponseHeader(cluster, member, revision, term);
+        ResponseHeaderProto read = ResponseHeaderProto.Read(bytes);
+        return new ResponseHeader(read.ClusterId, read.MemberId, read.Revision, read.RaftTerm);
     }
 
-    /// <summary>Reads the header of any response: it is always field 1.</summary>
-    public static ResponseHeader Of(ReadOnlySpan<byte> answer)
-    {
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                return Read(reader.Bytes());
-            reader.Skip();
-        }
-
-        return default;
-    }
+    /// <summary>Reads the header of any response.</summary>
+    public static ResponseHeader Of(ReadOnlySpan<byte> answer) => Read(AnyResponseProto.Read(answer).Header);
 }

@@ -19,35 +19,17 @@ internal sealed class TransactionReader(KeySpace keys)
                 ResponseHeader.Of(answer).Revision,
                 [ReadResult(transaction.Then[0], answer, answer)]
             );
-        bool succeeded = false;
-        long revision = 0;
-        int count = 0;
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    revision = ResponseHeader.Read(reader.Bytes()).Revision;
-                    break;
-                case 2:
-                    succeeded = reader.Bool();
-                    break;
-                case 3:
-                    reader.Bytes();
-                    count++;
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        TxnResponseProto read = TxnResponseProto.Read(answer);
+        (bool succeeded, int count) = (read.Succeeded, read.Responses.Count);
+        long revision = ResponseHeader.Read(read.Header).Revision;
         Operation[] operations = succeeded ? transaction.Then : transaction.Else;
         // The writer adds a read to a transaction without operations.
         if (count != (succeeded && transaction is { Then: [], Else: [] } ? 1 : operations.Length))
             throw new InvalidDataException($"etcd returned {count} results for {operations.Length} operations");
-        OperationResult[] results = operations.Length == 0 ? [] : ReadResults(operations, answer);
+        OperationResult[] results = operations.Length == 0 ? [] : new OperationResult[operations.Length];
+        RepeatedField responses = read.Responses;
+        for (int i = 0; i < results.Length && responses.MoveNext(); i++)
+            results[i] = ReadOperation(operations[i], responses.Current, answer);
         if (!succeeded && AllHold(transaction, results))
             throw new InvalidDataException("etcd reported a failure, although no condition failed");
         return new TransactionResult(succeeded, revision, results);
@@ -56,44 +38,11 @@ internal sealed class TransactionReader(KeySpace keys)
     /// <summary>Reads a key with its value.</summary>
     public KeyValue ReadItem(ReadOnlySpan<byte> bytes, byte[] answer)
     {
-        ReadOnlySpan<byte> key = default,
-            value = default;
-        long created = 0,
-            modified = 0,
-            version = 0,
-            lease = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    key = reader.Bytes();
-                    break;
-                case 2:
-                    created = reader.Int64();
-                    break;
-                case 3:
-                    modified = reader.Int64();
-                    break;
-                case 4:
-                    version = reader.Int64();
-                    break;
-                case 5:
-                    value = reader.Bytes();
-                    break;
-                case 6:
-                    lease = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (modified <= 0)
+        KeyValueProto read = KeyValueProto.Read(bytes);
+        if (read.ModRevision <= 0)
             throw new InvalidDataException("etcd returned a key without a revision");
-        return new KeyValue(keys.Inner(key), SliceOf(answer, value), created, modified, version, new LeaseId(lease));
+        ReadOnlyMemory<byte> value = ProtoReader.Slice(answer, read.Value);
+        return new(keys.Inner(read.Key), value, read.CreateRevision, read.ModRevision, read.Version, new(read.Lease));
     }
 
     /// <summary>Whether what a failed transaction has read before its first write proves all its conditions.</summary>
@@ -118,105 +67,42 @@ internal sealed class TransactionReader(KeySpace keys)
             _ => items == (operation.Limit > 0 ? Math.Min(operation.Limit, count) : count),
         };
 
-    private static ReadOnlyMemory<byte> SliceOf(byte[] answer, ReadOnlySpan<byte> value)
-    {
-        if (value.IsEmpty)
-            return default;
-        if (!answer.AsSpan().Overlaps(value, out int offset))
-            throw new InvalidOperationException("A value is not a slice of the response it was read from.");
-        return answer.AsMemory(offset, value.Length);
-    }
-
-    private OperationResult[] ReadResults(Operation[] operations, byte[] answer)
-    {
-        OperationResult[] results = new OperationResult[operations.Length];
-        int next = 0;
-        ProtoReader reader = new(answer);
-        while (next < results.Length && reader.Next(out int field))
-        {
-            if (field != 3)
-            {
-                reader.Skip();
-                continue;
-            }
-
-            Operation operation = operations[next];
-            results[next++] = ReadOperation(operation, reader.Bytes(), answer);
-        }
-
-        return results;
-    }
-
     private OperationResult ReadOperation(in Operation operation, ReadOnlySpan<byte> bytes, byte[] answer)
     {
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        ResponseOpProto read = ResponseOpProto.Read(bytes);
+        return operation.Kind switch
         {
-            if (field == (int)operation.Kind)
-                return ReadResult(operation, reader.Bytes(), answer);
-            reader.Skip();
-        }
-
-        throw new InvalidDataException($"etcd returned no result for the operation {operation.Kind}");
+            OperationKind.Get when read.HasResponseRange => ReadResult(operation, read.ResponseRange, answer),
+            OperationKind.Put when read.HasResponsePut => ReadResult(operation, read.ResponsePut, answer),
+            OperationKind.Delete when read.HasResponseDeleteRange => ReadResult(
+                operation,
+                read.ResponseDeleteRange,
+                answer
+            ),
+            _ => throw new InvalidDataException($"etcd returned no result for the operation {operation.Kind}"),
+        };
     }
 
     private OperationResult ReadResult(in Operation operation, ReadOnlySpan<byte> bytes, byte[] answer)
     {
         OperationKind kind = operation.Kind;
-        // Get: items in field 2, count in 4. Put: previous item in 2. Delete: count in 2, previous items in 3.
-        int itemField = kind == OperationKind.Delete ? 3 : 2;
-        int countField = kind switch
-        {
-            OperationKind.Get => 4,
-            OperationKind.Delete => 2,
-            _ => 0,
-        };
-        long count = 0;
-        int items = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            if (field == itemField)
-            {
-                reader.Bytes();
-                items++;
-            }
-            else if (field == countField)
-            {
-                count = reader.Int64();
-            }
-            else
-            {
-                reader.Skip();
-            }
-        }
+        // The previous item of a put has the number of a range's items.
+        RangeResponseProto range = kind == OperationKind.Delete ? default : RangeResponseProto.Read(bytes);
+        DeleteRangeResponseProto delete = kind == OperationKind.Delete ? DeleteRangeResponseProto.Read(bytes) : default;
+        RepeatedField items = kind == OperationKind.Delete ? delete.PrevKvs : range.Kvs;
+        long count = kind == OperationKind.Get ? range.Count : delete.Deleted;
 
         // Each result within a transaction has a header of its own, with the revision.
-        if (ResponseHeader.Of(bytes).Revision <= 0 || !Fits(operation, items, count))
+        if (ResponseHeader.Of(bytes).Revision <= 0 || !Fits(operation, items.Count, count))
             throw new InvalidDataException($"etcd returned an incomplete result for the operation {kind}");
-        KeyValue[] found = items == 0 ? [] : ReadItems(bytes, itemField, items, answer);
-        foreach (KeyValue item in found)
+        KeyValue[] found = items.Count == 0 ? [] : new KeyValue[items.Count];
+        for (int i = 0; items.MoveNext(); i++)
         {
+            KeyValue item = found[i] = ReadItem(items.Current, answer);
             if (!operation.Range.Contains(item.Key.Span) || item.CreateRevision <= 0)
                 throw new InvalidDataException($"etcd returned the key {item.Key}, which does not fit the request");
         }
 
         return new OperationResult(kind, found, count);
-    }
-
-    private KeyValue[] ReadItems(ReadOnlySpan<byte> bytes, int itemField, int count, byte[] answer)
-    {
-        KeyValue[] items = new KeyValue[count];
-        int next = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            if (field == itemField)
-                items[next++] = ReadItem(reader.Bytes(), answer);
-            else
-                reader.Skip();
-        }
-
-        return items;
     }
 }

@@ -8,7 +8,6 @@ internal sealed class TransactionWriter(KeySpace keys)
 {
     private const int Ascending = 1;
     private const int Descending = 2;
-    private const int RangeEndOfCompare = 64;
 
     private readonly ProtoWriter writer = new();
 
@@ -29,11 +28,11 @@ internal sealed class TransactionWriter(KeySpace keys)
         foreach (Compare compare in transaction.Compares)
             Write(compare);
         foreach (Operation operation in transaction.Then)
-            Write(2, operation);
+            Write(TxnRequestProto.SuccessField, operation);
         foreach (Operation operation in transaction.Else)
-            Write(3, operation);
+            Write(TxnRequestProto.FailureField, operation);
         if (transaction.Then.Length == 0 && transaction.Else.Length == 0)
-            Write(2, ReadNothing);
+            Write(TxnRequestProto.SuccessField, ReadNothing);
         return GrpcFrame.Of(writer);
     }
 
@@ -60,42 +59,24 @@ internal sealed class TransactionWriter(KeySpace keys)
     public byte[] WriteReadAt(StoreKey key, long revision)
     {
         writer.Clear();
-        WriteRange(Operation.Get(key));
-        writer.Int64(4, revision);
+        new RangeRequestProto(keys.Outer(key), revision: revision).Write(writer);
         return GrpcFrame.Of(writer);
     }
 
     private static Operation ReadNothing { get; } =
         Operation.Get(KeyRange.Single(StoreKey.FromText("\0")), countOnly: true);
 
-    private void Write(Compare compare)
-    {
-        int mark = writer.BeginMessage(1);
-        writer.Int64(1, (int)compare.Operator);
-        writer.Int64(2, (int)compare.Target);
-        writer.Bytes(3, keys.Outer(compare.Range.Start));
-        switch (compare.Target)
+    private void Write(Compare compare) =>
+        new CompareProto((int)compare.Operator, (int)compare.Target, keys.Outer(compare.Range.Start))
         {
-            case CompareTarget.Version:
-                writer.UInt64Always(4, (ulong)compare.Number);
-                break;
-            case CompareTarget.CreateRevision:
-                writer.UInt64Always(5, (ulong)compare.Number);
-                break;
-            case CompareTarget.ModRevision:
-                writer.UInt64Always(6, (ulong)compare.Number);
-                break;
-            case CompareTarget.Value:
-                writer.BytesAlways(7, compare.Value.Span);
-                break;
-            default:
-                writer.UInt64Always(8, (ulong)compare.Number);
-                break;
-        }
-
-        writer.Bytes(RangeEndOfCompare, keys.OuterEnd(compare.Range));
-        writer.EndMessage(mark);
-    }
+            Version = compare.Target == CompareTarget.Version ? compare.Number : null,
+            CreateRevision = compare.Target == CompareTarget.CreateRevision ? compare.Number : null,
+            ModRevision = compare.Target == CompareTarget.ModRevision ? compare.Number : null,
+            Value = compare.Target == CompareTarget.Value ? compare.Value.Span : default,
+            HasValue = compare.Target == CompareTarget.Value,
+            Lease = compare.Target == CompareTarget.Lease ? compare.Number : null,
+            RangeEnd = keys.OuterEnd(compare.Range),
+        }.Write(writer, TxnRequestProto.CompareField);
 
     private void Write(int branch, Operation operation)
     {
@@ -108,42 +89,28 @@ internal sealed class TransactionWriter(KeySpace keys)
 
     private void WriteFields(Operation operation)
     {
-        switch (operation.Kind)
+        byte[] key = keys.Outer(operation.Range.Start);
+        if (operation.Kind == OperationKind.Get)
+            WriteRange(key, operation);
+        else if (operation.Kind == OperationKind.Put)
+            new PutRequestProto(key, operation.Value.Span, operation.Lease.Value, operation.ReturnPrevious).Write(
+                writer
+            );
+        else
+            new DeleteRangeRequestProto(key, keys.OuterEnd(operation.Range), operation.ReturnPrevious).Write(writer);
+    }
+
+    private void WriteRange(byte[] key, Operation get) =>
+        new RangeRequestProto(key, keys.OuterEnd(get.Range), get.Limit)
         {
-            case OperationKind.Get:
-                WriteRange(operation);
-                break;
-            case OperationKind.Put:
-                writer.Bytes(1, keys.Outer(operation.Range.Start));
-                writer.Bytes(2, operation.Value.Span);
-                writer.Int64(3, operation.Lease.Value);
-                writer.Bool(4, operation.ReturnPrevious);
-                break;
-            default:
-                writer.Bytes(1, keys.Outer(operation.Range.Start));
-                writer.Bytes(2, keys.OuterEnd(operation.Range));
-                writer.Bool(3, operation.ReturnPrevious);
-                break;
-        }
-    }
-
-    private void WriteRange(Operation get)
-    {
-        writer.Bytes(1, keys.Outer(get.Range.Start));
-        writer.Bytes(2, keys.OuterEnd(get.Range));
-        writer.Int64(3, get.Limit);
-
-        // etcd reads in the order of keys anyway. If the request named this order, etcd would read the whole range
-        // first.
-        bool sorted = get.SortBy != SortTarget.Key || get.Descending;
-        writer.Int64(
-            5,
-            !sorted ? 0
-                : get.Descending ? Descending
-                : Ascending
-        );
-        writer.Int64(6, (int)get.SortBy);
-        writer.Bool(9, get.CountOnly);
-        writer.Int64(13, get.MaxCreateRevision);
-    }
+            // etcd reads in the order of keys anyway. If the request named this order, etcd would read the whole range
+            // first.
+            SortOrder =
+                get.Descending ? Descending
+                : get.SortBy != SortTarget.Key ? Ascending
+                : 0,
+            SortTarget = (int)get.SortBy,
+            CountOnly = get.CountOnly,
+            MaxCreateRevision = get.MaxCreateRevision,
+        }.Write(writer);
 }

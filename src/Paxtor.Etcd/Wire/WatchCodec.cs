@@ -27,22 +27,12 @@ internal sealed class WatchCodec(KeySpace keys, TransactionReader items)
     public byte[] WriteCreate(long watchId, KeyRange range, long fromRevision)
     {
         writer.Clear();
-        int mark = writer.BeginMessage(1);
-        if (KeySpace.IsEmpty(range))
-        {
-            // The watch never gets a change, but it must learn when its revision is compacted.
-            writer.Bytes(1, keys.NoKey);
-        }
-        else
-        {
-            writer.Bytes(1, keys.Outer(range.Start));
-            writer.Bytes(2, keys.OuterEnd(range));
-        }
-
-        writer.Int64(3, fromRevision);
-        writer.Bool(4, true);
-        writer.Int64(7, watchId);
-        writer.EndMessage(mark);
+        // A watch of an empty range never gets a change, but it must learn when its revision is compacted.
+        (byte[] key, byte[] end) = KeySpace.IsEmpty(range)
+            ? (keys.NoKey, [])
+            : (keys.Outer(range.Start), keys.OuterEnd(range));
+        WatchCreateRequestProto request = new(key, end, fromRevision, progressNotify: true, watchId);
+        request.Write(writer, WatchRequestProto.CreateRequestField);
         return GrpcFrame.Of(writer);
     }
 
@@ -50,9 +40,7 @@ internal sealed class WatchCodec(KeySpace keys, TransactionReader items)
     public byte[] WriteCancel(long watchId)
     {
         writer.Clear();
-        int mark = writer.BeginMessage(2);
-        writer.Int64(1, watchId);
-        writer.EndMessage(mark);
+        new WatchCancelRequestProto(watchId).Write(writer, WatchRequestProto.CancelRequestField);
         return GrpcFrame.Of(writer);
     }
 
@@ -60,90 +48,27 @@ internal sealed class WatchCodec(KeySpace keys, TransactionReader items)
     /// <exception cref="WireFormatException">The message is malformed.</exception>
     public WatchAnswer Read(byte[] answer, Func<long, long> firstRevisionOf)
     {
-        ResponseHeader header = default;
-        long id = 0,
-            compacted = 0;
-        bool created = false,
-            canceled = false;
-        string reason = "";
-        bool any = false;
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    header = ResponseHeader.Read(reader.Bytes());
-                    break;
-                case 2:
-                    id = reader.Int64();
-                    break;
-                case 3:
-                    created = reader.Bool();
-                    break;
-                case 4:
-                    canceled = reader.Bool();
-                    break;
-                case 5:
-                    compacted = reader.Int64();
-                    break;
-                case 6:
-                    reason = reader.String();
-                    break;
-                case 11:
-                    reader.Bytes();
-                    any = true;
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        WatchResponseProto read = WatchResponseProto.Read(answer);
+        ResponseHeader header = ResponseHeader.Read(read.Header);
         // It may stand in the place of changes. A compaction has no revision, and a proxy confirms with the id 0.
-        if (!created && (id == 0 || (!canceled && header.Revision <= 0)))
+        if (!read.Created && (read.WatchId == 0 || (!read.Canceled && header.Revision <= 0)))
             throw new WireFormatException("a message of a watch is empty or incomplete");
         List<WatchEvent> events = [];
-        long first = any ? firstRevisionOf(id) : long.MaxValue;
-        if (first < long.MaxValue)
-            ReadEvents(answer, first, events);
-        return new WatchAnswer(header, id, created, canceled, compacted, reason, events) { HasEvents = any };
-    }
-
-    private void ReadEvents(byte[] answer, long first, List<WatchEvent> events)
-    {
-        ProtoReader reader = new(answer);
-        while (reader.Next(out int field))
+        long first = read.Events.Count > 0 ? firstRevisionOf(read.WatchId) : long.MaxValue;
+        foreach (ReadOnlySpan<byte> bytes in first < long.MaxValue ? read.Events : default)
         {
-            if (field != 11)
-            {
-                reader.Skip();
-                continue;
-            }
-
-            WatchEventKind kind = WatchEventKind.Put;
-            KeyValue? item = null;
-            ProtoReader change = new(reader.Bytes());
-            while (change.Next(out int part))
-            {
-                switch (part)
-                {
-                    case 1:
-                        kind = (WatchEventKind)change.Int32();
-                        break;
-                    case 2:
-                        item = items.ReadItem(change.Bytes(), answer);
-                        break;
-                    default:
-                        change.Skip();
-                        break;
-                }
-            }
-
-            if (item is null || kind is not (WatchEventKind.Put or WatchEventKind.Delete))
+            EventProto change = EventProto.Read(bytes);
+            WatchEventKind kind = (WatchEventKind)change.Type;
+            if (!change.HasKv || kind is not (WatchEventKind.Put or WatchEventKind.Delete))
                 throw new WireFormatException("a change has no key, or an unknown type");
+            KeyValue item = items.ReadItem(change.Kv, answer);
             if (item.ModRevision >= first)
                 events.Add(new WatchEvent(kind, item));
         }
+
+        return new(header, read.WatchId, read.Created, read.Canceled, read.CompactRevision, read.CancelReason, events)
+        {
+            HasEvents = read.Events.Count > 0,
+        };
     }
 }

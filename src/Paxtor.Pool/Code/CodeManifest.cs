@@ -37,24 +37,29 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, Runtime.ToString());
-        writer.Write(2, Platform);
-        writer.Write(3, Entry);
+        writer.Write(CodeManifestProto.RuntimeField, Runtime.ToString());
+        writer.Write(CodeManifestProto.PlatformField, Platform);
+        writer.Write(CodeManifestProto.EntryField, Entry);
         foreach (CodeFile file in Files)
         {
-            writer.Write(4, (int)file.Kind);
-            writer.Write(5, file.Path);
-            writer.Write(6, file.Hash);
-            writer.Write(7, file.Length);
-            writer.Write(file.Kind == CodeFileKind.Symbols ? 9 : 8, file.Platform);
+            writer.Write(CodeManifestProto.KindField, (int)file.Kind);
+            writer.Write(CodeManifestProto.PathField, file.Path);
+            writer.Write(CodeManifestProto.HashField, file.Hash);
+            writer.Write(CodeManifestProto.LengthField, file.Length);
+            writer.Write(
+                file.Kind == CodeFileKind.Symbols
+                    ? CodeManifestProto.SymbolsPlatformField
+                    : CodeManifestProto.FilePlatformField,
+                file.Platform
+            );
         }
     }
 
     static CodeManifest IBuiltInPayload<CodeManifest>.Read(PayloadReader reader)
     {
-        Version? runtime = null;
-        string platform = "";
-        string entry = "";
+        Version? runtime = Version.TryParse(reader.Find(CodeManifestProto.RuntimeField, ""), out var v) ? v : null;
+        string platform = reader.Find(CodeManifestProto.PlatformField, "");
+        string entry = reader.Find(CodeManifestProto.EntryField, "");
         string path = "";
         string hash = "";
         int kind = 0;
@@ -64,28 +69,19 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
         {
             switch (field)
             {
-                case 1:
-                    runtime = Version.TryParse(reader.Read<string>(), out Version? version) ? version : null;
-                    break;
-                case 2:
-                    platform = reader.Read<string>();
-                    break;
-                case 3:
-                    entry = reader.Read<string>();
-                    break;
-                case 4:
+                case CodeManifestProto.KindField:
                     kind = reader.Read<int>();
                     break;
-                case 5:
+                case CodeManifestProto.PathField:
                     path = reader.Read<string>();
                     break;
-                case 6:
+                case CodeManifestProto.HashField:
                     hash = reader.Read<string>();
                     break;
-                case 7:
+                case CodeManifestProto.LengthField:
                     length = reader.Read<long>();
                     break;
-                case 8 or 9:
+                case CodeManifestProto.FilePlatformField or CodeManifestProto.SymbolsPlatformField:
                     files.Add(Sound(new CodeFile((CodeFileKind)kind, path, hash, length, reader.Read<string>())));
                     break;
                 default:

@@ -5,12 +5,7 @@ using Paxtor.Processes;
 
 namespace Paxtor.Pool.Code;
 
-/// <summary>
-/// Writes and reads the references to methods and types that members send each other.
-/// Fields of a method: 1 declaring type, 2 name, 3 signature, 4 generic arguments, 5 kind of receiver, 6 its type.
-/// Fields of a type: 1 assembly, 2 the module's version id if it must match, 3 full name of the definition, 4 generic
-/// arguments or an array's element, 5 rank of an array.
-/// </summary>
+/// <summary>Writes and reads the references to methods and types that members send each other.</summary>
 internal static class MethodReferenceCodec
 {
     private const int DepthMax = 32;
@@ -39,18 +34,13 @@ internal static class MethodReferenceCodec
 
     public static void WriteMethod(ProtoWriter writer, MethodInfo method, Type? receiverType, ReceiverKind receiver)
     {
-        WriteType(writer, 1, method.DeclaringType!);
-        writer.String(2, method.Name);
-        writer.String(3, SignatureOf(method));
-        if (method.IsGenericMethod)
-        {
-            foreach (Type argument in method.GetGenericArguments())
-                WriteType(writer, 4, argument);
-        }
-
-        writer.UInt64(5, (ulong)receiver);
+        WriteType(writer, MethodReferenceProto.DeclaringField, method.DeclaringType!);
+        new MethodReferenceProto(name: method.Name, signature: SignatureOf(method)).Write(writer);
+        foreach (Type argument in method.GetGenericArguments())
+            WriteType(writer, MethodReferenceProto.GenericField, argument);
+        new MethodReferenceProto(receiver: receiver).Write(writer);
         if (receiverType is not null)
-            WriteType(writer, 6, receiverType);
+            WriteType(writer, MethodReferenceProto.ReceiverTypeField, receiverType);
     }
 
     /// <summary>Finds a method.</summary>
@@ -60,41 +50,11 @@ internal static class MethodReferenceCodec
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static JobMethod ReadMethod(ReadOnlySpan<byte> descriptor, CodeSource code)
     {
-        Type? declaring = null;
-        Type? receiverType = null;
-        string name = "";
-        string signature = "";
-        List<Type> generic = [];
-        ReceiverKind receiver = default;
-        ProtoReader reader = new(descriptor);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    declaring = ReadType(reader.Bytes(), code, 0);
-                    break;
-                case 2:
-                    name = reader.String();
-                    break;
-                case 3:
-                    signature = reader.String();
-                    break;
-                case 4:
-                    generic.Add(ReadType(reader.Bytes(), code, 0));
-                    break;
-                case 5:
-                    receiver = (ReceiverKind)reader.Int32();
-                    break;
-                case 6:
-                    receiverType = ReadType(reader.Bytes(), code, 0);
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        MethodReferenceProto read = MethodReferenceProto.Read(descriptor);
+        (string name, string signature, ReceiverKind receiver) = (read.Name, read.Signature, read.Receiver);
+        Type? declaring = read.HasDeclaring ? ReadType(read.Declaring, code, 0) : null;
+        Type[] generic = read.Generic.Select(type => ReadType(type, code, 0));
+        Type? receiverType = read.HasReceiverType ? ReadType(read.ReceiverType, code, 0) : null;
         if (declaring is null || !Enum.IsDefined(receiver) || (receiver != ReceiverKind.None && receiverType is null))
             throw new WireFormatException("the method of a job is malformed");
         const BindingFlags All =
@@ -108,7 +68,7 @@ internal static class MethodReferenceCodec
             throw new JobCodeException(
                 $"{declaring} has {(found.Length == 0 ? "no" : "more than one")} method '{signature}' on this member: its version of {declaring.Assembly.GetName().Name} is different."
             );
-        MethodInfo method = generic.Count == 0 ? found[0] : found[0].MakeGenericMethod([.. generic]);
+        MethodInfo method = generic.Length == 0 ? found[0] : found[0].MakeGenericMethod(generic);
         return JobMethod.Of(method, receiverType, receiver);
     }
 
@@ -137,22 +97,17 @@ internal static class MethodReferenceCodec
         int mark = writer.BeginMessage(field);
         if (type.IsArray)
         {
-            writer.UInt64Always(5, type.IsSZArray ? 0UL : (ulong)type.GetArrayRank());
-            WriteType(writer, 4, type.GetElementType()!);
+            new TypeReferenceProto(rank: type.IsSZArray ? 0 : type.GetArrayRank()).Write(writer);
+            WriteType(writer, TypeReferenceProto.InnerField, type.GetElementType()!);
         }
         else
         {
             Type definition = type.IsGenericType ? type.GetGenericTypeDefinition() : type;
             AssemblyName assembly = definition.Assembly.GetName();
-            writer.String(1, assembly.Name!);
-            if (!IsCommon(assembly))
-                writer.Bytes(2, definition.Module.ModuleVersionId.ToByteArray());
-            writer.String(3, definition.FullName!);
-            if (type.IsGenericType)
-            {
-                foreach (Type argument in type.GetGenericArguments())
-                    WriteType(writer, 4, argument);
-            }
+            byte[] version = IsCommon(assembly) ? [] : definition.Module.ModuleVersionId.ToByteArray();
+            new TypeReferenceProto(assembly.Name, version, definition.FullName).Write(writer);
+            foreach (Type argument in type.IsGenericType ? type.GetGenericArguments() : [])
+                WriteType(writer, TypeReferenceProto.InnerField, argument);
         }
 
         writer.EndMessage(mark);
@@ -162,39 +117,15 @@ internal static class MethodReferenceCodec
     {
         if (depth > DepthMax)
             throw new WireFormatException("a type is nested too deeply");
-        string assembly = "";
-        string name = "";
-        Guid version = default;
-        int? rank = null;
-        List<Type> inner = [];
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        TypeReferenceProto read = TypeReferenceProto.Read(bytes);
+        if (read.UnknownField != 0 || (read.HasModuleVersion && read.ModuleVersion.Length != 16))
+            throw new WireFormatException("a type is malformed");
+        (string assembly, string name) = (read.Assembly, read.Name);
+        Guid version = read.HasModuleVersion ? new Guid(read.ModuleVersion) : default;
+        Type[] inner = read.Inner.Select(type => ReadType(type, code, depth + 1));
+        if (read.Rank is { } dimensions)
         {
-            switch (field)
-            {
-                case 1:
-                    assembly = reader.String();
-                    break;
-                case 2 when reader.Bytes() is { Length: 16 } id:
-                    version = new Guid(id);
-                    break;
-                case 3:
-                    name = reader.String();
-                    break;
-                case 4:
-                    inner.Add(ReadType(reader.Bytes(), code, depth + 1));
-                    break;
-                case 5:
-                    rank = reader.Int32();
-                    break;
-                default:
-                    throw new WireFormatException("a type is malformed");
-            }
-        }
-
-        if (rank is { } dimensions)
-        {
-            if (inner.Count != 1 || dimensions is < 0 or > 32)
+            if (inner.Length != 1 || dimensions is < 0 or > 32)
                 throw new WireFormatException("an array's type is malformed");
             return dimensions == 0 ? inner[0].MakeArrayType() : inner[0].MakeArrayType(dimensions);
         }
@@ -207,10 +138,10 @@ internal static class MethodReferenceCodec
         Type type = found.GetType(name)
             ?? FindForwarded(assembly, name)
             ?? throw new JobCodeException($"{assembly} on this member has no type {name}: its version is different.");
-        if (inner.Count == 0)
+        if (inner.Length == 0)
             return type;
-        return inner.Count == type.GetGenericArguments().Length
-            ? type.MakeGenericType([.. inner])
+        return inner.Length == type.GetGenericArguments().Length
+            ? type.MakeGenericType(inner)
             : throw new WireFormatException("a generic type is malformed");
     }
 

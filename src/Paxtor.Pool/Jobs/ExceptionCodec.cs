@@ -9,8 +9,6 @@ namespace Paxtor.Pool.Jobs;
 /// Writes the exception of a job with its own values, and makes it again for the caller. The caller's side trusts
 /// nothing: it makes only exceptions whose type its program knows, and it runs no constructor and no property of them.
 /// An exception that does not fit comes as a <see cref="FaultInfo"/> alone.
-/// Fields: 1 assembly of the type, 2 message, 3 HRESULT, 4 inner exception, 5 names and types of the values. The values
-/// follow.
 /// </summary>
 internal static class ExceptionCodec
 {
@@ -86,18 +84,18 @@ internal static class ExceptionCodec
             return false;
         FieldInfo[] fields = FieldsOf(type);
         PayloadWriter payload = new(writer, serializer);
-        payload.Write(1, type.Assembly.GetName().Name);
-        payload.Write(2, MessageOf(exception));
-        payload.Write(3, exception.HResult);
+        payload.Write(JobExceptionProto.AssemblyField, type.Assembly.GetName().Name);
+        payload.Write(JobExceptionProto.MessageField, MessageOf(exception));
+        payload.Write(JobExceptionProto.HresultField, exception.HResult);
         if (exception.InnerException is { } inner)
         {
-            int mark = writer.BeginMessage(4);
+            int mark = writer.BeginMessage(JobExceptionProto.InnerField);
             if (fault.Inner is null || !TryWrite(writer, inner, fault.Inner, serializer))
                 return false;
             writer.EndMessage(mark);
         }
 
-        payload.Write(5, ShapeOf(fields));
+        payload.Write(JobExceptionProto.ShapeField, ShapeOf(fields));
         for (int i = 0; i < fields.Length; i++)
         {
             if (fields[i].GetValue(exception) is not { } value)
@@ -116,54 +114,38 @@ internal static class ExceptionCodec
         IPayloadSerializer serializer
     )
     {
-        Exception? made = null;
-        FieldInfo[]? fields = null;
         PayloadReader reader = new(bytes, serializer);
-        while (reader.Next(out int field))
+        string assembly = reader.Find(JobExceptionProto.AssemblyField, "");
+        if (Find(FindAssembly(assembly, program), fault.Type) is not { } type)
+            return null;
+        FieldInfo[] fields = FieldsOf(type);
+        if (reader.Find<string?>(JobExceptionProto.ShapeField) != ShapeOf(fields))
+            return null;
+        Exception made = MakeBlank(type, fault.StackTrace);
+        MessageOf(made) = reader.Find<string?>(JobExceptionProto.MessageField);
+        made.HResult = reader.Find<int>(JobExceptionProto.HresultField);
+        if (reader.Find<byte[]?>(JobExceptionProto.InnerField) is { } sent)
         {
-            if (field == 1)
-            {
-                if (Find(FindAssembly(reader.Read<string>(), program), fault.Type) is not { } type)
-                    return null;
-                made = MakeBlank(type, fault.StackTrace);
-            }
-            else if (made is null)
-            {
+            // Its depth is that of the fault, which is limited.
+            if (fault.Inner is null || Make(sent, fault.Inner, program, serializer) is not { } inner)
                 return null;
-            }
-            else if (field == 2)
-            {
-                MessageOf(made) = reader.Read<string?>();
-            }
-            else if (field == 3)
-            {
-                made.HResult = reader.Read<int>();
-            }
-            else if (field == 4)
-            {
-                // Its depth is that of the fault, which is limited.
-                if (
-                    fault.Inner is null
-                    || Make(reader.Read<ReadOnlyMemory<byte>>().Span, fault.Inner, program, serializer) is not { } inner
-                )
-                    return null;
-                InnerOf(made) = inner;
-            }
-            else if (field == 5)
-            {
-                fields = FieldsOf(made.GetType());
-                if (reader.Read<string>() != ShapeOf(fields))
-                    return null;
-            }
-            else
-            {
-                FieldInfo target = fields![field - FirstValue];
-                serializer.Check(target.FieldType);
-                target.SetValue(made, ArgumentCodec.For(target.FieldType).Read(ref reader));
-            }
+            InnerOf(made) = inner;
         }
 
-        return fields is null ? null : made;
+        while (reader.Next(out int field))
+        {
+            if (field < FirstValue)
+            {
+                reader.Skip();
+                continue;
+            }
+
+            FieldInfo target = fields[field - FirstValue];
+            serializer.Check(target.FieldType);
+            target.SetValue(made, ArgumentCodec.For(target.FieldType).Read(ref reader));
+        }
+
+        return made;
     }
 
     private static string ShapeOf(FieldInfo[] fields) => string.Join<FieldInfo>(';', fields);

@@ -143,20 +143,20 @@ internal sealed class JobMethod
         }
         else
         {
-            call.Writer.BytesAlways(1, Descriptor);
+            call.Writer.BytesAlways(JobCallProto.MethodField, Descriptor);
             foreach (int position in job.Services ?? [])
-                call.Writer.UInt64Always(4, (ulong)position);
+                call.Writer.UInt64Always(JobCallProto.ServicesField, (ulong)position);
             if (receiverCodec is not null)
             {
                 int before = call.Writer.Length;
-                int receiver = call.Writer.BeginMessage(2);
+                int receiver = call.Writer.BeginMessage(JobCallProto.ReceiverField);
                 Write(call.Writer, 1, receiverCodec, job.Receiver, serializer, "the object it is called on");
                 if (!call.TakeOut(before, receiver, isReceiver: true))
                     call.Writer.EndMessage(receiver);
             }
         }
 
-        int mark = call.Writer.BeginMessage(3);
+        int mark = call.Writer.BeginMessage(JobCallProto.ArgumentsField);
         for (int i = 0; i < arguments.Length; i++)
         {
             if (
@@ -312,17 +312,4 @@ internal sealed class JobMethod
             : "";
         return $"{method.DeclaringType?.Name}.{method.Name}{generic}({string.Join(", ", parameters.Select(static p => p.ParameterType.Name))})";
     }
-}
-
-/// <summary>The object on which a job's method is called.</summary>
-internal enum ReceiverKind
-{
-    /// <summary>None. The method is static.</summary>
-    None = 0,
-
-    /// <summary>A service of the worker.</summary>
-    Service = 1,
-
-    /// <summary>An object that is sent with the call.</summary>
-    Value = 2,
 }

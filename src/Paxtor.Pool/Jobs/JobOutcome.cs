@@ -48,117 +48,49 @@ internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, Number);
-        writer.Write(2, (int)Kind);
-        writer.Write(3, Pid);
+        writer.Write(JobOutcomeProto.NumberField, Number);
+        writer.Write(JobOutcomeProto.KindField, (int)Kind);
+        writer.Write(JobOutcomeProto.PidField, Pid);
         if (Result.Length > 0)
-            writer.Write(4, Result);
+            writer.Write(JobOutcomeProto.ResultField, Result);
         if (Fault is not null)
-            writer.Write(5, Fault);
+            writer.Write(JobOutcomeProto.FaultField, Fault);
         if (Reason is not null)
-            writer.Write(6, Reason.Fitted());
-        writer.Write(7, Load);
-        writer.Write(8, Ran);
+            writer.Write(JobOutcomeProto.ReasonField, Reason.Fitted());
+        writer.Write(JobOutcomeProto.LoadField, Load);
+        writer.Write(JobOutcomeProto.RanField, Ran);
         if (Remark is not null)
-            writer.Write(20, Remark);
+            writer.Write(JobOutcomeProto.RemarkField, Remark);
         if (MayRun)
-            writer.Write(21, MayRun);
+            writer.Write(JobOutcomeProto.MayRunField, MayRun);
         if (Timeout != default)
-            writer.Write(22, Timeout);
+            writer.Write(JobOutcomeProto.TimeoutField, Timeout);
         if (Exception.Length > 0)
-            writer.Write(40, Exception);
+            writer.Write(JobOutcomeProto.ExceptionField, Exception);
         if (IsInPieces)
-            writer.Write(30, true);
+            writer.Write(JobOutcomeProto.IsInPiecesField, true);
         if (LackedCulture)
-            writer.Write(41, true);
+            writer.Write(JobOutcomeProto.LackedCultureField, true);
     }
 
-    static JobOutcome IBuiltInPayload<JobOutcome>.Read(PayloadReader reader)
-    {
-        long number = 0;
-        int kind = 0;
-        Pid pid = default;
-        ReadOnlyMemory<byte> result = default;
-        FaultInfo? fault = null;
-        ExitReason? reason = null;
-        LoadReport? load = null;
-        TimeSpan ran = default;
-        string? remark = null;
-        bool mayRun = false;
-        TimeSpan timeout = default;
-        ReadOnlyMemory<byte> exception = default;
-        bool isInPieces = false;
-        bool lackedCulture = false;
-        while (reader.Next(out int field))
+    static JobOutcome IBuiltInPayload<JobOutcome>.Read(PayloadReader reader) =>
+        new()
         {
-            switch (field)
-            {
-                case 1:
-                    number = reader.Read<long>();
-                    break;
-                case 2:
-                    kind = reader.Read<int>();
-                    break;
-                case 3:
-                    pid = reader.Read<Pid>();
-                    break;
-                case 4:
-                    result = reader.Read<ReadOnlyMemory<byte>>();
-                    break;
-                case 5:
-                    fault = reader.Read<FaultInfo?>();
-                    break;
-                case 6:
-                    reason = reader.Read<ExitReason?>();
-                    break;
-                case 7:
-                    load = reader.Read<LoadReport?>();
-                    break;
-                case 8:
-                    ran = reader.Read<TimeSpan>();
-                    break;
-                case 20:
-                    remark = reader.Read<string?>();
-                    break;
-                case 21:
-                    mayRun = reader.Read<bool>();
-                    break;
-                case 22:
-                    timeout = reader.Read<TimeSpan>();
-                    break;
-                case 40:
-                    exception = reader.Read<ReadOnlyMemory<byte>>();
-                    break;
-                case 30:
-                    isInPieces = reader.Read<bool>();
-                    break;
-                case 41:
-                    lackedCulture = reader.Read<bool>();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new JobOutcome
-        {
-            Number = number,
-            Kind = (JobOutcomeKind)kind,
-            Pid = pid,
-            Result = result,
-            Fault = fault,
-            Reason = reason,
-            Load = load,
-            Ran = ran,
-            Remark = remark,
-            MayRun = mayRun,
-            Timeout = timeout,
-            Exception = exception,
-            IsInPieces = isInPieces,
-            LackedCulture = lackedCulture,
+            Number = reader.Find<long>(JobOutcomeProto.NumberField),
+            Kind = (JobOutcomeKind)reader.Find<int>(JobOutcomeProto.KindField),
+            Pid = reader.Find<Pid>(JobOutcomeProto.PidField),
+            Result = reader.Find<ReadOnlyMemory<byte>>(JobOutcomeProto.ResultField),
+            Fault = reader.Find<FaultInfo?>(JobOutcomeProto.FaultField),
+            Reason = reader.Find<ExitReason?>(JobOutcomeProto.ReasonField),
+            Load = reader.Find<LoadReport?>(JobOutcomeProto.LoadField),
+            Ran = reader.Find<TimeSpan>(JobOutcomeProto.RanField),
+            Remark = reader.Find<string?>(JobOutcomeProto.RemarkField),
+            MayRun = reader.Find<bool>(JobOutcomeProto.MayRunField),
+            Timeout = reader.Find<TimeSpan>(JobOutcomeProto.TimeoutField),
+            Exception = reader.Find<ReadOnlyMemory<byte>>(JobOutcomeProto.ExceptionField),
+            IsInPieces = reader.Find<bool>(JobOutcomeProto.IsInPiecesField),
+            LackedCulture = reader.Find<bool>(JobOutcomeProto.LackedCultureField),
         };
-    }
 }
 
 /// <summary>The way in which a job ended. The numbers are part of the wire format.</summary>

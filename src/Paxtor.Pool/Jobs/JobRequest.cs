@@ -18,10 +18,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
     /// <summary>The number of the output on that member. 0 for the member's own output.</summary>
     public long OutputNumber { get; init; }
 
-    /// <summary>
-    /// The call: 1 the method, 2 its receiver, 3 arguments, 4 positions of services, 5 references to values that the
-    /// member fetches. There can be several parts with arguments.
-    /// </summary>
+    /// <summary>The call, a <see cref="JobCallProto"/>.</summary>
     public required ReadOnlyMemory<byte> Call { get; init; }
 
     /// <summary>See <see cref="JobOptions.Processors"/>.</summary>
@@ -68,112 +65,52 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, Origin);
-        writer.Write(2, Number);
-        writer.Write(3, OutputNode);
-        writer.Write(4, OutputNumber);
-        writer.Write(5, Call);
+        writer.Write(JobRequestProto.OriginField, Origin);
+        writer.Write(JobRequestProto.NumberField, Number);
+        writer.Write(JobRequestProto.OutputNodeField, OutputNode);
+        writer.Write(JobRequestProto.OutputNumberField, OutputNumber);
+        writer.Write(JobRequestProto.CallField, Call);
         if (Processors != 1)
-            writer.Write(6, Processors);
+            writer.Write(JobRequestProto.ProcessorsField, Processors);
         if (MemoryBytes != 0)
-            writer.Write(7, MemoryBytes);
+            writer.Write(JobRequestProto.MemoryBytesField, MemoryBytes);
         if (Priority != 0)
-            writer.Write(8, Priority);
+            writer.Write(JobRequestProto.PriorityField, Priority);
         if (Labels.Count > 0)
-            writer.Write(9, string.Join(',', Labels));
+            writer.Write(JobRequestProto.LabelsField, string.Join(',', Labels));
         if (IsAlone)
-            writer.Write(10, IsAlone);
+            writer.Write(JobRequestProto.IsAloneField, IsAlone);
         if (MayBeGivenBack)
-            writer.Write(11, MayBeGivenBack);
+            writer.Write(JobRequestProto.MayBeGivenBackField, MayBeGivenBack);
         if (Timeout is { } timeout)
-            writer.Write(20, timeout);
+            writer.Write(JobRequestProto.TimeoutField, timeout);
         if (Culture is not null)
-            writer.Write(21, Culture.Bytes);
+            writer.Write(JobRequestProto.CultureField, Culture.Bytes);
     }
 
     static JobRequest IBuiltInPayload<JobRequest>.Read(PayloadReader reader)
     {
-        string origin = "";
-        string outputNode = "";
-        long number = 0;
-        long outputNumber = 0;
-        ReadOnlyMemory<byte> call = default;
-        int processors = 1;
-        long memory = 0;
-        int priority = 0;
-        string labels = "";
-        bool isAlone = false;
-        bool mayBeGivenBack = false;
-        TimeSpan? timeout = null;
-        byte[]? culture = null;
-        while (reader.Next(out int field))
+        string labels = reader.Find<string?>(JobRequestProto.LabelsField) ?? "";
+        JobRequest job = new()
         {
-            switch (field)
-            {
-                case 1:
-                    origin = reader.Read<string>();
-                    break;
-                case 2:
-                    number = reader.Read<long>();
-                    break;
-                case 3:
-                    outputNode = reader.Read<string>();
-                    break;
-                case 4:
-                    outputNumber = reader.Read<long>();
-                    break;
-                case 5:
-                    call = reader.Read<ReadOnlyMemory<byte>>();
-                    break;
-                case 6:
-                    processors = reader.Read<int>();
-                    break;
-                case 7:
-                    memory = reader.Read<long>();
-                    break;
-                case 8:
-                    priority = reader.Read<int>();
-                    break;
-                case 9:
-                    labels = reader.Read<string>();
-                    break;
-                case 10:
-                    isAlone = reader.Read<bool>();
-                    break;
-                case 11:
-                    mayBeGivenBack = reader.Read<bool>();
-                    break;
-                case 20:
-                    timeout = reader.Read<TimeSpan>();
-                    break;
-                case 21:
-                    culture = reader.Read<byte[]?>();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (string.IsNullOrEmpty(origin) || string.IsNullOrEmpty(outputNode))
-            throw new WireFormatException("a job is missing its origin");
-        if (processors < 1 || memory < 0)
-            throw new WireFormatException("a job has a negative resource requirement");
-        return new JobRequest
-        {
-            Origin = origin,
-            Number = number,
-            OutputNode = outputNode,
-            OutputNumber = outputNumber,
-            Call = call,
-            Processors = processors,
-            MemoryBytes = memory,
-            Priority = priority,
-            Labels = labels?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [],
-            IsAlone = isAlone,
-            MayBeGivenBack = mayBeGivenBack,
-            Timeout = timeout,
-            Culture = culture is null ? null : JobCulture.Of(culture),
+            Origin = reader.Find<string>(JobRequestProto.OriginField),
+            Number = reader.Find<long>(JobRequestProto.NumberField),
+            OutputNode = reader.Find<string>(JobRequestProto.OutputNodeField),
+            OutputNumber = reader.Find<long>(JobRequestProto.OutputNumberField),
+            Call = reader.Find<ReadOnlyMemory<byte>>(JobRequestProto.CallField),
+            Processors = reader.Find(JobRequestProto.ProcessorsField, missing: 1),
+            MemoryBytes = reader.Find<long>(JobRequestProto.MemoryBytesField),
+            Priority = reader.Find<int>(JobRequestProto.PriorityField),
+            Labels = labels.Split(',', StringSplitOptions.RemoveEmptyEntries),
+            IsAlone = reader.Find<bool>(JobRequestProto.IsAloneField),
+            MayBeGivenBack = reader.Find<bool>(JobRequestProto.MayBeGivenBackField),
+            Timeout = reader.Find<TimeSpan?>(JobRequestProto.TimeoutField),
+            Culture = reader.Find<byte[]?>(JobRequestProto.CultureField) is { } culture ? JobCulture.Of(culture) : null,
         };
+        if (string.IsNullOrEmpty(job.Origin) || string.IsNullOrEmpty(job.OutputNode))
+            throw new WireFormatException("a job is missing its origin");
+        if (job.Processors < 1 || job.MemoryBytes < 0)
+            throw new WireFormatException("a job has a negative resource requirement");
+        return job;
     }
 }

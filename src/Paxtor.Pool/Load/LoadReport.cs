@@ -39,8 +39,6 @@ internal sealed record LoadReport(
     double HeldSeconds
 ) : IBuiltInPayload<LoadReport>
 {
-    private const int FieldCount = 9;
-
     /// <summary>All work, ready or running.</summary>
     public int Backlog => Ready + Running;
 
@@ -67,81 +65,36 @@ internal sealed record LoadReport(
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, QueueId);
-        writer.Write(2, Number);
-        writer.Write(3, Ready);
-        writer.Write(4, Running);
-        writer.Write(5, Cores);
-        writer.Write(6, Arrived);
-        writer.Write(7, Rate);
-        writer.Write(8, Held);
-        writer.Write(9, HeldSeconds);
+        writer.Write(LoadReportProto.QueueIdField, QueueId);
+        writer.Write(LoadReportProto.NumberField, Number);
+        writer.Write(LoadReportProto.ReadyField, Ready);
+        writer.Write(LoadReportProto.RunningField, Running);
+        writer.Write(LoadReportProto.CoresField, Cores);
+        writer.Write(LoadReportProto.ArrivedField, Arrived);
+        writer.Write(LoadReportProto.RateField, Rate);
+        writer.Write(LoadReportProto.HeldField, Held);
+        writer.Write(LoadReportProto.HeldSecondsField, HeldSeconds);
     }
 
     static LoadReport IBuiltInPayload<LoadReport>.Read(PayloadReader reader)
     {
-        long id = 0,
-            number = 0,
-            arrived = 0;
-        int ready = 0,
-            running = 0,
-            cores = 0,
-            held = 0,
-            fields = 0;
-        double rate = 0,
-            heldSeconds = 0;
-        for (; reader.Next(out int field); fields++)
-        {
-            switch (field)
-            {
-                case 1:
-                    id = reader.Read<long>();
-                    break;
-                case 2:
-                    number = reader.Read<long>();
-                    break;
-                case 3:
-                    ready = reader.Read<int>();
-                    break;
-                case 4:
-                    running = reader.Read<int>();
-                    break;
-                case 5:
-                    cores = reader.Read<int>();
-                    break;
-                case 6:
-                    arrived = reader.Read<long>();
-                    break;
-                case 7:
-                    rate = reader.Read<double>();
-                    break;
-                case 8:
-                    held = reader.Read<int>();
-                    break;
-                case 9:
-                    heldSeconds = reader.Read<double>();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        LoadReport read = new(
+            reader.Find<long>(LoadReportProto.QueueIdField),
+            reader.Find<long>(LoadReportProto.NumberField),
+            reader.Find(LoadReportProto.ReadyField, missing: -1),
+            reader.Find(LoadReportProto.RunningField, missing: -1),
+            reader.Find(LoadReportProto.CoresField, missing: -1),
+            reader.Find(LoadReportProto.ArrivedField, missing: -1L),
+            reader.Find(LoadReportProto.RateField, missing: -1.0),
+            reader.Find(LoadReportProto.HeldField, missing: -1),
+            reader.Find(LoadReportProto.HeldSecondsField, missing: -1.0)
+        );
         bool isSound =
-            fields >= FieldCount
-            && ready >= 0
-            && running >= 0
-            && ready <= int.MaxValue - running
-            && cores > 0
-            && arrived >= 0
-            && held >= 0
-            && held <= cores
-            && rate >= 0
-            && double.IsFinite(rate)
-            && heldSeconds >= 0
-            && double.IsFinite(heldSeconds);
-        return isSound
-            ? new LoadReport(id, number, ready, running, cores, arrived, rate, held, heldSeconds)
-            : throw new WireFormatException("a load report is invalid");
+            read is { Ready: >= 0, Running: >= 0, Cores: > 0, Arrived: >= 0, Held: >= 0, Rate: >= 0, HeldSeconds: >= 0 }
+            && read.Ready <= int.MaxValue - read.Running
+            && read.Held <= read.Cores
+            && double.IsFinite(read.Rate)
+            && double.IsFinite(read.HeldSeconds);
+        return isSound ? read : throw new WireFormatException("a load report is invalid");
     }
 }

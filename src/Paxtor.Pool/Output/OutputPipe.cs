@@ -209,9 +209,9 @@ internal sealed class OutputBatch(List<OutputPiece> pieces) : IBuiltInPayload<Ou
     {
         foreach (OutputPiece piece in pieces)
         {
-            writer.Write(1, piece.Number);
-            writer.Write(2, piece.IsError);
-            writer.Write(3, piece.Text);
+            writer.Write(OutputBatchProto.NumberField, piece.Number);
+            writer.Write(OutputBatchProto.IsErrorField, piece.IsError);
+            writer.Write(OutputBatchProto.TextField, piece.Text);
         }
     }
 
@@ -224,13 +224,13 @@ internal sealed class OutputBatch(List<OutputPiece> pieces) : IBuiltInPayload<Ou
         {
             switch (field)
             {
-                case 1:
+                case OutputBatchProto.NumberField:
                     number = reader.Read<long>();
                     break;
-                case 2:
+                case OutputBatchProto.IsErrorField:
                     isError = reader.Read<bool>();
                     break;
-                case 3:
+                case OutputBatchProto.TextField:
                     pieces.Add(new OutputPiece(number, isError, reader.Read<string>() ?? ""));
                     break;
                 default:

@@ -33,7 +33,7 @@ internal sealed class CallWriter(bool isShared)
     /// <param name="before">The shared part with which it begins. Null for none.</param>
     public EncodedCall End(EncodedCall? before)
     {
-        large?.ForEach(value => value.Reference.Write(Writer, 5));
+        large?.ForEach(value => value.Reference.Write(Writer, JobCallProto.FetchedField));
         byte[] bytes = Writer.Written.ToArray();
         FrameWriter.Return(Writer);
         long own = bytes.Length - (before?.Bytes.Length ?? 0);

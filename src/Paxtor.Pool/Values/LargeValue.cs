@@ -37,50 +37,14 @@ internal sealed class LargeValue(ReadOnlyMemory<byte> bytes, bool isReceiver, bo
 /// <param name="IsShared">Whether many jobs have it, so that members keep it.</param>
 internal readonly record struct ValueReference(Guid Hash, int Length, bool IsReceiver, bool IsShared)
 {
-    public void Write(ProtoWriter writer, int field)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.BytesAlways(1, Hash.ToByteArray());
-        writer.UInt64(2, (ulong)Length);
-        writer.Bool(3, IsReceiver);
-        writer.Bool(4, IsShared);
-        writer.EndMessage(mark);
-    }
+    public void Write(ProtoWriter writer, int field) =>
+        new ValueReferenceProto(Hash.ToByteArray(), Length, IsReceiver, IsShared).Write(writer, field);
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
-    public static ValueReference Read(ReadOnlySpan<byte> bytes)
-    {
-        ReadOnlySpan<byte> hash = default;
-        int length = 0;
-        bool isReceiver = false;
-        bool isShared = false;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    hash = reader.Bytes();
-                    break;
-                case 2:
-                    length = reader.Int32();
-                    break;
-                case 3:
-                    isReceiver = reader.Bool();
-                    break;
-                case 4:
-                    isShared = reader.Bool();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return hash.Length == 16 && length > 0
-            ? new ValueReference(new Guid(hash), length, isReceiver, isShared)
+    public static ValueReference Read(ReadOnlySpan<byte> bytes) =>
+        ValueReferenceProto.Read(bytes) is { Hash.Length: 16, Length: > 0 } read
+            ? new ValueReference(new Guid(read.Hash), read.Length, read.IsReceiver, read.IsShared)
             : throw new WireFormatException("a reference to an argument is malformed");
-    }
 }
 
 /// <summary>A written call, or the part of a call that many jobs share.</summary>

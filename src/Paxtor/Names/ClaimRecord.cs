@@ -20,10 +20,8 @@ internal sealed record ClaimRecord(Pid Pid, string Class, long SinceMs, int Rest
     public byte[] Encode()
     {
         ProtoWriter writer = FrameWriter.Take();
-        PidCodec.Write(writer, 1, Pid);
-        writer.String(2, Class);
-        writer.Int64(3, SinceMs);
-        writer.Int64(4, Restarts);
+        PidCodec.Write(writer, ClaimProto.PidField, Pid);
+        new ClaimProto(@class: Class, since: SinceMs, restarts: Restarts).Write(writer);
         byte[] written = writer.Written.ToArray();
         FrameWriter.Return(writer);
         return written;
@@ -34,35 +32,9 @@ internal sealed record ClaimRecord(Pid Pid, string Class, long SinceMs, int Rest
     {
         try
         {
-            Pid pid = default;
-            string name = "";
-            long since = 0,
-                restarts = 0;
-            ProtoReader reader = new(claim.Value.Span);
-            while (reader.Next(out int field))
-            {
-                switch (field)
-                {
-                    case 1:
-                        pid = PidCodec.Read(reader.Bytes());
-                        break;
-                    case 2:
-                        name = reader.String();
-                        break;
-                    case 3:
-                        since = reader.Int64();
-                        break;
-                    case 4:
-                        restarts = reader.Int64();
-                        break;
-                    default:
-                        reader.Skip();
-                        break;
-                }
-            }
-
-            return pid.Node.Length > 0
-                ? new ClaimRecord(pid, name, StoredTime.Check(since), (int)Math.Clamp(restarts, 0, MaxRestarts))
+            ClaimProto read = ClaimProto.Read(claim.Value.Span);
+            return PidCodec.Read(read.Pid) is { Node.Length: > 0 } pid
+                ? new(pid, read.Class, StoredTime.Check(read.Since), (int)Math.Clamp(read.Restarts, 0, MaxRestarts))
                 : throw new WireFormatException("a claim has no pid");
         }
         catch (WireFormatException e)

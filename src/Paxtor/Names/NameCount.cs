@@ -16,71 +16,27 @@ internal sealed record NameCount(int Names, IReadOnlyDictionary<ulong, int> Clas
 internal static class NameCountCodec
 {
     /// <summary>Writes the whole frame of the request.</summary>
-    public static void WriteRequest(ProtoWriter writer, RequestId id)
-    {
-        writer.Raw([(byte)ProcessFrameKind.CountNames]);
-        id.Write(writer);
-    }
+    public static void WriteRequest(ProtoWriter writer, RequestId id) =>
+        new CountNamesFrame(id.Index, id.Version).Write(writer);
 
     public static void Write(ProtoWriter writer, NameCount count)
     {
-        writer.UInt64(1, (ulong)count.Names);
+        new NameCountProto((uint)count.Names).Write(writer);
         foreach ((ulong id, int version) in count.Classes)
-        {
-            int mark = writer.BeginMessage(2);
-            writer.Fixed64(1, id);
-            writer.UInt64(2, (ulong)version);
-            writer.EndMessage(mark);
-        }
+            new NameClassProto(id, (ulong)version).Write(writer, NameCountProto.ClassesField);
     }
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static NameCount Read(ReadOnlySpan<byte> bytes)
     {
-        ulong names = 0;
+        NameCountProto read = NameCountProto.Read(bytes);
         Dictionary<ulong, int> classes = [];
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        foreach (ReadOnlySpan<byte> entry in read.Classes)
         {
-            switch (field)
-            {
-                case 1:
-                    names = reader.UInt64();
-                    break;
-                case 2:
-                    (ulong id, int version) = ReadClass(reader.Bytes());
-                    classes[id] = version;
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
+            NameClassProto type = NameClassProto.Read(entry);
+            classes[type.Id] = int.CreateSaturating(type.StateVersion);
         }
 
-        return new NameCount((int)Math.Min(names, int.MaxValue), classes);
-    }
-
-    private static (ulong Id, int Version) ReadClass(ReadOnlySpan<byte> bytes)
-    {
-        ulong id = 0,
-            version = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    id = reader.Fixed64();
-                    break;
-                case 2:
-                    version = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return (id, (int)Math.Min(version, int.MaxValue));
+        return new NameCount(int.CreateSaturating(read.Names), classes);
     }
 }

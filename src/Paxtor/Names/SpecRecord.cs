@@ -15,54 +15,16 @@ internal sealed record SpecRecord(string Class, byte[] Arguments, OnLost OnLost,
     public TimeSpan StartTimeout =>
         StartTimeoutMs == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(StartTimeoutMs);
 
-    public byte[] Encode()
-    {
-        ProtoWriter writer = new(128);
-        writer.String(1, Class);
-        writer.Bytes(2, Arguments);
-        writer.UInt64(3, (ulong)OnLost);
-        writer.Int64(4, StartTimeoutMs);
-        return writer.Written.ToArray();
-    }
+    public byte[] Encode() => new SpecProto(Class, Arguments, (ulong)OnLost, StartTimeoutMs).ToArray();
 
     /// <exception cref="ForeignValueException">The value was not written by Paxtor.</exception>
     public static SpecRecord Decode(KeyValue spec)
     {
         try
         {
-            string name = "";
-            byte[] arguments = [];
-            ulong onLost = 0;
-            long timeout = 0;
-            ProtoReader reader = new(spec.Value.Span);
-            while (reader.Next(out int field))
-            {
-                switch (field)
-                {
-                    case 1:
-                        name = reader.String();
-                        break;
-                    case 2:
-                        arguments = reader.Bytes().ToArray();
-                        break;
-                    case 3:
-                        onLost = reader.UInt64();
-                        break;
-                    case 4:
-                        timeout = reader.Int64();
-                        break;
-                    default:
-                        reader.Skip();
-                        break;
-                }
-            }
-
-            return new SpecRecord(
-                name,
-                arguments,
-                onLost == (ulong)OnLost.Fence ? OnLost.Fence : OnLost.FailFast,
-                Math.Clamp(timeout, 0, int.MaxValue)
-            );
+            SpecProto read = SpecProto.Read(spec.Value.Span);
+            OnLost onLost = read.OnLost == (ulong)OnLost.Fence ? OnLost.Fence : OnLost.FailFast;
+            return new(read.Class, read.Arguments.ToArray(), onLost, Math.Clamp(read.StartTimeoutMs, 0, int.MaxValue));
         }
         catch (WireFormatException e)
         {

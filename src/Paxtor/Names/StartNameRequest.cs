@@ -86,7 +86,7 @@ internal sealed record StartNameRequest
     public bool IsOfClass => Arguments.Length == 0 && KeyText.Parts(Key.Encoded) is [var first, _] && first == Class;
 
     /// <summary>Writes the frame that sends the request to another node.</summary>
-    public void Write(ProtoWriter writer, RequestId id) => StartNameFrame.Of(id, this).Write(writer);
+    public void Write(ProtoWriter writer, RequestId id) => StartNameCodec.ToFrame(id, this).Write(writer);
 
     /// <summary>Returns what is requested, for error messages.</summary>
     public override string ToString() => $"The start of the actor {Key}";
@@ -122,37 +122,6 @@ internal sealed record StartNameRequest
                 + $"{Word(Restart)} actor of class {Class}. A key has one class and one restart policy.";
 
     private static string Word(NameRestart restart) => restart == NameRestart.Permanent ? "permanent" : "temporary";
-}
-
-/// <summary>The outcome of a <see cref="StartNameRequest"/>. The numbers are those on the wire.</summary>
-internal enum StartNameOutcome
-{
-    /// <summary>An outcome that this version does not know.</summary>
-    Unknown = 0,
-
-    /// <summary>The name has a process, on that node or another one.</summary>
-    Running = 1,
-
-    /// <summary>The key is a name of another kind or class.</summary>
-    Conflict = 2,
-
-    /// <summary>The node reached no quorum; nothing was started.</summary>
-    NoQuorum = 3,
-
-    /// <summary>The node is leaving, keeps out names, or may not have this one.</summary>
-    Leaving = 4,
-
-    /// <summary>The permanent name was removed, so it is not restarted.</summary>
-    Removed = 5,
-
-    /// <summary>The node cannot use the state of the name, for example because a newer program has saved it.</summary>
-    UnusableState = 6,
-
-    /// <summary>
-    /// The node's class lacks the requested method. The text says why the process stays there all the same. Without a
-    /// text, the caller begins again.
-    /// </summary>
-    LacksMethod = 7,
 }
 
 /// <summary>The reply to a <see cref="StartNameRequest"/>.</summary>

@@ -81,51 +81,25 @@ internal sealed class ClassVersion(ulong id, int stateVersion, uint[] methods) :
 
     public override int GetHashCode() => HashCode.Combine(id, stateVersion, methods.Length);
 
-    /// <summary>Writes it as a message: 1 class, 2 state version, 3 methods, each as 4 bytes, little-endian.</summary>
     public void Write(ProtoWriter writer, int field)
     {
         byte[] packed = new byte[methods.Length * sizeof(uint)];
         for (int i = 0; i < methods.Length; i++)
             BinaryPrimitives.WriteUInt32LittleEndian(packed.AsSpan(i * sizeof(uint)), methods[i]);
-        int mark = writer.BeginMessage(field);
-        writer.Fixed64(1, id);
-        writer.UInt64(2, (ulong)Math.Max(0, stateVersion));
-        writer.Bytes(3, packed);
-        writer.EndMessage(mark);
+        new ClassVersionProto(id, (ulong)Math.Max(0, stateVersion), packed).Write(writer, field);
     }
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ClassVersion Read(ReadOnlySpan<byte> bytes)
     {
-        ulong type = 0,
-            version = 0;
-        ReadOnlySpan<byte> packed = default;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    type = reader.Fixed64();
-                    break;
-                case 2:
-                    version = reader.UInt64();
-                    break;
-                case 3:
-                    packed = reader.Bytes();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        ClassVersionProto read = ClassVersionProto.Read(bytes);
+        ReadOnlySpan<byte> packed = read.Methods;
         if (packed.Length % sizeof(uint) != 0)
             throw new WireFormatException("a list of methods ends in the middle of one");
         uint[] numbers = new uint[packed.Length / sizeof(uint)];
         for (int i = 0; i < numbers.Length; i++)
             numbers[i] = BinaryPrimitives.ReadUInt32LittleEndian(packed[(i * sizeof(uint))..]);
         Array.Sort(numbers);
-        return new ClassVersion(type, (int)Math.Min(version, int.MaxValue), numbers);
+        return new ClassVersion(read.Id, (int)Math.Min(read.StateVersion, int.MaxValue), numbers);
     }
 }

@@ -11,38 +11,14 @@ namespace Paxtor.Sessions;
 /// <param name="Delay">The time to wait before the lease is revoked.</param>
 internal readonly record struct CrashNotice(LeaseId Lease, TimeSpan Delay)
 {
-    public byte[] Encode()
-    {
-        ProtoWriter writer = new(32);
-        writer.Int64(1, Lease.Value);
-        writer.Int64(2, (long)Delay.TotalMilliseconds);
-        return writer.Written.ToArray();
-    }
+    public byte[] Encode() => new CrashNoticeProto(Lease.Value, (long)Delay.TotalMilliseconds).ToArray();
 
     /// <exception cref="WireFormatException">The bytes are no such notice.</exception>
     public static CrashNotice Decode(ReadOnlySpan<byte> data)
     {
-        long lease = 0,
-            delay = 0;
-        ProtoReader reader = new(data);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    lease = reader.Int64();
-                    break;
-                case 2:
-                    delay = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (lease <= 0 || delay < 0 || delay > TimeSpan.FromHours(1).TotalMilliseconds)
+        CrashNoticeProto read = CrashNoticeProto.Read(data);
+        if (read.Lease <= 0 || read.DelayMs < 0 || read.DelayMs > TimeSpan.FromHours(1).TotalMilliseconds)
             throw new WireFormatException("a crash notice has no valid lease or delay");
-        return new CrashNotice(new LeaseId(lease), TimeSpan.FromMilliseconds(delay));
+        return new CrashNotice(new LeaseId(read.Lease), TimeSpan.FromMilliseconds(read.DelayMs));
     }
 }

@@ -53,99 +53,41 @@ internal sealed record SessionRecord(string Node, long Incarnation)
 
     public byte[] Encode()
     {
+        byte[] classes = new byte[Classes.Count * sizeof(ulong)];
+        for (int i = 0; i < Classes.Count; i++)
+            BinaryPrimitives.WriteUInt64LittleEndian(classes.AsSpan(i * sizeof(ulong)), Classes[i]);
         ProtoWriter writer = new(64);
-        writer.String(1, Node);
-        writer.Int64(2, Incarnation);
-        writer.String(3, Endpoint);
-        if (Classes.Count > 0)
+        new SessionProto(Node, Incarnation, Endpoint, classes, string.Join(' ', Accepted), Issuer)
         {
-            byte[] packed = new byte[Classes.Count * sizeof(ulong)];
-            for (int i = 0; i < Classes.Count; i++)
-                BinaryPrimitives.WriteUInt64LittleEndian(packed.AsSpan(i * sizeof(ulong)), Classes[i]);
-            writer.Bytes(4, packed);
-        }
-
-        writer.String(5, string.Join(' ', Accepted));
-        writer.String(6, Issuer);
-        writer.Bool(7, KeepsOutNames);
-        writer.Bool(8, IsLeaving);
-        writer.String(9, Process);
+            KeepsOutNames = KeepsOutNames,
+            IsLeaving = IsLeaving,
+            Process = Process,
+        }.Write(writer);
         foreach (ClassVersion version in Versions)
-            version.Write(writer, 10);
+            version.Write(writer, SessionProto.VersionsField);
         return writer.Written.ToArray();
     }
 
     /// <exception cref="WireFormatException">The bytes are no such record.</exception>
     public static SessionRecord Decode(ReadOnlySpan<byte> data)
     {
-        string node = "",
-            endpoint = "",
-            accepted = "",
-            issuer = "",
-            process = "";
-        long incarnation = 0;
-        ulong[] classes = [];
-        List<ClassVersion>? versions = null;
-        int versionBytes = 0;
-        bool keepsOutNames = false,
-            isLeaving = false;
-        ProtoReader reader = new(data);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    node = reader.String();
-                    break;
-                case 2:
-                    incarnation = reader.Int64();
-                    break;
-                case 3:
-                    endpoint = reader.String();
-                    break;
-                case 4:
-                    classes = ReadClasses(reader.Bytes());
-                    break;
-                case 5:
-                    accepted = reader.String();
-                    break;
-                case 6:
-                    issuer = reader.String();
-                    break;
-                case 7:
-                    keepsOutNames = reader.Bool();
-                    break;
-                case 8:
-                    isLeaving = reader.Bool();
-                    break;
-                case 9:
-                    process = reader.String();
-                    break;
-                case 10:
-                    ReadOnlySpan<byte> version = reader.Bytes();
-                    // Those beyond the limit count as not advertised. An empty one takes memory too.
-                    versionBytes += version.Length + 1;
-                    if (versionBytes <= ClassVersion.MaxAdvertisedBytes)
-                        (versions ??= []).Add(ClassVersion.Read(version));
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (incarnation < 0 || !Pid.IsNodeName(node))
+        SessionProto read = SessionProto.Read(data);
+        if (read.Incarnation < 0 || !Pid.IsNodeName(read.Node))
             throw new WireFormatException("a session has no valid node name or incarnation");
-        return new SessionRecord(node, incarnation)
+        // Versions beyond the limit count as not advertised. An empty one takes memory too.
+        (int bytes, int fitting) = (0, 0);
+        foreach (ReadOnlySpan<byte> version in read.Versions)
+            fitting += (bytes += version.Length + 1) <= ClassVersion.MaxAdvertisedBytes ? 1 : 0;
+        return new SessionRecord(read.Node, read.Incarnation)
         {
-            Endpoint = endpoint,
-            Classes = classes,
-            Versions = versions?.ToArray() ?? [],
-            Accepted = accepted.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-            Issuer = issuer,
-            KeepsOutNames = keepsOutNames,
-            IsLeaving = isLeaving,
-            Process = process,
+            Endpoint = read.Endpoint,
+            Classes = ReadClasses(read.Classes),
+            Versions = read.Versions.Take(fitting).Select(ClassVersion.Read),
+            Accepted = read.Accepted.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            Issuer = read.Issuer,
+            KeepsOutNames = read.KeepsOutNames,
+            IsLeaving = read.IsLeaving,
+            Process = read.Process,
         };
     }
 
@@ -154,18 +96,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     {
         try
         {
-            ProtoReader reader = new(record);
-            bool isOf = false;
-            while (reader.Next(out int field))
-            {
-                // The last one counts, as in Decode.
-                if (field == 1)
-                    isOf = System.Text.Ascii.Equals(reader.Bytes(), node);
-                else
-                    reader.Skip();
-            }
-
-            return isOf;
+            return System.Text.Ascii.Equals(SessionOwnerProto.Read(record).Node, node);
         }
         catch (WireFormatException)
         {
@@ -177,7 +108,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     {
         if (packed.Length % sizeof(ulong) != 0)
             throw new WireFormatException("a list of numbers ends in the middle of one");
-        ulong[] classes = new ulong[packed.Length / sizeof(ulong)];
+        ulong[] classes = packed.IsEmpty ? [] : new ulong[packed.Length / sizeof(ulong)];
         for (int i = 0; i < classes.Length; i++)
             classes[i] = BinaryPrimitives.ReadUInt64LittleEndian(packed[(i * sizeof(ulong))..]);
         return classes;

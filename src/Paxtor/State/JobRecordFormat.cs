@@ -13,29 +13,28 @@ internal static class JobRecordFormat
     public static byte[] Encode(this JobRecord job)
     {
         ProtoWriter writer = new(256 + (job.Runs.Length * 96));
-        writer.Fixed64Always(1, (ulong)job.Stamp.Token);
-        writer.Fixed64Always(2, (ulong)job.Stamp.Number);
-        WriteTime(writer, 3, job.PausedAt);
-        WriteTime(writer, 4, job.ResumedAt);
-        WriteTime(writer, 5, job.RequestedAt);
-        writer.UInt64Always(6, (ulong?)job.Request ?? 0);
-        writer.Fixed64Always(7, (ulong)job.Starts.Count);
-        writer.Fixed64Always(8, (ulong)job.Starts.Build);
-        WriteAttempt(writer, 9, job.Scheduled);
-        WriteAttempt(writer, 10, job.Extra);
+        new JobProto(job.Stamp.Token, job.Stamp.Number)
+        {
+            PausedAt = StoredTime.Write(job.PausedAt),
+            ResumedAt = StoredTime.Write(job.ResumedAt),
+            RequestedAt = StoredTime.Write(job.RequestedAt),
+            Request = (int?)job.Request ?? 0,
+            Starts = job.Starts.Count,
+            Build = job.Starts.Build,
+        }.Write(writer);
+        WriteAttempt(writer, JobProto.ScheduledField, job.Scheduled);
+        WriteAttempt(writer, JobProto.ExtraField, job.Extra);
         foreach (ScheduledJobRun run in job.Runs)
         {
-            int mark = writer.BeginMessage(11);
-            writer.Int64(1, run.Due.ToUnixTimeMilliseconds());
-            writer.Int64(2, run.Started.ToUnixTimeMilliseconds());
-            writer.Fixed64Always(3, (ulong)(run.Duration?.Ticks ?? -1));
-            writer.UInt64Always(4, (ulong)run.Outcome);
-            writer.UInt64Always(5, (ulong)run.Trigger);
-            writer.Int64(6, run.Attempt);
-            writer.String(7, run.Node);
-            writer.String(8, run.Error ?? "");
-            writer.UInt64Always(9, run.RetriesExhausted ? 1UL : 0UL);
-            writer.EndMessage(mark);
+            new JobRunProto(StoredTime.Write(run.Due), StoredTime.Write(run.Started), run.Duration?.Ticks ?? -1)
+            {
+                Outcome = (int)run.Outcome,
+                Trigger = (int)run.Trigger,
+                Attempt = run.Attempt,
+                Node = run.Node,
+                Error = run.Error,
+                RetriesExhausted = run.RetriesExhausted,
+            }.Write(writer, JobProto.RunsField);
         }
 
         return writer.Written.ToArray();
@@ -66,110 +65,60 @@ internal static class JobRecordFormat
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static JobRecord Decode(ReadOnlySpan<byte> bytes)
     {
-        JobRecord job = new();
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        JobProto read = JobProto.Read(bytes);
+        JobRecord job = new()
         {
-            job = field switch
-            {
-                1 => job with { Stamp = ((long)reader.Fixed64(), job.Stamp.Number) },
-                2 => job with { Stamp = (job.Stamp.Token, (long)reader.Fixed64()) },
-                3 => job with { PausedAt = ReadTime(ref reader) },
-                4 => job with { ResumedAt = ReadTime(ref reader) },
-                5 => job with { RequestedAt = ReadTime(ref reader) },
-                6 => job with { Request = reader.Int32() is not 0 and var by ? (ScheduledJobTrigger)by : null },
-                7 => job with { Starts = ((long)reader.Fixed64(), job.Starts.Build) },
-                8 => job with { Starts = (job.Starts.Count, (long)reader.Fixed64()) },
-                9 => job with { Scheduled = ReadAttempt(reader.Bytes()) },
-                10 => job with { Extra = ReadAttempt(reader.Bytes()) },
-                11 when job.Runs.Length < JobRecord.MaxRuns => job with
-                {
-                    Runs = job.Runs.Add(ReadRun(reader.Bytes())),
-                },
-                _ => Skip(ref reader, job),
-            };
-        }
-
+            Stamp = (read.StampToken ?? 0, read.StampNumber ?? 0),
+            PausedAt = StoredTime.ReadOrNull(read.PausedAt),
+            ResumedAt = StoredTime.ReadOrNull(read.ResumedAt),
+            RequestedAt = StoredTime.ReadOrNull(read.RequestedAt),
+            Request = read.Request == 0 ? null : (ScheduledJobTrigger?)read.Request,
+            Starts = (read.Starts ?? 0, read.Build ?? 0),
+            Scheduled = ReadAttempt(read.Scheduled),
+            Extra = ReadAttempt(read.Extra),
+            Runs = read.Runs.Count == 0 ? [] : [.. read.Runs.Take(JobRecord.MaxRuns).Select(ReadRun)],
+        };
         return job is { Request: not null, RequestedAt: null }
             ? throw new WireFormatException("a request has no time")
             : job;
     }
 
-    private static void WriteAttempt(ProtoWriter writer, int field, JobAttempt? attempt)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.Fixed64Always(1, (ulong)(attempt?.Due.ToUnixTimeMilliseconds() ?? 0));
-        writer.UInt64Always(2, (ulong?)attempt?.Trigger ?? 0);
-        writer.Fixed64Always(3, (ulong)(attempt?.Number ?? 0));
-        writer.Fixed64Always(4, (ulong)(attempt?.Counted ?? 0));
-        WriteTime(writer, 5, attempt?.RetryAt);
-        writer.UInt64Always(6, attempt?.Threw == true ? 1UL : 0UL);
-        writer.EndMessage(mark);
-    }
+    private static void WriteAttempt(ProtoWriter writer, int field, JobAttempt? attempt) =>
+        new JobAttemptProto(StoredTime.Write(attempt?.Due), (int?)attempt?.Trigger ?? 0)
+        {
+            Number = (ulong)(attempt?.Number ?? 0),
+            Counted = (ulong)(attempt?.Counted ?? 0),
+            RetryAt = StoredTime.Write(attempt?.RetryAt),
+            Threw = attempt?.Threw ?? false,
+        }.Write(writer, field);
 
     private static JobAttempt? ReadAttempt(ReadOnlySpan<byte> bytes)
     {
-        JobAttempt attempt = new(default, default) { Number = 0 };
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        JobAttemptProto read = JobAttemptProto.Read(bytes);
+        JobAttempt attempt = new(StoredTime.Read(read.Due ?? 0), (ScheduledJobTrigger)(read.Trigger ?? 0))
         {
-            attempt = field switch
-            {
-                1 => attempt with { Due = Time((long)reader.Fixed64()) },
-                2 => attempt with { Trigger = (ScheduledJobTrigger)reader.Int32() },
-                3 => attempt with { Number = int.CreateSaturating(reader.Fixed64()) },
-                4 => attempt with { Counted = int.CreateSaturating(reader.Fixed64()) },
-                5 => attempt with { RetryAt = ReadTime(ref reader) },
-                6 => attempt with { Threw = reader.Bool() },
-                _ => Skip(ref reader, attempt),
-            };
-        }
-
+            Number = int.CreateSaturating(read.Number ?? 0),
+            Counted = int.CreateSaturating(read.Counted ?? 1),
+            RetryAt = StoredTime.ReadOrNull(read.RetryAt),
+            Threw = read.Threw ?? false,
+        };
         return attempt.Number == 0 ? null : attempt;
     }
 
     private static ScheduledJobRun ReadRun(ReadOnlySpan<byte> bytes)
     {
-        ScheduledJobRun run = new()
+        JobRunProto read = JobRunProto.Read(bytes);
+        return new ScheduledJobRun
         {
-            Due = DateTimeOffset.UnixEpoch,
-            Started = DateTimeOffset.UnixEpoch,
-            Outcome = ScheduledJobOutcome.Running,
-            Node = "",
+            Due = StoredTime.Read(read.Due),
+            Started = StoredTime.Read(read.Started),
+            Duration = read.DurationTicks is >= 0 and long ticks ? new TimeSpan(ticks) : null,
+            Outcome = (ScheduledJobOutcome?)read.Outcome ?? ScheduledJobOutcome.Running,
+            Trigger = (ScheduledJobTrigger)(read.Trigger ?? 0),
+            Attempt = read.Attempt == 0 ? 1 : read.Attempt,
+            Node = read.Node,
+            Error = read.Error.Length > 0 ? read.Error : null,
+            RetriesExhausted = read.RetriesExhausted ?? false,
         };
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            run = field switch
-            {
-                1 => run with { Due = Time(reader.Int64()) },
-                2 => run with { Started = Time(reader.Int64()) },
-                3 => run with { Duration = (long)reader.Fixed64() is >= 0 and var ticks ? new TimeSpan(ticks) : null },
-                4 => run with { Outcome = (ScheduledJobOutcome)reader.Int32() },
-                5 => run with { Trigger = (ScheduledJobTrigger)reader.Int32() },
-                6 => run with { Attempt = reader.Int32() },
-                7 => run with { Node = reader.String() },
-                8 => run with { Error = reader.String() },
-                9 => run with { RetriesExhausted = reader.Bool() },
-                _ => Skip(ref reader, run),
-            };
-        }
-
-        return run;
     }
-
-    private static T Skip<T>(ref ProtoReader reader, T unchanged)
-    {
-        reader.Skip();
-        return unchanged;
-    }
-
-    private static void WriteTime(ProtoWriter writer, int field, DateTimeOffset? time) =>
-        writer.Fixed64Always(field, (ulong)(time?.ToUnixTimeMilliseconds() ?? 0));
-
-    private static DateTimeOffset? ReadTime(ref ProtoReader reader) =>
-        (long)reader.Fixed64() is not 0 and var milliseconds ? Time(milliseconds) : null;
-
-    private static DateTimeOffset Time(long milliseconds) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(StoredTime.Check(milliseconds));
 }

@@ -42,55 +42,24 @@ internal sealed record RunRecord(Schedule Schedule, DateTimeOffset Due)
     /// </remarks>
     public bool MayHaveRunFor(DateTimeOffset time) => Begun >= time && Due >= time;
 
-    public byte[] Encode()
-    {
-        ProtoWriter writer = new(96);
-        writer.Bytes(1, Schedule.Encode());
-        writer.Int64(2, Due.ToUnixTimeMilliseconds());
-
-        // With a fixed length, so that the end of a run does not make the record longer. A full store would refuse it.
-        writer.Fixed64Always(3, (ulong)(Begun?.ToUnixTimeMilliseconds() ?? 0));
-        writer.Fixed64Always(4, (ulong)(Ended?.ToUnixTimeMilliseconds() ?? 0));
-        return writer.Written.ToArray();
-    }
+    public byte[] Encode() =>
+        new RunProto(
+            Schedule.Encode(),
+            StoredTime.Write(Due),
+            StoredTime.Write(Begun),
+            StoredTime.Write(Ended)
+        ).ToArray();
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static RunRecord Decode(ReadOnlySpan<byte> bytes)
     {
-        Schedule? schedule = null;
-        long due = 0,
-            begun = 0,
-            ended = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        RunProto read = RunProto.Read(bytes);
+        if (!read.HasSchedule)
+            throw new WireFormatException("a run has no schedule");
+        return new RunRecord(Schedule.Decode(read.Schedule), StoredTime.Read(read.Due))
         {
-            switch (field)
-            {
-                case 1:
-                    schedule = Schedule.Decode(reader.Bytes());
-                    break;
-                case 2:
-                    due = reader.Int64();
-                    break;
-                case 3:
-                    begun = (long)reader.Fixed64();
-                    break;
-                case 4:
-                    ended = (long)reader.Fixed64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new RunRecord(schedule ?? throw new WireFormatException("a run has no schedule"), Time(due))
-        {
-            Begun = begun == 0 ? null : Time(begun),
-            Ended = ended == 0 ? null : Time(ended),
+            Begun = StoredTime.ReadOrNull(read.Begun),
+            Ended = StoredTime.ReadOrNull(read.Ended),
         };
     }
-
-    private static DateTimeOffset Time(long milliseconds) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(StoredTime.Check(milliseconds));
 }

@@ -157,55 +157,20 @@ public sealed record Schedule
 
     internal byte[] Encode()
     {
-        ProtoWriter writer = new(64);
-        if (cron is not null)
-        {
-            writer.String(1, cron.Expression);
-            writer.String(2, cron.TimeZone);
-        }
-
-        writer.Int64(3, (long)(period?.TotalMilliseconds ?? 0));
-        if (time is { } once)
-            writer.UInt64Always(4, (ulong)once.ToUnixTimeMilliseconds());
-        return writer.Written.ToArray();
+        long everyMs = (long)(period?.TotalMilliseconds ?? 0);
+        return new ScheduleProto(cron?.Expression, cron?.TimeZone, everyMs, time?.ToUnixTimeMilliseconds()).ToArray();
     }
 
     /// <summary>Reads a stored schedule, in the same way on every machine. See <see cref="Problem"/>.</summary>
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     internal static Schedule Decode(ReadOnlySpan<byte> bytes)
     {
-        string expression = "",
-            timeZone = "";
-        long everyMs = 0;
-        long? atMs = null;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    expression = reader.String();
-                    break;
-                case 2:
-                    timeZone = reader.String();
-                    break;
-                case 3:
-                    everyMs = reader.Int64();
-                    break;
-                case 4:
-                    atMs = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        ScheduleProto read = ScheduleProto.Read(bytes);
         try
         {
-            return expression.Length > 0 ? new Schedule { cron = new CronSchedule(expression, timeZone) }
-                : atMs is { } once ? At(DateTimeOffset.FromUnixTimeMilliseconds(StoredTime.Check(once)))
-                : Every(TimeSpan.FromMilliseconds(everyMs));
+            return read.Cron.Length > 0 ? new Schedule { cron = new CronSchedule(read.Cron, read.TimeZone) }
+                : read.At is { } once ? At(StoredTime.Read(once))
+                : Every(TimeSpan.FromMilliseconds(read.EveryMs));
         }
         catch (Exception e) when (e is ArgumentException or OverflowException)
         {

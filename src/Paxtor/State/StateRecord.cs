@@ -78,27 +78,18 @@ internal sealed record StateRecord
     public byte[] Encode()
     {
         ProtoWriter writer = new(128 + (Value?.Length ?? 0) + Start.Length + Run.Length);
-        writer.String(1, Class);
-        writer.Int64(2, Version);
-
-        // With a fixed length, so that a record with the same state never becomes longer. A full store refuses that.
-        writer.Fixed64Always(3, (ulong)Token);
-        writer.Fixed64Always(4, (ulong)Number);
-        if (Value is { } value)
-            writer.BytesAlways(5, value.Span);
-        foreach (ReminderRecord reminder in Reminders)
+        StateProto head = new(Class, Version, Token, Number, Value.GetValueOrDefault().Span)
         {
-            int mark = writer.BeginMessage(6);
-            writer.String(1, reminder.Name);
-            writer.Bytes(2, reminder.Schedule.Encode());
-            writer.Int64(3, reminder.DueMs);
-            writer.Int64(4, reminder.Failures);
-            writer.Int64(5, reminder.RetryMs);
-            writer.EndMessage(mark);
+            HasValue = Value is not null,
+        };
+        head.Write(writer);
+        foreach (ReminderRecord r in Reminders)
+        {
+            ReminderProto reminder = new(r.Name, r.Schedule.Encode(), r.DueMs, r.Failures, r.RetryMs);
+            reminder.Write(writer, StateProto.RemindersField);
         }
 
-        writer.Bytes(7, Start.Span);
-        writer.Bytes(8, Run.Span);
+        new StateProto(start: Start.Span, run: Run.Span).Write(writer);
         return writer.Written.ToArray();
     }
 
@@ -118,52 +109,18 @@ internal sealed record StateRecord
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static StateRecord Decode(ReadOnlyMemory<byte> bytes)
     {
-        StateRecord record = new();
-        ImmutableArray<ReminderRecord>.Builder? reminders = null;
-        ProtoReader reader = new(bytes.Span);
-        while (reader.Next(out int field))
+        StateProto read = StateProto.Read(bytes.Span);
+        return new StateRecord
         {
-            switch (field)
-            {
-                case 1:
-                    record = record with { Class = reader.String() };
-                    break;
-                case 2:
-                    record = record with { Version = reader.Int32() };
-                    break;
-                case 3:
-                    record = record with { Token = (long)reader.Fixed64() };
-                    break;
-                case 4:
-                    record = record with { Number = (long)reader.Fixed64() };
-                    break;
-                case 5:
-                    record = record with { Value = Slice(bytes, ref reader) };
-                    break;
-                case 6:
-                    (reminders ??= ImmutableArray.CreateBuilder<ReminderRecord>()).Add(
-                        ReminderRecord.Decode(reader.Bytes())
-                    );
-                    break;
-                case 7:
-                    record = record with { Start = Slice(bytes, ref reader) };
-                    break;
-                case 8:
-                    record = record with { Run = Slice(bytes, ref reader) };
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return reminders is null ? record : record with { Reminders = reminders.ToImmutable() };
-    }
-
-    private static ReadOnlyMemory<byte> Slice(ReadOnlyMemory<byte> bytes, ref ProtoReader reader)
-    {
-        int length = reader.Bytes().Length;
-        return bytes.Slice(reader.Position - length, length);
+            Class = read.Class,
+            Version = read.Version,
+            Token = read.Token ?? 0,
+            Number = read.Number ?? 0,
+            Value = read.HasValue ? ProtoReader.Slice(bytes, read.Value) : default(ReadOnlyMemory<byte>?),
+            Reminders = read.Reminders.Count == 0 ? [] : [.. read.Reminders.Select(ReminderRecord.Decode)],
+            Start = ProtoReader.Slice(bytes, read.Start),
+            Run = ProtoReader.Slice(bytes, read.Run),
+        };
     }
 }
 
@@ -193,41 +150,13 @@ internal sealed record ReminderRecord(string Name, Schedule Schedule, long DueMs
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ReminderRecord Decode(ReadOnlySpan<byte> bytes)
     {
-        string name = "";
-        Schedule? schedule = null;
-        long due = 0;
-        int failures = 0;
-        long retry = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        ReminderProto read = ReminderProto.Read(bytes);
+        if (!read.HasSchedule)
+            throw new WireFormatException("a reminder has no schedule");
+        return new ReminderRecord(read.Name, Schedule.Decode(read.Schedule), StoredTime.Check(read.Due))
         {
-            switch (field)
-            {
-                case 1:
-                    name = reader.String();
-                    break;
-                case 2:
-                    schedule = Schedule.Decode(reader.Bytes());
-                    break;
-                case 3:
-                    due = StoredTime.Check(reader.Int64());
-                    break;
-                case 4:
-                    failures = Math.Max(0, reader.Int32());
-                    break;
-                case 5:
-                    retry = StoredTime.Check(reader.Int64());
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new ReminderRecord(name, schedule ?? throw new WireFormatException("a reminder has no schedule"), due)
-        {
-            Failures = failures,
-            RetryMs = retry,
+            Failures = Math.Max(0, read.Failures),
+            RetryMs = StoredTime.Check(read.Retry),
         };
     }
 }

@@ -14,4 +14,14 @@ internal static class StoredTime
         milliseconds >= Min && milliseconds <= Max
             ? milliseconds
             : throw new WireFormatException("a time is out of range");
+
+    /// <inheritdoc cref="Check"/>
+    public static DateTimeOffset Read(long milliseconds) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Check(milliseconds));
+
+    /// <summary>Reads a time for which 0 means none.</summary>
+    public static DateTimeOffset? ReadOrNull(long? milliseconds) =>
+        milliseconds is null or 0 ? null : Read(milliseconds.Value);
+
+    public static long Write(DateTimeOffset? time) => time?.ToUnixTimeMilliseconds() ?? 0;
 }

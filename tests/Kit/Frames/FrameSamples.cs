@@ -61,7 +61,7 @@ internal static class FrameSamples
                 Id = Id,
                 Class = "Shop.Cart",
                 Name = "cart",
-                Timeout = 9,
+                TimeoutMs = 9,
                 Link = 77,
             };
             int mark = frame.Begin(writer);
@@ -71,8 +71,8 @@ internal static class FrameSamples
 
     public static byte[] NameStart() =>
         Written(static writer =>
-            StartNameFrame
-                .Of(
+            StartNameCodec
+                .ToFrame(
                     Id,
                     new StartNameRequest
                     {
@@ -123,7 +123,7 @@ internal static class FrameSamples
     public static byte[] Item() =>
         Written(static writer =>
         {
-            int mark = StreamFrame.BeginItem(writer, Id);
+            int mark = ItemFrame.Begin(writer, Id);
             writer.Raw([4]);
             writer.EndMessage(mark);
         });
@@ -139,18 +139,11 @@ internal static class FrameSamples
             ),
             Reply(),
             Item(),
-            Written(static w => StreamFrame.WriteCancel(w, Id)),
-            Written(static w => StreamFrame.WriteCredit(w, Id, 16)),
+            Written(static w => new CancelFrame(Id.Index, Id.Version).Write(w)),
+            Written(static w => new CreditFrame(Id.Index, Id.Version, 16).Write(w)),
             Start(),
-            Written(static w => new LookupFrame { Id = Id, Name = "cart" }.Write(w, ProcessFrameKind.WhereIs)),
-            Written(static w =>
-                new LookupFrame
-                {
-                    Id = Id,
-                    Name = "",
-                    Number = 8,
-                }.Write(w, ProcessFrameKind.IsAlive)
-            ),
+            Written(static w => new WhereIsFrame(Id.Index, Id.Version, "cart").Write(w)),
+            Written(static w => new IsAliveFrame(Id.Index, Id.Version, 8).Write(w)),
             NameStart(),
             Written(static w => new FlowControlFrame(5, null).Write(w, ProcessFrameKind.Busy)),
             Written(static w => new FlowControlFrame(0, "cart").Write(w, ProcessFrameKind.Room)),
@@ -187,8 +180,11 @@ internal static class FrameSamples
             case ProcessFrameKind.Reply:
                 ReplyFrame.Read(message);
                 break;
-            case ProcessFrameKind.Cancel or ProcessFrameKind.Credit or ProcessFrameKind.Item:
-                StreamFrame.Read(message, kind);
+            case ProcessFrameKind.Credit:
+                CreditFrame.Read(message);
+                break;
+            case ProcessFrameKind.Item:
+                ItemFrame.Read(message);
                 break;
             case ProcessFrameKind.Signal:
                 SignalFrame.Read(message, Here, There);
@@ -199,13 +195,16 @@ internal static class FrameSamples
             case ProcessFrameKind.StartName:
                 StartNameFrame.Read(message);
                 break;
-            case ProcessFrameKind.WhereIs or ProcessFrameKind.IsAlive:
-                LookupFrame.Read(message, kind);
+            case ProcessFrameKind.WhereIs:
+                WhereIsFrame.Read(message);
+                break;
+            case ProcessFrameKind.IsAlive:
+                IsAliveFrame.Read(message);
                 break;
             case ProcessFrameKind.Busy or ProcessFrameKind.Room:
                 FlowControlFrame.Read(message);
                 break;
-            case ProcessFrameKind.CountNames:
+            case ProcessFrameKind.CountNames or ProcessFrameKind.Cancel:
                 RequestId.Find(message);
                 break;
             case ProcessFrameKind.Command:

@@ -4,9 +4,8 @@ using Paxtor.Foundation.Wire;
 namespace Paxtor.Pool.Jobs;
 
 /// <summary>
-/// Describes cultures for another process. Fields: 1 the name of the culture, 2 that of the UI culture, 3 whether the
-/// culture has no data from ICU, then each <see cref="CultureSetting"/>. A basic setting is written if it differs from
-/// the invariant culture, so that another version of ICU cannot change a number. The others would make every job a
+/// Describes cultures for another process, as a <see cref="CultureProto"/>. A basic setting is written if it differs
+/// from the invariant culture, so that another version of ICU cannot change a number. The others would make every job a
 /// kilobyte longer, and are written only if the program has customized them.
 /// </summary>
 internal static class CultureFormat
@@ -31,10 +30,10 @@ internal static class CultureFormat
             ? culture.CompareInfo.Name
             : culture.Name;
         CultureInfo? stock = Create(name);
-        writer.StringAlways(1, stock is null ? "" : name);
-        writer.String(2, Create(language) is null ? "" : language);
+        writer.StringAlways(CultureProto.NameField, stock is null ? "" : name);
+        writer.String(CultureProto.LanguageField, Create(language) is null ? "" : language);
         bool hasData = stock is not null && !IsInvariantMode;
-        writer.Bool(3, !hasData);
+        writer.Bool(CultureProto.LacksDataField, !hasData);
         if (!ReferenceEquals(culture, CultureInfo.InvariantCulture))
         {
             if (hasData)
@@ -63,7 +62,7 @@ internal static class CultureFormat
         ProtoReader reader = new(bytes);
         while (reader.Next(out int field))
         {
-            if (field == 3)
+            if (field == CultureProto.LacksDataField)
                 hasData = !reader.Bool();
             else if (reader.WireType == 2)
                 texts[field] = reader.String();
@@ -71,8 +70,8 @@ internal static class CultureFormat
                 reader.Skip();
         }
 
-        string name = texts.Remove(1, out string? first) ? first : "";
-        string language = texts.Remove(2, out string? second) ? second : "";
+        string name = texts.Remove(CultureProto.NameField, out string? first) ? first : "";
+        string language = texts.Remove(CultureProto.LanguageField, out string? second) ? second : "";
         // With its basic settings, the invariant culture reads and writes like an English one.
         if (IsInvariantMode && hasData)
             (name, language) = (IsEnglish(name) ? "" : name, IsEnglish(language) ? "" : language);

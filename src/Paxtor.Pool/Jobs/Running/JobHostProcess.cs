@@ -75,57 +75,25 @@ internal sealed class JobStartReply : IBuiltInPayload<JobStartReply>
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, Pid);
+        writer.Write(JobStartReplyProto.PidField, Pid);
         if (Refusal is not null)
-            writer.Write(2, Refusal);
-        writer.Write(3, Load);
+            writer.Write(JobStartReplyProto.RefusalField, Refusal);
+        writer.Write(JobStartReplyProto.LoadField, Load);
         if (IsClosed)
-            writer.Write(20, IsClosed);
+            writer.Write(JobStartReplyProto.IsClosedField, IsClosed);
         if (IsReplaced)
-            writer.Write(21, IsReplaced);
+            writer.Write(JobStartReplyProto.IsReplacedField, IsReplaced);
     }
 
-    static JobStartReply IBuiltInPayload<JobStartReply>.Read(PayloadReader reader)
-    {
-        Pid pid = default;
-        string? refusal = null;
-        LoadReport? load = null;
-        bool isClosed = false;
-        bool isReplaced = false;
-        while (reader.Next(out int field))
+    static JobStartReply IBuiltInPayload<JobStartReply>.Read(PayloadReader reader) =>
+        new()
         {
-            switch (field)
-            {
-                case 1:
-                    pid = reader.Read<Pid>();
-                    break;
-                case 2:
-                    refusal = reader.Read<string?>();
-                    break;
-                case 3:
-                    load = reader.Read<LoadReport?>();
-                    break;
-                case 20:
-                    isClosed = reader.Read<bool>();
-                    break;
-                case 21:
-                    isReplaced = reader.Read<bool>();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new JobStartReply
-        {
-            Pid = pid,
-            Refusal = refusal,
-            Load = load,
-            IsClosed = isClosed,
-            IsReplaced = isReplaced,
+            Pid = reader.Find<Pid>(JobStartReplyProto.PidField),
+            Refusal = reader.Find<string?>(JobStartReplyProto.RefusalField),
+            Load = reader.Find<LoadReport?>(JobStartReplyProto.LoadField),
+            IsClosed = reader.Find<bool>(JobStartReplyProto.IsClosedField),
+            IsReplaced = reader.Find<bool>(JobStartReplyProto.IsReplacedField),
         };
-    }
 }
 
 /// <summary>Starts jobs on a member. A process on each member, with the name <see cref="Name"/>.</summary>

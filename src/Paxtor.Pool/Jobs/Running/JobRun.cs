@@ -158,36 +158,18 @@ internal sealed class JobRun(
         object? receiver =
             method.Receiver == ReceiverKind.Service ? ServicesOfJob().GetRequiredService(method.ReceiverType!) : null;
         object?[] arguments = new object?[method.Parameters.Length];
-        List<int>? services = null;
-        List<ValueReference>? large = null;
-        ProtoReader reader = new(request.Call.Span);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 2:
-                    receiver = method.ReadReceiver(reader.Bytes(), runner.PayloadSerializer);
-                    break;
-                case 3:
-                    method.ReadArguments(reader.Bytes(), runner.PayloadSerializer, arguments);
-                    break;
-                case 4:
-                    (services ??= []).Add(reader.Int32());
-                    break;
-                case 5:
-                    (large ??= []).Add(ValueReference.Read(reader.Bytes()));
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        JobCallProto call = JobCallProto.Read(request.Call.Span);
+        if (call.HasReceiver)
+            receiver = method.ReadReceiver(call.Receiver, runner.PayloadSerializer);
+        foreach (ReadOnlySpan<byte> part in call.Arguments)
+            method.ReadArguments(part, runner.PayloadSerializer, arguments);
+        List<ValueReference>? large = call.Fetched.Count == 0 ? null : [.. call.Fetched.Select(ValueReference.Read)];
+        ulong[] services = call.Services.Numbers();
         for (int i = 0; i < arguments.Length; i++)
         {
             if (method.Parameters[i].ParameterType == typeof(CancellationToken))
                 arguments[i] = process.Stopping;
-            else if (services is not null && services.Contains(i))
+            else if (services.Contains((ulong)i))
                 arguments[i] = ServicesOfJob().GetRequiredService(method.Parameters[i].ParameterType);
         }
 

@@ -20,7 +20,7 @@ internal sealed class MethodTable
     public JobMethod Find(ReadOnlySpan<byte> call, CodeSource code)
     {
         ProtoReader reader = new(call);
-        if (!reader.Next(out int field) || field != 1)
+        if (!reader.Next(out int field) || field != JobCallProto.MethodField)
             throw new WireFormatException("a job does not begin with its method");
         ReadOnlySpan<byte> descriptor = reader.Bytes();
         if (known.GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(descriptor, out JobMethod? method))

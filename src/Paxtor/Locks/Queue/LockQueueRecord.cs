@@ -39,26 +39,12 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
     public ReadOnlySpan<byte> Write(ProtoWriter scratch)
     {
         scratch.Clear();
-        scratch.String(1, Pid.Node);
-        scratch.Int64(2, Pid.Incarnation);
-        scratch.Int64(3, Pid.Number);
-        scratch.Int64(4, AskedAtMs);
-        if (AcquiredAtMs != 0)
-            scratch.Int64(5, AcquiredAtMs);
+        new LockQueueRecordProto(Pid.Node, Pid.Incarnation, Pid.Number, AskedAtMs, AcquiredAtMs).Write(scratch);
         if (Mode != default)
-        {
-            scratch.Int64(6, (long)Mode.Kind);
-            scratch.Int64(7, Mode.Limit);
-            scratch.Int64(8, (long)Upgrade);
-        }
-
+            new LockQueueRecordProto(mode: (long)Mode.Kind, limit: Mode.Limit, upgrade: (long)Upgrade).Write(scratch);
         foreach (Pid pid in CallerPids ?? [])
-            scratch.String(10, pid.ToString());
-        if (Call is not null)
-            scratch.String(11, Call);
-        scratch.Bool(12, IsStandby);
-        if (Singleton is not null)
-            scratch.String(13, Singleton);
+            scratch.String(LockQueueRecordProto.CallerPidsField, pid.ToString());
+        new LockQueueRecordProto(call: Call, isStandby: IsStandby, singleton: Singleton).Write(scratch);
         return scratch.Written;
     }
 
@@ -84,82 +70,26 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
     {
         try
         {
-            string node = "";
-            long incarnation = 0,
-                number = 0,
-                asked = 0,
-                acquired = 0,
-                kind = 0,
-                limit = 0,
-                upgrade = 0;
+            LockQueueRecordProto read = LockQueueRecordProto.Read(entry.Value.Span);
+            // These are only for people. What cannot be read does not make the entry invalid.
             List<Pid>? callerPids = null;
-            string? call = null;
-            string? singleton = null;
-            bool isStandby = false;
-            ProtoReader reader = new(entry.Value.Span);
-            while (reader.Next(out int field))
+            foreach (ReadOnlySpan<byte> text in read.CallerPids)
             {
-                switch (field)
-                {
-                    case 1:
-                        node = reader.String();
-                        break;
-                    case 2:
-                        incarnation = reader.Int64();
-                        break;
-                    case 3:
-                        number = reader.Int64();
-                        break;
-                    case 4:
-                        asked = reader.Int64();
-                        break;
-                    case 5:
-                        acquired = reader.Int64();
-                        break;
-                    case 6:
-                        kind = reader.Int64();
-                        break;
-                    case 7:
-                        limit = reader.Int64();
-                        break;
-                    case 8:
-                        upgrade = reader.Int64();
-                        break;
-                    // These are only for people. What cannot be read does not make the entry invalid.
-                    case 10 when Pid.TryParse(reader.String(), out Pid callerPid):
-                        (callerPids ??= []).Add(callerPid);
-                        break;
-                    case 10:
-                        break;
-                    case 11:
-                        call = reader.String();
-                        break;
-                    case 12:
-                        isStandby = reader.Bool();
-                        break;
-                    case 13:
-                        singleton = reader.String();
-                        break;
-                    default:
-                        reader.Skip();
-                        break;
-                }
+                if (Pid.TryParse(ProtoReader.Text(text), out Pid caller))
+                    (callerPids ??= []).Add(caller);
             }
 
-            return new LockQueueRecord(
-                new Pid(node, incarnation, number),
-                StoredTime.Check(asked),
-                StoredTime.Check(acquired)
-            )
+            Pid pid = new(read.Node, read.Incarnation, read.Number);
+            return new LockQueueRecord(pid, StoredTime.Check(read.AskedAt), StoredTime.Check(read.AcquiredAt))
             {
-                Mode = LockMode.Read(kind, limit),
-                Upgrade = upgrade is >= 0 and <= (long)UpgradeStage.Exclusive
-                    ? (UpgradeStage)upgrade
-                    : throw new WireFormatException($"{upgrade} is not a valid upgrade stage"),
-                IsStandby = isStandby,
-                Singleton = singleton,
+                Mode = LockMode.Read(read.Mode, read.Limit),
+                Upgrade = read.Upgrade is >= 0 and <= (long)UpgradeStage.Exclusive
+                    ? (UpgradeStage)read.Upgrade
+                    : throw new WireFormatException($"{read.Upgrade} is not a valid upgrade stage"),
+                IsStandby = read.IsStandby,
+                Singleton = read.Singleton.Length > 0 ? read.Singleton : null,
                 CallerPids = callerPids?.ToArray(),
-                Call = call is not null && call.Any(char.IsControl) ? null : call,
+                Call = read.Call == "" || read.Call.Any(char.IsControl) ? null : read.Call,
             };
         }
         catch (Exception e) when (e is WireFormatException or ArgumentException)

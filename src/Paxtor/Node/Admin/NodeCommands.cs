@@ -270,8 +270,7 @@ internal sealed class NodeCommands(
                     .RequestOnLoopAsync(
                         to,
                         "The version request",
-                        static (writer, id) =>
-                            new LookupFrame { Id = id, Name = "" }.Write(writer, ProcessFrameKind.WhereIs),
+                        static (writer, id) => new WhereIsFrame(id.Index, id.Version, "").Write(writer),
                         static (in ReplyFrame _, NodeLink from) => from.Version,
                         timeout,
                         left

@@ -2,46 +2,24 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
 
-/// <summary>Writes and reads an exit reason: 1 kind, 2 info, 3 fault.</summary>
+/// <summary>Writes and reads an exit reason.</summary>
 internal static class ExitReasonCodec
 {
     public static void Write(ProtoWriter writer, int field, ExitReason value)
     {
         int mark = writer.BeginMessage(field);
-        writer.UInt64(1, (ulong)value.Kind);
-        if (value.Info is { } info)
-            writer.StringAlways(2, info);
+        new ExitReasonProto((uint)value.Kind, value.Info).Write(writer);
         if (value.Fault is { } fault)
-            FaultCodec.Write(writer, 3, fault);
+            FaultCodec.Write(writer, ExitReasonProto.FaultField, fault);
         writer.EndMessage(mark);
     }
 
     public static ExitReason Read(ReadOnlySpan<byte> bytes)
     {
-        ulong kind = 0;
-        string? info = null;
-        FaultInfo? fault = null;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    kind = reader.UInt64();
-                    break;
-                case 2:
-                    info = reader.String();
-                    break;
-                case 3:
-                    fault = FaultCodec.Read(reader.Bytes());
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return kind switch
+        ExitReasonProto read = ExitReasonProto.Read(bytes);
+        string? info = read.Info;
+        FaultInfo? fault = read.HasFault ? FaultCodec.Read(read.Fault) : null;
+        return (ulong)read.Kind switch
         {
             (ulong)ExitKind.Normal => ExitReason.Normal,
             (ulong)ExitKind.Shutdown => info is null ? ExitReason.Shutdown : ExitReason.ShutdownWith(info),
@@ -55,7 +33,7 @@ internal static class ExitReasonCodec
     }
 }
 
-/// <summary>Writes and reads an exception: 1 type, 2 message, 3 stack, 4 inner exception.</summary>
+/// <summary>Writes and reads an exception.</summary>
 internal static class FaultCodec
 {
     /// <summary>Deeper exceptions are left out, so that nested ones cannot overflow the reader's stack.</summary>
@@ -68,12 +46,9 @@ internal static class FaultCodec
     private static void Write(ProtoWriter writer, int field, FaultInfo value, int depth)
     {
         int mark = writer.BeginMessage(field);
-        writer.String(1, value.Type);
-        writer.String(2, value.Message);
-        if (value.StackTrace is { } stack)
-            writer.StringAlways(3, stack);
+        new FaultProto(value.Type, value.Message, value.StackTrace).Write(writer);
         if (value.Inner is { } inner && depth < MaxDepth)
-            Write(writer, 4, inner, depth + 1);
+            Write(writer, FaultProto.InnerField, inner, depth + 1);
         writer.EndMessage(mark);
     }
 
@@ -81,33 +56,7 @@ internal static class FaultCodec
     {
         if (depth > MaxDepth)
             throw new WireFormatException("an exception has too many inner exceptions");
-        string type = "";
-        string message = "";
-        string? stack = null;
-        FaultInfo? inner = null;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    type = reader.String();
-                    break;
-                case 2:
-                    message = reader.String();
-                    break;
-                case 3:
-                    stack = reader.String();
-                    break;
-                case 4:
-                    inner = Read(reader.Bytes(), depth + 1);
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new FaultInfo(type, message, stack, inner);
+        FaultProto read = FaultProto.Read(bytes);
+        return new FaultInfo(read.Type, read.Message, read.Stack, read.HasInner ? Read(read.Inner, depth + 1) : null);
     }
 }

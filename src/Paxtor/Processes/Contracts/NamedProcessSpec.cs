@@ -132,109 +132,48 @@ internal sealed class NamedProcessSpec
 }
 
 /// <summary>
-/// Writes and reads a <see cref="NamedProcessSpec"/> in a reference that is sent to another node. Its fields: 1 the
-/// key's canonical bytes, 2 class, 3 arguments, 4 whether it is permanent, 5 whether it is fenced, 6 how long the start
-/// may take, 7 whether the node that starts it knows these three from its declaration of the class, 12 its idle
-/// time-out. The placement rule is not sent. The reader need not know the class.
+/// Writes and reads a <see cref="NamedProcessSpec"/> in a reference that is sent to another node. The placement
+/// rule is not sent. The reader need not know the class.
 /// </summary>
 internal static class NamedProcessSpecCodec
 {
-    public static void Write(ProtoWriter writer, int field, NamedProcessSpec spec, IPayloadSerializer serializer)
-    {
-        int mark = writer.BeginMessage(field);
-        Write(writer, spec, serializer);
-        writer.EndMessage(mark);
-    }
+    public static void Write(ProtoWriter writer, int field, NamedProcessSpec spec, IPayloadSerializer serializer) =>
+        ToProto(spec, serializer).Write(writer, field);
 
-    private static void Write(ProtoWriter writer, NamedProcessSpec spec, IPayloadSerializer serializer)
-    {
-        writer.Bytes(1, spec.Key.Encoded);
-        writer.String(2, spec.Class);
-        writer.Bytes(3, spec.Write(serializer));
-        writer.Bool(4, spec.Restart == NameRestart.Permanent);
-        writer.Bool(5, spec.Options.OnLost == OnLost.Fence);
-        writer.UInt64(
-            6,
-            spec.Options.StartTimeout < TimeSpan.Zero
-                ? 0
-                : (ulong)Math.Max(1, spec.Options.StartTimeout.TotalMilliseconds)
-        );
-        writer.Bool(7, spec.Restart is null);
-        writer.Int64(12, NameOptions.WriteIdleTimeout(spec.IdleTimeout));
-    }
+    private static NamedProcessSpecProto ToProto(NamedProcessSpec spec, IPayloadSerializer serializer) =>
+        new()
+        {
+            Key = spec.Key.Encoded,
+            Class = spec.Class,
+            Arguments = spec.Write(serializer),
+            Permanent = spec.Restart == NameRestart.Permanent,
+            Fenced = spec.Options.OnLost == OnLost.Fence,
+            TimeoutMs = WireTimeout.Write(spec.Options.StartTimeout),
+            AsDeclared = spec.Restart is null,
+            IdleTimeoutMs = NameOptions.WriteIdleTimeout(spec.IdleTimeout),
+        };
 
     /// <summary>Returns the bytes that <see cref="Read"/> reads.</summary>
-    public static byte[] Encode(NamedProcessSpec spec, IPayloadSerializer serializer)
-    {
-        ProtoWriter writer = new(256);
-        Write(writer, spec, serializer);
-        return writer.Written.ToArray();
-    }
+    public static byte[] Encode(NamedProcessSpec spec, IPayloadSerializer serializer) =>
+        ToProto(spec, serializer).ToArray();
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static NamedProcessSpec Read(ReadOnlySpan<byte> bytes)
     {
-        ReadOnlySpan<byte> key = default,
-            arguments = default;
-        string name = "";
-        bool permanent = false,
-            fenced = false,
-            declared = false;
-        ulong timeout = 0;
-        long idle = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    key = reader.Bytes();
-                    break;
-                case 2:
-                    name = reader.String();
-                    break;
-                case 3:
-                    arguments = reader.Bytes();
-                    break;
-                case 4:
-                    permanent = reader.Bool();
-                    break;
-                case 5:
-                    fenced = reader.Bool();
-                    break;
-                case 6:
-                    timeout = reader.UInt64();
-                    break;
-                case 7:
-                    declared = reader.Bool();
-                    break;
-                case 12:
-                    idle = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (key.Length is 0 or > NamedProcessSpec.MaxKeyBytes || name.Length == 0 || !KeyText.IsKey(key))
+        NamedProcessSpecProto read = NamedProcessSpecProto.Read(bytes);
+        if (read.Key.Length is 0 or > NamedProcessSpec.MaxKeyBytes || read.Class == "" || !KeyText.IsKey(read.Key))
             throw new WireFormatException("a virtual actor reference is missing its key or class");
         NameOptions options = new()
         {
-            OnLost = fenced ? OnLost.Fence : OnLost.FailFast,
-            IdleTimeout = NameOptions.ReadIdleTimeout(idle),
-            StartTimeout =
-                timeout == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(Math.Min(timeout, int.MaxValue)),
+            OnLost = read.Fenced ? OnLost.Fence : OnLost.FailFast,
+            IdleTimeout = NameOptions.ReadIdleTimeout(read.IdleTimeoutMs),
+            StartTimeout = WireTimeout.Read(read.TimeoutMs),
         };
-        return NamedProcessSpec.Sent(
-            new LockKey(key.ToArray()),
-            name,
-            arguments.ToArray(),
-            declared ? null
-                : permanent ? NameRestart.Permanent
-                : NameRestart.Temporary,
-            options
-        );
+        NameRestart? restart =
+            read.AsDeclared ? null
+            : read.Permanent ? NameRestart.Permanent
+            : NameRestart.Temporary;
+        return NamedProcessSpec.Sent(new(read.Key.ToArray()), read.Class, read.Arguments.ToArray(), restart, options);
     }
 }
 

@@ -116,6 +116,30 @@ public ref struct PayloadReader
         return default(T) is null ? NullableCodec<T>.Instance.Read(ref this) : Deserialize<T>();
     }
 
+    /// <summary>Reads the value of a field, wherever it is. Returns <paramref name="missing"/> without one.</summary>
+    internal readonly T Find<T>(int field, T missing = default!)
+    {
+        PayloadReader rest = this;
+        return rest.SkipTo(field) ? rest.Read<T>() : missing;
+    }
+
+    /// <summary>Reads the values of a repeated field, of which none may be null.</summary>
+    internal readonly List<T> FindAll<T>(int field)
+    {
+        List<T> all = [];
+        for (PayloadReader rest = this; rest.SkipTo(field); )
+            all.Add(rest.Read<T>() ?? throw new WireFormatException("an item of a list is null"));
+        return all;
+    }
+
+    private bool SkipTo(int wanted)
+    {
+        int field;
+        while (reader.Next(out field) && field != wanted)
+            reader.Skip();
+        return field == wanted;
+    }
+
     internal readonly bool IsNull(bool hasLength) => reader.WireType == (hasLength ? 0 : 2);
 
     internal void ReadNull(bool hasLength)
@@ -153,8 +177,7 @@ public ref struct PayloadReader
 
     private long Signed(long min, long max)
     {
-        ulong raw = reader.UInt64();
-        long value = (long)(raw >> 1) ^ -(long)(raw & 1);
+        long value = reader.SInt64();
         return value >= min && value <= max ? value : throw new WireFormatException("a number does not fit its type");
     }
 

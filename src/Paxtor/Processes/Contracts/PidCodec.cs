@@ -2,57 +2,24 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
 
-/// <summary>
-/// Writes and reads a pid: 1 node, 2 incarnation, 3 number. An empty message is the default value, which is not a pid.
-/// </summary>
+/// <summary>Writes and reads a pid. An empty message is the default value, which is not a pid.</summary>
 internal static class PidCodec
 {
-    public static void Write(ProtoWriter writer, int field, Pid value)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.String(1, value.Node);
-        writer.Int64(2, value.Incarnation);
-        writer.Int64(3, value.Number);
-        writer.EndMessage(mark);
-    }
+    public static void Write(ProtoWriter writer, int field, Pid value) =>
+        new PidProto(value.Node, value.Incarnation, value.Number).Write(writer, field);
 
     public static Pid Read(ReadOnlySpan<byte> bytes)
     {
-        string node = "";
-        long incarnation = 0;
-        long number = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    node = reader.String();
-                    break;
-                case 2:
-                    incarnation = reader.Int64();
-                    break;
-                case 3:
-                    number = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (node.Length == 0 && incarnation == 0 && number == 0)
+        PidProto read = PidProto.Read(bytes);
+        if (read is { Node: "", Incarnation: 0, Number: 0 })
             return default;
-        if (!Pid.IsNodeName(node) || incarnation < 0 || number < 0)
+        if (!Pid.IsNodeName(read.Node) || read.Incarnation < 0 || read.Number < 0)
             throw new WireFormatException("a pid is malformed");
-        return Pid.OfChecked(node, incarnation, number);
+        return Pid.OfChecked(read.Node, read.Incarnation, read.Number);
     }
 }
 
-/// <summary>
-/// Writes and reads a reference: 1 pid, or 2 name and 3 node, or 4 a name of the cluster. Other references through a
-/// registry cannot be sent.
-/// </summary>
+/// <summary>Writes and reads a reference. The only registry that it may name is that of virtual actors.</summary>
 internal static class ProcessRefCodec
 {
     public static void Write(ProtoWriter writer, int field, ProcessRef value, IPayloadSerializer serializer)
@@ -64,67 +31,35 @@ internal static class ProcessRefCodec
             );
         int mark = writer.BeginMessage(field);
         if (value.Pid is { } pid)
-            PidCodec.Write(writer, 1, pid);
-        if (value.Name is { } name)
-            writer.String(2, name);
-        if (value.Node is { } node)
-            writer.StringAlways(3, node);
+            PidCodec.Write(writer, ProcessRefProto.PidField, pid);
+        new ProcessRefProto(name: value.Name, node: value.Node).Write(writer);
         if (value.Key is NamedProcessSpec spec)
-            NamedProcessSpecCodec.Write(writer, 4, spec, serializer);
+            NamedProcessSpecCodec.Write(writer, ProcessRefProto.VirtualField, spec, serializer);
         writer.EndMessage(mark);
     }
 
     public static ProcessRef Read(ReadOnlySpan<byte> bytes)
     {
-        Pid pid = default;
-        string? name = null;
-        string? node = null;
-        NamedProcessSpec? spec = null;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    pid = PidCodec.Read(reader.Bytes());
-                    break;
-                case 2:
-                    name = reader.String();
-                    break;
-                case 3:
-                    node = reader.String();
-                    break;
-                case 4:
-                    spec = NamedProcessSpecCodec.Read(reader.Bytes());
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (pid.Node.Length > 0)
+        ProcessRefProto read = ProcessRefProto.Read(bytes);
+        if (PidCodec.Read(read.Pid) is { Node.Length: > 0 } pid)
             return ProcessRef.Of(pid);
-        if (spec is not null)
-            return ProcessRef.Via(ReceivedNameRegistry.Instance, spec);
-        return name is { Length: > 0 }
-            ? ProcessRef.Named(name, node)
+        if (read.HasVirtual)
+            return ProcessRef.Via(ReceivedNameRegistry.Instance, NamedProcessSpecCodec.Read(read.Virtual));
+        return read.Name.Length > 0
+            ? ProcessRef.Named(read.Name, read.Node)
             : throw new WireFormatException("an actor reference is malformed");
     }
 }
 
-/// <summary>
-/// Writes and reads a process class with its start arguments: 1 the name of the class, 2 the arguments. Only classes
-/// that the reading node declares can be read.
-/// </summary>
+/// <summary>Writes and reads a class with its start arguments. The reading node must declare the class.</summary>
 internal static class ProcessSpecCodec
 {
     public static void Write(ProtoWriter writer, int field, ProcessSpec value, IPayloadSerializer serializer)
     {
         ProcessClassInfo info = ProcessClassInfo.Of(value.Type);
         int mark = writer.BeginMessage(field);
-        writer.String(1, info.Name);
-        int arguments = writer.BeginMessage(2);
+        writer.String(ProcessSpecProto.ClassField, info.Name);
+        int arguments = writer.BeginMessage(ProcessSpecProto.ArgumentsField);
         info.WriteArguments(new PayloadWriter(writer, serializer), value.Arguments);
         writer.EndMessage(arguments);
         writer.EndMessage(mark);
@@ -139,25 +74,7 @@ internal static class ProcessSpecCodec
             throw new ContractException(
                 "A ProcessSpec can only be deserialized by a node, which knows the declared classes."
             );
-        string name = "";
-        ReadOnlySpan<byte> arguments = default;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    name = reader.String();
-                    break;
-                case 2:
-                    arguments = reader.Bytes();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return declarations.ReadSpec(name, arguments);
+        ProcessSpecProto read = ProcessSpecProto.Read(bytes);
+        return declarations.ReadSpec(read.Class, read.Arguments);
     }
 }

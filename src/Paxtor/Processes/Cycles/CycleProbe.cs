@@ -32,16 +32,8 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
     /// <param name="call">The call that leads to it. Null if its activation is awaited.</param>
     public void Write(ProtoWriter writer, RequestId id, long number, string? name, RequestId? call)
     {
-        writer.Raw([(byte)ProcessFrameKind.FindCycle]);
-        id.Write(writer);
-        writer.Int64(3, number);
-        writer.String(4, name ?? "");
-        if (call is { } known)
-            writer.Fixed64Always(5, ((ulong)known.Index << 32) | known.Version);
-        writer.String(6, Node);
-        writer.Int64(7, Wait);
-        writer.UInt64(8, (ulong)Budget);
-        writer.UInt64(9, Insists ? 1UL : 0);
+        ulong? both = call is { } known ? ((ulong)known.Index << 32) | known.Version : null;
+        new FindCycleProto(id.Index, id.Version, number, name, both, Node, Wait, (uint)Budget, Insists).Write(writer);
         WritePath(writer, Path);
     }
 
@@ -49,54 +41,22 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static CycleProbe Read(ReadOnlySpan<byte> message, out long number, out string name, out RequestId? call)
     {
-        (number, name, call) = (0, "", null);
-        CycleProbe probe = new("", 0, ReadPath(message), 0, false);
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 3:
-                    number = reader.Int64();
-                    break;
-                case 4:
-                    name = reader.String();
-                    break;
-                case 5:
-                    ulong both = reader.Fixed64();
-                    call = new RequestId((uint)(both >> 32), (uint)both);
-                    break;
-                case 6:
-                    probe = probe with { Node = reader.String() };
-                    break;
-                case 7:
-                    probe = probe with { Wait = reader.Int64() };
-                    break;
-                case 8:
-                    probe = probe with { Budget = (int)Math.Min(reader.UInt64(), MaxBudget) };
-                    break;
-                case 9:
-                    probe = probe with { Insists = reader.Bool() };
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return probe;
+        IReadOnlyList<CycleStep> path = ReadPath(message);
+        FindCycleProto read = FindCycleProto.Read(message);
+        (number, name) = (read.Number, read.Name);
+        call = read.Call is { } both ? new RequestId((uint)(both >> 32), (uint)both) : null;
+        return new(read.Node, read.Wait, path, (int)Math.Min(read.Budget, MaxBudget), read.Insists);
     }
 
-    /// <summary>Writes steps as field 10, in a probe or its reply.</summary>
+    /// <summary>Writes the steps of a probe or its reply.</summary>
     public static void WritePath(ProtoWriter writer, IReadOnlyList<CycleStep> path)
     {
         foreach (CycleStep step in path)
         {
-            int mark = writer.BeginMessage(10);
-            writer.String(1, step.Name);
-            PidCodec.Write(writer, 2, step.Pid);
-            writer.Int64(3, step.Token);
-            writer.UInt64(4, step.IsBlocked ? 1UL : 0);
+            int mark = writer.BeginMessage(FindCycleProto.PathField);
+            writer.String(CycleStepProto.NameField, step.Name);
+            PidCodec.Write(writer, CycleStepProto.PidField, step.Pid);
+            new CycleStepProto(token: step.Token, isBlocked: step.IsBlocked).Write(writer);
             writer.EndMessage(mark);
         }
     }
@@ -106,42 +66,15 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
     {
         if (message.Length > MaxBytes)
             throw new WireFormatException("the path of a cycle is too large");
-        List<CycleStep> path = [];
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            if (field != 10)
-                reader.Skip();
-            else if (path.Count < MaxSteps)
-                path.Add(ReadStep(reader.Bytes()));
-            else
-                throw new WireFormatException("the path of a cycle has too many steps");
-        }
-
-        return path;
+        RepeatedField path = FindCycleProto.Read(message).Path;
+        return path.Count <= MaxSteps
+            ? path.Select(ReadStep)
+            : throw new WireFormatException("the path of a cycle has too many steps");
     }
 
     private static CycleStep ReadStep(ReadOnlySpan<byte> bytes)
     {
-        CycleStep step = new("", default, 0, false);
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            if (field > 4)
-            {
-                reader.Skip();
-                continue;
-            }
-
-            step = field switch
-            {
-                1 => step with { Name = reader.String() },
-                2 => step with { Pid = PidCodec.Read(reader.Bytes()) },
-                3 => step with { Token = reader.Int64() },
-                _ => step with { IsBlocked = reader.Bool() },
-            };
-        }
-
-        return step;
+        CycleStepProto read = CycleStepProto.Read(bytes);
+        return new(read.Name, PidCodec.Read(read.Pid), read.Token, read.IsBlocked);
     }
 }

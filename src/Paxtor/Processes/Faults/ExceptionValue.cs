@@ -77,33 +77,13 @@ internal sealed record ExceptionValue(string Name, string Type, byte[] Payload)
         return type.IsEnum ? Enum.ToObject(type, reader.Read<long>()) : CodecOf(type, serializer).Read(ref reader);
     }
 
-    public void Write(ProtoWriter writer, int field)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.String(1, Name);
-        writer.String(2, Type);
-        writer.Bytes(3, Payload);
-        writer.EndMessage(mark);
-    }
+    public void Write(ProtoWriter writer, int field) => new ThrownValueProto(Name, Type, Payload).Write(writer, field);
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ExceptionValue Read(ReadOnlySpan<byte> bytes)
     {
-        (string name, string type, byte[] payload) = ("", "", []);
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                name = reader.String();
-            else if (field == 2)
-                type = reader.String();
-            else if (field == 3)
-                payload = reader.Bytes().ToArray();
-            else
-                reader.Skip();
-        }
-
-        return new(name, type, payload);
+        ThrownValueProto read = ThrownValueProto.Read(bytes);
+        return new(read.Name, read.Type, read.Payload.ToArray());
     }
 
     private static ArgumentCodec CodecOf(Type type, IPayloadSerializer serializer)

@@ -37,20 +37,12 @@ internal sealed class SentException
 
     public void Write(ProtoWriter writer)
     {
-        writer.String(1, Assembly);
-        writer.String(2, Type);
-        writer.String(3, Message);
-        if (OwnMessage is not null)
-            writer.StringAlways(4, OwnMessage);
-        writer.String(5, Stack ?? "");
-        writer.Int64(6, HResult);
-        writer.String(7, Source ?? "");
-        writer.String(8, HelpLink ?? "");
-        Fields.ForEach(value => value.Write(writer, 9));
-        Data.ForEach(value => value.Write(writer, 10));
+        new ThrownProto(Assembly, Type, Message, OwnMessage, Stack, HResult, Source, HelpLink).Write(writer);
+        Fields.ForEach(value => value.Write(writer, ThrownProto.FieldsField));
+        Data.ForEach(value => value.Write(writer, ThrownProto.DataField));
         foreach (SentException inner in Inner)
         {
-            int mark = writer.BeginMessage(11);
+            int mark = writer.BeginMessage(ThrownProto.InnerField);
             inner.Write(writer);
             writer.EndMessage(mark);
         }
@@ -67,51 +59,22 @@ internal sealed class SentException
     {
         if (depth > MaxDepth || ++count > MaxCount)
             throw new WireFormatException("an exception has too many inner exceptions");
-        SentException read = new();
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+        ThrownProto read = ThrownProto.Read(bytes);
+        SentException sent = new()
         {
-            switch (field)
-            {
-                case 1:
-                    read.Assembly = reader.String();
-                    break;
-                case 2:
-                    read.Type = reader.String();
-                    break;
-                case 3:
-                    read.Message = reader.String();
-                    break;
-                case 4:
-                    read.OwnMessage = reader.String();
-                    break;
-                case 5:
-                    read.Stack = reader.String();
-                    break;
-                case 6:
-                    read.HResult = reader.Int32();
-                    break;
-                case 7:
-                    read.Source = reader.String();
-                    break;
-                case 8:
-                    read.HelpLink = reader.String();
-                    break;
-                case 9 when read.Fields.Count < ExceptionChain.MaxValues:
-                    read.Fields.Add(ExceptionValue.Read(reader.Bytes()));
-                    break;
-                case 10 when read.Data.Count < ExceptionChain.MaxValues:
-                    read.Data.Add(ExceptionValue.Read(reader.Bytes()));
-                    break;
-                case 11:
-                    read.Inner.Add(Read(reader.Bytes(), depth + 1, ref count));
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return read;
+            Assembly = read.Assembly,
+            Type = read.Type,
+            Message = read.Message,
+            OwnMessage = read.OwnMessage,
+            Stack = read.Stack.Length > 0 ? read.Stack : null,
+            HResult = read.Hresult,
+            Source = read.Source.Length > 0 ? read.Source : null,
+            HelpLink = read.HelpLink.Length > 0 ? read.HelpLink : null,
+        };
+        sent.Fields.AddRange(read.Fields.Take(ExceptionChain.MaxValues).Select(ExceptionValue.Read));
+        sent.Data.AddRange(read.Data.Take(ExceptionChain.MaxValues).Select(ExceptionValue.Read));
+        foreach (ReadOnlySpan<byte> inner in read.Inner)
+            sent.Inner.Add(Read(inner, depth + 1, ref count));
+        return sent;
     }
 }

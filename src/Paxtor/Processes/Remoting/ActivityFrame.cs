@@ -17,19 +17,11 @@ internal sealed record ActivityFrame(string From, string To, IReadOnlyList<Activ
     public ReadOnlySpan<byte> Encode()
     {
         ProtoWriter writer = new(128);
-        writer.Raw([(byte)ProcessFrameKind.Activity]);
-        writer.String(1, From);
-        writer.String(2, To);
-        foreach (ActivitySample sample in Samples)
+        new ActivityProto(From, To).Write(writer);
+        foreach (ActivitySample s in Samples)
         {
-            int mark = writer.BeginMessage(3);
-            writer.Int64(1, sample.DurationMs);
-            writer.Int64(2, sample.Locks);
-            writer.Int64(3, sample.WaitUs);
-            writer.Int64(4, sample.Calls);
-            writer.Int64(5, sample.Commits);
-            writer.Int64(6, sample.CommitUs);
-            writer.EndMessage(mark);
+            ActivitySampleProto sample = new(s.DurationMs, s.Locks, s.WaitUs, s.Calls, s.Commits, s.CommitUs);
+            sample.Write(writer, ActivityProto.SamplesField);
         }
 
         return writer.Written;
@@ -41,40 +33,23 @@ internal sealed record ActivityFrame(string From, string To, IReadOnlyList<Activ
     {
         if (message.Length > MaxBytes)
             throw new WireFormatException($"an activity frame has more than {MaxBytes} bytes");
-        (string from, string to) = ("", "");
-        List<ActivitySample> samples = [];
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                from = reader.String();
-            else if (field == 2)
-                to = reader.String();
-            else if (field == 3 && samples.Count < MaxSamples)
-                samples.Add(ReadSample(reader.Bytes()));
-            else
-                reader.Skip();
-        }
-
-        return Pid.IsNodeName(from) && Pid.IsNodeName(to)
-            ? new ActivityFrame(from, to, samples)
+        ActivityProto read = ActivityProto.Read(message);
+        return Pid.IsNodeName(read.From) && Pid.IsNodeName(read.To)
+            ? new ActivityFrame(read.From, read.To, read.Samples.Take(MaxSamples).Select(ReadSample))
             : throw new WireFormatException("an activity frame is missing its sender or its receiver");
     }
 
     private static ActivitySample ReadSample(ReadOnlySpan<byte> message)
     {
-        Span<long> values = stackalloc long[6];
-        values.Clear();
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            if (field <= values.Length)
-                values[field - 1] = Math.Max(0, reader.Int64());
-            else
-                reader.Skip();
-        }
-
-        return new ActivitySample(values[0], values[1], values[2], values[3], values[4], values[5]);
+        ActivitySampleProto read = ActivitySampleProto.Read(message);
+        return new(
+            Math.Max(0, read.DurationMs),
+            Math.Max(0, read.Locks),
+            Math.Max(0, read.WaitUs),
+            Math.Max(0, read.Calls),
+            Math.Max(0, read.Commits),
+            Math.Max(0, read.CommitUs)
+        );
     }
 }
 

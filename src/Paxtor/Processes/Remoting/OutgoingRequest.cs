@@ -124,7 +124,7 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
             TrySetException(ErrorOf(reply));
     }
 
-    public virtual void OnItem(in StreamFrame item)
+    public virtual void OnItem(in ItemFrame item)
     {
         // Only a stream has items. A frame that sends one for a call is an error of the sender, and is ignored.
     }
@@ -197,7 +197,7 @@ internal interface IOutgoingRequest : IFrameSender
     void OnReply(in ReplyFrame reply);
 
     /// <summary>Called when an item of the stream has arrived.</summary>
-    void OnItem(in StreamFrame item);
+    void OnItem(in ItemFrame item);
 
     /// <summary>Called when the connection is lost.</summary>
     /// <param name="unread">The error if the other node cannot have read the request. Null if it may have.</param>

@@ -129,7 +129,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
     public void OnReply(in ReplyFrame reply) =>
         End(reply.Status == ReplyStatus.Ok ? null : ReplyErrors.Of(reply, remoting, target, method));
 
-    public void OnItem(in StreamFrame item)
+    public void OnItem(in ItemFrame item)
     {
         // Short values of plain types are read here. Others may run code of the application or take long, so the thread
         // that enumerates reads them.
@@ -223,7 +223,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem> : IAsyncEnumerator<TIt
         if (grant > 0)
         {
             ProtoWriter writer = FrameWriter.Take();
-            StreamFrame.WriteCredit(writer, id, (uint)grant);
+            new CreditFrame(id.Index, id.Version, (uint)grant).Write(writer);
             target.Link.SendOnConnection(writer.Written, Epoch);
             FrameWriter.Return(writer);
         }

@@ -176,8 +176,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                         Id = id,
                         Class = info.Name,
                         Name = options.Name,
-                        Timeout =
-                            options.Timeout < TimeSpan.Zero ? 0 : (ulong)Math.Max(1, options.Timeout.TotalMilliseconds),
+                        TimeoutMs = WireTimeout.Write(options.Timeout),
                         Link = link?.Number ?? 0,
                     };
                     int mark = frame.Begin(writer);
@@ -221,7 +220,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         RequestAsync<Pid?>(
             node,
             $"The lookup of {name}",
-            (writer, id) => new LookupFrame { Id = id, Name = name }.Write(writer, ProcessFrameKind.WhereIs),
+            (writer, id) => new WhereIsFrame(id.Index, id.Version, name).Write(writer),
             static (in ReplyFrame reply, NodeLink from) =>
                 reply.Number == 0 ? null : new Pid(from.Name, from.Incarnation, reply.Number),
             CallOptions.Default.Timeout + Loop.StallAllowance,
@@ -239,13 +238,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                 .SendAsync(
                     LinkTo(pid.Node),
                     pid.Incarnation,
-                    (writer, id) =>
-                        new LookupFrame
-                        {
-                            Id = id,
-                            Name = "",
-                            Number = pid.Number,
-                        }.Write(writer, ProcessFrameKind.IsAlive),
+                    (writer, id) => new IsAliveFrame(id.Index, id.Version, pid.Number).Write(writer),
                     CallOptions.Default.Timeout + Loop.StallAllowance,
                     cancellationToken
                 )
@@ -307,7 +300,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     public void SendCancel(NodeLink link, long epoch, RequestId id)
     {
         ProtoWriter writer = FrameWriter.Take();
-        StreamFrame.WriteCancel(writer, id);
+        new CancelFrame(id.Index, id.Version).Write(writer);
         link.SendOnConnection(writer.Written, epoch);
         FrameWriter.Return(writer);
     }
@@ -482,7 +475,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                 OnReply(link, ReplyFrame.Read(message));
                 break;
             case ProcessFrameKind.Item:
-                OnItem(link, StreamFrame.Read(message, kind));
+                OnItem(link, ItemFrame.Read(message));
                 break;
             case ProcessFrameKind.Signal:
                 OnSignal(link, message);
@@ -564,7 +557,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             request.OnReply(reply);
     }
 
-    private void OnItem(NodeLink link, StreamFrame item)
+    private void OnItem(NodeLink link, ItemFrame item)
     {
         if (Find(link, item.Id) is { } request)
             request.OnItem(item);
@@ -637,7 +630,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                 continue;
             ProtoWriter writer = FrameWriter.Take();
             // A credit for a stream that does not exist. Every version reads it and ignores it.
-            StreamFrame.WriteCredit(writer, new RequestId(uint.MaxValue, 0), 0);
+            new CreditFrame(index: uint.MaxValue).Write(writer);
             link.SendOnConnection(writer.Written, link.Epoch);
             FrameWriter.Return(writer);
         }

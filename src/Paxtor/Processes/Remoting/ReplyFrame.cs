@@ -9,8 +9,6 @@ namespace Paxtor.Processes;
 /// </summary>
 internal readonly ref struct ReplyFrame
 {
-    private const int PayloadField = 4;
-
     public RequestId Id { get; init; }
 
     public ReplyStatus Status { get; init; }
@@ -42,123 +40,44 @@ internal readonly ref struct ReplyFrame
     /// <returns>The mark for <see cref="ProtoWriter.EndMessage"/>.</returns>
     public static int BeginOk(ProtoWriter writer, RequestId id)
     {
-        writer.Raw([(byte)ProcessFrameKind.Reply]);
-        id.Write(writer);
-        return writer.BeginMessage(PayloadField);
+        new ReplyProto(id.Index, id.Version).Write(writer);
+        return writer.BeginMessage(ReplyProto.PayloadField);
     }
 
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
-        writer.Raw([(byte)ProcessFrameKind.Reply]);
-        Id.Write(writer);
-        writer.UInt64(3, (ulong)Status);
-        writer.Bytes(PayloadField, Payload);
+        new ReplyProto(Id.Index, Id.Version, Status, Payload).Write(writer);
         if (Fault is { } fault)
-            FaultCodec.Write(writer, 5, fault);
-        writer.String(6, MessageLimits.Cut(Message) ?? "");
+            FaultCodec.Write(writer, ReplyProto.FaultField, fault);
+        writer.String(ReplyProto.MessageField, MessageLimits.Cut(Message) ?? "");
         if (Reason is { } reason)
-            ExitReasonCodec.Write(writer, 7, reason.Fitted());
-        writer.Int64(8, Number);
-        writer.Bytes(9, Thrown);
+            ExitReasonCodec.Write(writer, ReplyProto.ReasonField, reason.Fitted());
+        new ReplyProto(number: Number, thrown: Thrown).WriteFields(writer);
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ReplyFrame Read(ReadOnlySpan<byte> message)
     {
-        uint index = 0,
-            version = 0;
-        ulong status = 0;
-        ReadOnlySpan<byte> payload = default,
-            thrown = default;
-        FaultInfo? fault = null;
-        string? text = null;
-        ExitReason? reason = null;
-        long number = 0;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    index = RequestId.Read(ref reader);
-                    break;
-                case 2:
-                    version = RequestId.Read(ref reader);
-                    break;
-                case 3:
-                    status = reader.UInt64();
-                    break;
-                case PayloadField:
-                    payload = reader.Bytes();
-                    break;
-                case 5:
-                    fault = FaultCodec.Read(reader.Bytes());
-                    break;
-                case 6:
-                    text = reader.String();
-                    break;
-                case 7:
-                    reason = ExitReasonCodec.Read(reader.Bytes());
-                    break;
-                case 8:
-                    number = reader.Int64();
-                    break;
-                case 9:
-                    thrown = reader.Bytes();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (number < 0)
+        ReplyProto read = ReplyProto.Read(message);
+        if (read.Number < 0)
             throw new WireFormatException("a reply has a negative actor number");
-        if (status == (ulong)ReplyStatus.Faulted && fault is null)
+        if (read.Status == ReplyStatus.Faulted && !read.HasFault)
             throw new WireFormatException("the reply to a faulted call has no exception");
         return new ReplyFrame
         {
+            Id = new RequestId(read.Index, read.Version),
             // A status of a newer version can mean anything, also that a handler ran.
-            Id = new RequestId(index, version),
-            Status = status <= (ulong)ReplyStatus.Cycle ? (ReplyStatus)status : ReplyStatus.Interrupted,
-            Payload = payload,
-            Fault = fault,
-            Thrown = thrown,
-            Message = text,
-            Reason = reason,
-            Number = number,
+            Status = read.Status is >= ReplyStatus.Ok and <= ReplyStatus.Cycle ? read.Status : ReplyStatus.Interrupted,
+            Payload = read.Payload,
+            Fault = read.HasFault ? FaultCodec.Read(read.Fault) : null,
+            Thrown = read.Thrown,
+            Message = read.Message.Length > 0 ? read.Message : null,
+            Reason = read.HasReason ? ExitReasonCodec.Read(read.Reason) : null,
+            Number = read.Number,
         };
     }
-}
-
-/// <summary>The results of a request. The numbers are used on the wire.</summary>
-internal enum ReplyStatus
-{
-    /// <summary>The request has succeeded.</summary>
-    Ok = 0,
-
-    /// <summary>The handler threw.</summary>
-    Faulted = 1,
-
-    /// <summary>The process does not exist. The handler did not run.</summary>
-    NotFound = 2,
-
-    /// <summary>The process ended while the handler may have run.</summary>
-    Interrupted = 3,
-
-    /// <summary>Caller and process have different versions of the contract.</summary>
-    Contract = 4,
-
-    /// <summary>The mailbox is full. The handler did not run.</summary>
-    Limit = 5,
-
-    /// <summary>A process did not start.</summary>
-    NotStarted = 6,
-
-    /// <summary>The caller's probe found the cycle that the message names. The handler did not run.</summary>
-    Cycle = 7,
 }
 
 /// <summary>Converts a reply with an error to the exception for the caller.</summary>

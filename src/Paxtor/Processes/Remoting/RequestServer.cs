@@ -28,11 +28,11 @@ internal sealed class RequestServer(
                 ServeMethod(link, kind, CallFrame.Read(message));
                 break;
             case ProcessFrameKind.Cancel:
-                link.Incoming.Cancel(StreamFrame.Read(message, kind).Id);
+                link.Incoming.Cancel(RequestId.Find(message));
                 break;
             case ProcessFrameKind.Credit:
-                StreamFrame credit = StreamFrame.Read(message, kind);
-                link.Incoming.Find(credit.Id)?.OnCredit(credit.Count);
+                CreditFrame credit = CreditFrame.Read(message);
+                link.Incoming.Find(new(credit.Index, credit.Version))?.OnCredit(credit.Count);
                 break;
             case ProcessFrameKind.Busy:
                 link.OnBusy(FlowControlFrame.Read(message));
@@ -60,12 +60,11 @@ internal sealed class RequestServer(
                 runtime.Cycles.Serve(AddressOf(link, RequestId.Find(message)), message);
                 break;
             case ProcessFrameKind.WhereIs:
-                LookupFrame where = LookupFrame.Read(message, kind);
-                AddressOf(link, where.Id).Number(runtime.Find(where.Name)?.Number ?? 0);
+                WhereIsFrame where = WhereIsFrame.Read(message);
+                AddressOf(link, RequestId.Find(message)).Number(runtime.Find(where.Name)?.Number ?? 0);
                 break;
             case ProcessFrameKind.IsAlive:
-                LookupFrame alive = LookupFrame.Read(message, kind);
-                ServeIsAlive(AddressOf(link, alive.Id), alive.Number);
+                ServeIsAlive(AddressOf(link, RequestId.Find(message)), IsAliveFrame.Read(message).Number);
                 break;
             default:
                 // A kind of a newer version.
@@ -149,11 +148,8 @@ internal sealed class RequestServer(
         ReplyAddress address = AddressOf(link, frame.Id);
         StartOptions options = new()
         {
-            Name = frame.Name,
-            Timeout =
-                frame.Timeout == 0
-                    ? Timeout.InfiniteTimeSpan
-                    : TimeSpan.FromMilliseconds(Math.Min(frame.Timeout, int.MaxValue)),
+            Name = frame.Name.Length > 0 ? frame.Name : null,
+            Timeout = WireTimeout.Read(frame.TimeoutMs),
         };
         Pid? starter = frame.Link == 0 ? null : new Pid(link.Name, link.Incarnation, frame.Link);
         if (starter is not null)

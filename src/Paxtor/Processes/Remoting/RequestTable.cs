@@ -122,42 +122,12 @@ internal sealed class RequestTable(int max)
 /// <param name="Version">The number of the slot's use.</param>
 internal readonly record struct RequestId(uint Index, uint Version)
 {
-    /// <summary>Writes the id as fields 1 and 2.</summary>
-    public void Write(ProtoWriter writer)
-    {
-        writer.UInt64(1, Index);
-        writer.UInt64(2, Version);
-    }
-
     /// <summary>Finds the id in a frame without its first byte.</summary>
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static RequestId Find(ReadOnlySpan<byte> message)
     {
-        RequestId id = default;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    id = id with { Index = Read(ref reader) };
-                    break;
-                case 2:
-                    return id with { Version = Read(ref reader) };
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return id;
-    }
-
-    /// <summary>Reads a 32-bit field.</summary>
-    /// <exception cref="WireFormatException">The value is larger.</exception>
-    public static uint Read(ref ProtoReader reader)
-    {
-        ulong value = reader.UInt64();
-        return value <= uint.MaxValue ? (uint)value : throw new WireFormatException("a 32-bit value is out of range");
+        // All requests and replies begin with the fields of this one.
+        CancelFrame read = CancelFrame.Read(message);
+        return new(read.Index, read.Version);
     }
 }

@@ -80,7 +80,7 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
         writer.LimitBytes = address.Link.MaxFrameBytes;
         try
         {
-            int mark = StreamFrame.BeginItem(writer, address.Id);
+            int mark = ItemFrame.Begin(writer, address.Id);
             int before = writer.Length;
             new PayloadWriter(writer, address.Remoting.Serializer).Write(1, item);
             Spend(StreamWindow.CreditsOf(address.Link, writer.Length - before));

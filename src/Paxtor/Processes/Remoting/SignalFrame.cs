@@ -11,14 +11,10 @@ internal static class SignalFrame
     /// <summary>Writes the whole frame.</summary>
     public static void Write(ProtoWriter writer, ProcessSignal signal)
     {
-        writer.Raw([(byte)ProcessFrameKind.Signal]);
-        writer.UInt64(1, (ulong)signal.Kind);
-        writer.Int64(2, signal.From.Number);
-        writer.Int64(3, signal.To.Number);
-        writer.Int64(4, signal.Reference);
+        new SignalProto(signal.Kind, signal.From.Number, signal.To.Number, signal.Reference).Write(writer);
         if (signal.Reason is { } reason)
-            ExitReasonCodec.Write(writer, 5, reason.Fitted());
-        writer.String(6, signal.Name ?? "");
+            ExitReasonCodec.Write(writer, SignalProto.ReasonField, reason.Fitted());
+        writer.String(SignalProto.NameField, signal.Name ?? "");
     }
 
     /// <summary>Reads a frame without its first byte.</summary>
@@ -29,58 +25,19 @@ internal static class SignalFrame
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static ProcessSignal? Read(ReadOnlySpan<byte> message, Pid sender, Pid receiver)
     {
-        ulong kind = 0;
-        long from = 0,
-            to = 0,
-            reference = 0;
-        ExitReason? reason = null;
-        string name = "";
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    kind = reader.UInt64();
-                    break;
-                case 2:
-                    from = reader.Int64();
-                    break;
-                case 3:
-                    to = reader.Int64();
-                    break;
-                case 4:
-                    reference = reader.Int64();
-                    break;
-                case 5:
-                    reason = ExitReasonCodec.Read(reader.Bytes());
-                    break;
-                case 6:
-                    name = reader.String();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (from < 0 || to < 0)
+        SignalProto read = SignalProto.Read(message);
+        ExitReason? reason = read.HasReason ? ExitReasonCodec.Read(read.Reason) : null;
+        string? name = read.Name.Length > 0 ? read.Name : null;
+        if (read.From < 0 || read.To < 0)
             throw new WireFormatException("a signal has a negative actor number");
-        if (kind is 0 or > (ulong)SignalKind.Down)
+        if (read.Kind is <= SignalKind.None or > SignalKind.Down)
             return null;
-        SignalKind known = (SignalKind)kind;
-        if (known is SignalKind.Exit or SignalKind.LinkExit or SignalKind.Down && reason is null)
+        if (read.Kind is SignalKind.Exit or SignalKind.LinkExit or SignalKind.Down && reason is null)
             throw new WireFormatException("an exit signal has no reason");
-        if (name.Length > 0 && known != SignalKind.Monitor)
+        if (name is not null && read.Kind != SignalKind.Monitor)
             throw new WireFormatException("only a monitor signal may address an actor by name");
-        Pid target = name.Length > 0 ? default : new Pid(receiver.Node, receiver.Incarnation, to);
-        return new ProcessSignal(
-            known,
-            new Pid(sender.Node, sender.Incarnation, from),
-            target,
-            reference,
-            reason,
-            name.Length > 0 ? name : null
-        );
+        Pid from = new(sender.Node, sender.Incarnation, read.From);
+        Pid to = name is null ? new Pid(receiver.Node, receiver.Incarnation, read.To) : default;
+        return new ProcessSignal(read.Kind, from, to, read.Reference, reason, name);
     }
 }

@@ -85,18 +85,18 @@ internal sealed class CallContext
         Current = Current?.chains is [.., ulong own] && !entered.IsIn(own) ? entered.WithChain(own) : entered;
     }
 
-    /// <summary>Returns the bytes for a frame: 1 key and 2 value in turn, then 3 for each chain.</summary>
+    /// <summary>Returns the bytes for a frame.</summary>
     public ReadOnlySpan<byte> Write()
     {
         ProtoWriter writer = new(Bytes + 64);
         foreach ((string key, string value) in Values)
         {
-            writer.StringAlways(1, key);
-            writer.StringAlways(2, value);
+            writer.StringAlways(CallContextProto.KeysField, key);
+            writer.StringAlways(CallContextProto.ValuesField, value);
         }
 
         foreach (ulong chain in chains)
-            writer.Fixed64Always(3, chain);
+            writer.Fixed64Always(CallContextProto.ChainsField, chain);
         return writer.Written;
     }
 
@@ -106,21 +106,16 @@ internal sealed class CallContext
         if (bytes.Length > MaxFrameBytes)
             throw new WireFormatException("the request context is too large");
         CallContext context = Empty;
-        string? key = null;
-        ProtoReader reader = new(bytes);
+        CallContextProto read = CallContextProto.Read(bytes);
+        if (read.Values.Count > read.Keys.Count)
+            throw new WireFormatException("a value has no key");
+        foreach (ulong chain in read.Chains.Numbers())
+            context = context.WithChain(chain);
         try
         {
-            while (reader.Next(out int field))
-            {
-                if (field == 1)
-                    key = reader.String();
-                else if (field == 2)
-                    context = context.With(key ?? throw new WireFormatException("a value has no key"), reader.String());
-                else if (field == 3)
-                    context = context.WithChain(reader.Fixed64());
-                else
-                    reader.Skip();
-            }
+            RepeatedField keys = read.Keys;
+            for (RepeatedField values = read.Values; values.MoveNext() && keys.MoveNext(); )
+                context = context.With(ProtoReader.Text(keys.Current), ProtoReader.Text(values.Current));
         }
         catch (LimitReachedException e)
         {

@@ -69,18 +69,18 @@ internal sealed class MessageTrace
             frame.Context.IsEmpty ? null : CallContext.Read(frame.Context)
         );
 
-    /// <summary>Returns the trace state and the baggage for a frame: 1 state, then 2 key and 3 value in turn.</summary>
+    /// <summary>Returns the trace state and the baggage for a frame.</summary>
     public ReadOnlySpan<byte> WriteBaggage()
     {
         if (state is null && baggage is null)
             return default;
         ProtoWriter writer = new(128);
-        writer.String(1, state ?? "");
+        writer.String(BaggageProto.TraceStateField, state ?? "");
         foreach ((string key, string? value) in baggage ?? [])
         {
-            writer.StringAlways(2, key);
+            writer.StringAlways(BaggageProto.KeysField, key);
             if (value is not null)
-                writer.StringAlways(3, value);
+                writer.StringAlways(BaggageProto.ValuesField, value);
         }
 
         return writer.Written;
@@ -171,14 +171,14 @@ internal sealed class MessageTrace
             {
                 switch (field)
                 {
-                    case 1:
+                    case BaggageProto.TraceStateField:
                         trace.SetState(reader.String());
                         break;
-                    case 2:
+                    case BaggageProto.KeysField:
                         trace.Add(key, null);
                         key = reader.String();
                         break;
-                    case 3:
+                    case BaggageProto.ValuesField:
                         trace.Add(key, reader.String());
                         key = null;
                         break;

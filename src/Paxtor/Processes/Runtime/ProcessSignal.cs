@@ -19,38 +19,6 @@ internal sealed record ProcessSignal(
     string? Name = null
 );
 
-/// <summary>The kinds of signals. The numbers are used on the wire.</summary>
-internal enum SignalKind
-{
-    /// <summary>The sender asks the receiver to exit.</summary>
-    Exit = 1,
-
-    /// <summary>The sender, which is linked to the receiver, has ended.</summary>
-    LinkExit = 2,
-
-    /// <summary>The sender links itself to the receiver.</summary>
-    Link = 3,
-
-    /// <summary>
-    /// The sender removes its link to the receiver. The reply is <see cref="UnlinkAck"/> with the same reference.
-    /// </summary>
-    Unlink = 4,
-
-    /// <summary>
-    /// The sender has received an <see cref="Unlink"/>. Signals that it sent before belong to the old link.
-    /// </summary>
-    UnlinkAck = 5,
-
-    /// <summary>The sender monitors the receiver, or the process that has the name on the node.</summary>
-    Monitor = 6,
-
-    /// <summary>The sender removes its monitor.</summary>
-    Demonitor = 7,
-
-    /// <summary>The sender, which the receiver monitors, has ended.</summary>
-    Down = 8,
-}
-
 /// <summary>
 /// One side of a link. Between nodes, a side that has removed the link waits until the other has received that. Signals
 /// that arrive from there before belong to the old link.

@@ -16,41 +16,19 @@ public sealed record ChildInfo(string Key, Pid? Pid, bool IsRestarting, Restart 
 {
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, Key);
-        writer.Write(2, Pid);
-        writer.Write(3, IsRestarting);
-        writer.Write(4, Restart);
-        writer.Write(5, IsSupervisor);
+        writer.Write(ChildInfoProto.KeyField, Key);
+        writer.Write(ChildInfoProto.PidField, Pid);
+        writer.Write(ChildInfoProto.IsRestartingField, IsRestarting);
+        writer.Write(ChildInfoProto.RestartField, Restart);
+        writer.Write(ChildInfoProto.IsSupervisorField, IsSupervisor);
     }
 
-    static ChildInfo IBuiltInPayload<ChildInfo>.Read(PayloadReader reader)
-    {
-        ChildInfo read = new("", null, false, default, false);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    read = read with { Key = reader.Read<string>() };
-                    break;
-                case 2:
-                    read = read with { Pid = reader.Read<Pid?>() };
-                    break;
-                case 3:
-                    read = read with { IsRestarting = reader.Read<bool>() };
-                    break;
-                case 4:
-                    read = read with { Restart = reader.Read<Restart>() };
-                    break;
-                case 5:
-                    read = read with { IsSupervisor = reader.Read<bool>() };
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return read;
-    }
+    static ChildInfo IBuiltInPayload<ChildInfo>.Read(PayloadReader reader) =>
+        new(
+            reader.Find(ChildInfoProto.KeyField, ""),
+            reader.Find<Pid?>(ChildInfoProto.PidField),
+            reader.Find<bool>(ChildInfoProto.IsRestartingField),
+            reader.Find<Restart>(ChildInfoProto.RestartField),
+            reader.Find<bool>(ChildInfoProto.IsSupervisorField)
+        );
 }

@@ -120,59 +120,26 @@ public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
                     + "supervisor's node through "
                     + $"{nameof(SupervisionExtensions)}.{nameof(SupervisionExtensions.StartChildAsync)}."
             );
-        writer.Write(1, Key);
-        writer.Write(2, Process);
-        writer.Write(3, Name);
-        writer.Write(4, Restart);
-        writer.Write(5, Shutdown);
-        writer.Write(6, IsSupervisor);
+        writer.Write(ChildSpecProto.KeyField, Key);
+        writer.Write(ChildSpecProto.ProcessField, Process);
+        writer.Write(ChildSpecProto.NameField, Name);
+        writer.Write(ChildSpecProto.RestartField, Restart);
+        writer.Write(ChildSpecProto.ShutdownField, Shutdown);
+        writer.Write(ChildSpecProto.IsSupervisorField, IsSupervisor);
     }
 
     static ChildSpec IBuiltInPayload<ChildSpec>.Read(PayloadReader reader)
     {
-        string? key = null;
-        ProcessSpec? process = null;
-        string? name = null;
-        Restart restart = default;
-        TimeSpan? shutdown = null;
-        bool isSupervisor = false;
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    key = reader.Read<string>();
-                    break;
-                case 2:
-                    process = reader.Read<ProcessSpec>();
-                    break;
-                case 3:
-                    name = reader.Read<string?>();
-                    break;
-                case 4:
-                    restart = reader.Read<Restart>();
-                    break;
-                case 5:
-                    shutdown = reader.Read<TimeSpan?>();
-                    break;
-                case 6:
-                    isSupervisor = reader.Read<bool>();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (string.IsNullOrEmpty(key) || process is null)
+        string? key = reader.Find<string?>(ChildSpecProto.KeyField);
+        if (string.IsNullOrEmpty(key) || reader.Find<ProcessSpec?>(ChildSpecProto.ProcessField) is not { } process)
             throw new Foundation.Wire.WireFormatException("a supervisor's child is missing its key or actor");
         return new(key)
         {
             Process = process,
-            Name = name,
-            Restart = restart,
-            Shutdown = shutdown,
-            IsSupervisor = isSupervisor,
+            Name = reader.Find<string?>(ChildSpecProto.NameField),
+            Restart = reader.Find<Restart>(ChildSpecProto.RestartField),
+            Shutdown = reader.Find<TimeSpan?>(ChildSpecProto.ShutdownField),
+            IsSupervisor = reader.Find<bool>(ChildSpecProto.IsSupervisorField),
         };
     }
 }

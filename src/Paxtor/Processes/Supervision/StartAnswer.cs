@@ -67,45 +67,22 @@ public sealed record StartAnswer : IBuiltInPayload<StartAnswer>
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, Kind);
-        writer.Write(2, Pid);
-        writer.Write(3, Info);
-        writer.Write(4, Reason);
+        writer.Write(StartAnswerProto.KindField, Kind);
+        writer.Write(StartAnswerProto.PidField, Pid);
+        writer.Write(StartAnswerProto.InfoField, Info);
+        writer.Write(StartAnswerProto.ReasonField, Reason);
     }
 
     static StartAnswer IBuiltInPayload<StartAnswer>.Read(PayloadReader reader)
     {
-        StartAnswerKind kind = default;
-        Pid? pid = null;
-        string? info = null;
-        ExitReason? reason = null;
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    kind = reader.Read<StartAnswerKind>();
-                    break;
-                case 2:
-                    pid = reader.Read<Pid?>();
-                    break;
-                case 3:
-                    info = reader.Read<string?>();
-                    break;
-                case 4:
-                    reason = reader.Read<ExitReason?>();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        StartAnswerKind kind = reader.Find<StartAnswerKind>(StartAnswerProto.KindField);
+        Pid? pid = reader.Find<Pid?>(StartAnswerProto.PidField);
         if ((kind is StartAnswerKind.Started or StartAnswerKind.AlreadyStarted) != pid is not null)
             throw new Foundation.Wire.WireFormatException(
                 "the reply to a start has an unexpected pid, or is missing a required one"
             );
-        return new(kind, pid, info, reason);
+        string? info = reader.Find<string?>(StartAnswerProto.InfoField);
+        return new(kind, pid, info, reader.Find<ExitReason?>(StartAnswerProto.ReasonField));
     }
 
     private static Pid Some(Pid pid) =>

@@ -40,23 +40,9 @@ public sealed class SupervisedChildren : IReadOnlyList<ChildInfo>, IBuiltInPaylo
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
         foreach (ChildInfo child in children)
-            writer.Write(1, child);
+            writer.Write(SupervisedChildrenProto.ChildrenField, child);
     }
 
-    static SupervisedChildren IBuiltInPayload<SupervisedChildren>.Read(PayloadReader reader)
-    {
-        List<ChildInfo> read = [];
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                read.Add(
-                    reader.Read<ChildInfo>()
-                        ?? throw new Foundation.Wire.WireFormatException("a child of a supervisor is null")
-                );
-            else
-                reader.Skip();
-        }
-
-        return new(read);
-    }
+    static SupervisedChildren IBuiltInPayload<SupervisedChildren>.Read(PayloadReader reader) =>
+        new(reader.FindAll<ChildInfo>(SupervisedChildrenProto.ChildrenField));
 }

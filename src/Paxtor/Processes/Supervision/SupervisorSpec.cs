@@ -42,45 +42,22 @@ public sealed record SupervisorSpec : IBuiltInPayload<SupervisorSpec>
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
-        writer.Write(1, Strategy);
-        writer.Write(2, MaxRestarts);
-        writer.Write(3, Within);
+        writer.Write(SupervisorSpecProto.StrategyField, Strategy);
+        writer.Write(SupervisorSpecProto.MaxRestartsField, MaxRestarts);
+        writer.Write(SupervisorSpecProto.WithinField, Within);
         foreach (ChildSpec child in Children)
-            writer.Write(4, child);
+            writer.Write(SupervisorSpecProto.ChildrenField, child);
     }
 
     static SupervisorSpec IBuiltInPayload<SupervisorSpec>.Read(PayloadReader reader)
     {
-        SupervisorSpec read = new();
-        List<ChildSpec> children = [];
-        while (reader.Next(out int field))
+        SupervisorSpec usual = new();
+        return new()
         {
-            switch (field)
-            {
-                case 1:
-                    read = read with { Strategy = reader.Read<SupervisionStrategy>() };
-                    break;
-                case 2:
-                    read = read with { MaxRestarts = reader.Read<int>() };
-                    break;
-                case 3:
-                    read = read with { Within = reader.Read<TimeSpan>() };
-                    break;
-                case 4:
-                    children.Add(
-                        reader.Read<ChildSpec>()
-                            ?? throw new Foundation.Wire.WireFormatException("a child of a supervisor is null")
-                    );
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return read with
-        {
-            Children = children,
+            Strategy = reader.Find(SupervisorSpecProto.StrategyField, usual.Strategy),
+            MaxRestarts = reader.Find(SupervisorSpecProto.MaxRestartsField, usual.MaxRestarts),
+            Within = reader.Find(SupervisorSpecProto.WithinField, usual.Within),
+            Children = reader.FindAll<ChildSpec>(SupervisorSpecProto.ChildrenField),
         };
     }
 }

@@ -173,7 +173,7 @@ internal static class NodeParsers
             yield return Join(
                 FrameSamples.Written(w =>
                 {
-                    int mark = StreamFrame.BeginItem(w, id);
+                    int mark = ItemFrame.Begin(w, id);
                     ExitReasonSeed(w);
                     w.EndMessage(mark);
                 })

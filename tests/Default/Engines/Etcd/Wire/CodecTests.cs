@@ -50,21 +50,21 @@ public sealed class CodecTests
                 {
                     Key = Bytes("p/a"),
                     RangeEnd = Bytes("p/b"),
-                    Target = Proto.Compare.Types.CompareTarget.Lease,
-                    Result = Proto.Compare.Types.CompareResult.NotEqual,
+                    Target = 4, // Lease
+                    Result = 3, // NotEqual
                     Lease = 0,
                 },
                 new Proto.Compare
                 {
                     Key = Bytes("p/b"),
-                    Target = Proto.Compare.Types.CompareTarget.Value,
-                    Result = Proto.Compare.Types.CompareResult.Less,
+                    Target = 3, // Value
+                    Result = 2, // Less
                     Value = ByteString.Empty,
                 },
                 new Proto.Compare
                 {
                     Key = Bytes("p/c"),
-                    Target = Proto.Compare.Types.CompareTarget.Create,
+                    Target = 1, // Create
                     CreateRevision = 7,
                 },
             },
@@ -86,8 +86,8 @@ public sealed class CodecTests
                     {
                         Key = Bytes("p/e"),
                         RangeEnd = Bytes("p0"),
-                        SortTarget = RangeRequest.Types.SortTarget.Mod,
-                        SortOrder = RangeRequest.Types.SortOrder.Descend,
+                        SortTarget = 3, // Mod
+                        SortOrder = 2, // Descend
                         Limit = 3,
                         MaxCreateRevision = 11,
                     },
@@ -224,7 +224,7 @@ public sealed class CodecTests
                 {
                     ID = 10,
                     Name = "m",
-                    ClientURLs = { "http://a:1", "http://b:1" },
+                    ClientUrls = { "http://a:1", "http://b:1" },
                 },
                 new Member { ID = 11, IsLearner = true },
             },

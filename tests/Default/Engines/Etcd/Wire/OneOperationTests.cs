@@ -25,8 +25,8 @@ public sealed class OneOperationTests
             Key = Bytes("p/a"),
             RangeEnd = Bytes("p/b"),
             Limit = 1,
-            SortTarget = RangeRequest.Types.SortTarget.Create,
-            SortOrder = RangeRequest.Types.SortOrder.Ascend,
+            SortTarget = 2, // Create
+            SortOrder = 1, // Ascend
         };
         Assert.Equal(expected, RangeRequest.Parser.ParseFrom(Message(transaction)));
         TransactionResult result = Read(

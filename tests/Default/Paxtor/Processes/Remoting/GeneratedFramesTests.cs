@@ -8,8 +8,7 @@ using Wired = Paxtor.Processes.V1;
 namespace Paxtor.Tests.Processes.Remoting;
 
 /// <summary>
-/// Holds the frames, written by hand, to processes.proto: what one writes the code generated from that file reads, and
-/// the other way round.
+/// Compares Paxtor's frames with Google's code for processes.proto: each reads what the other writes.
 /// </summary>
 public sealed class GeneratedFramesTests
 {
@@ -29,14 +28,14 @@ public sealed class GeneratedFramesTests
     {
         Wired.Call call = Wired.Call.Parser.ParseFrom(Samples.Call(ProcessFrameKind.Call).AsSpan(1));
         Assert.Equal(
-            (7u, uint.MaxValue, 70_000_000_000UL, "", ulong.MaxValue - 1, 5_000UL, "010203", "0801"),
+            (7u, uint.MaxValue, 70_000_000_000L, "", ulong.MaxValue - 1, 5_000UL, "010203", "0801"),
             (
                 call.Index,
                 call.Version,
                 call.Number,
                 call.Name,
                 call.Method,
-                call.TimeoutMs,
+                call.TimeoutOrCredit,
                 Hex(call.Trace),
                 Hex(call.Payload)
             )
@@ -48,15 +47,15 @@ public sealed class GeneratedFramesTests
         );
         Assert.Equal(("010203", "0801"), (Convert.ToHexString(back.Trace), Convert.ToHexString(back.Payload)));
 
-        Wired.Stream stream = Wired.Stream.Parser.ParseFrom(Samples.Call(ProcessFrameKind.Stream, 0, "cart").AsSpan(1));
+        Wired.Call stream = Wired.Call.Parser.ParseFrom(Samples.Call(ProcessFrameKind.Stream, 0, "cart").AsSpan(1));
         Assert.Equal(
-            (7u, uint.MaxValue, 0UL, "cart", 5_000u, "0801"),
-            (stream.Index, stream.Version, stream.Number, stream.Name, stream.Credit, Hex(stream.Payload))
+            (7u, uint.MaxValue, 0L, "cart", 5_000UL, "0801"),
+            (stream.Index, stream.Version, stream.Number, stream.Name, stream.TimeoutOrCredit, Hex(stream.Payload))
         );
         Assert.Equal("cart", CallFrame.Read(stream.ToByteArray()).Name);
 
-        Wired.Send send = Wired.Send.Parser.ParseFrom(Samples.Call(ProcessFrameKind.Send).AsSpan(1));
-        Assert.Equal((70_000_000_000UL, ulong.MaxValue - 1, "0801"), (send.Number, send.Method, Hex(send.Payload)));
+        Wired.Call send = Wired.Call.Parser.ParseFrom(Samples.Call(ProcessFrameKind.Send).AsSpan(1));
+        Assert.Equal((70_000_000_000L, ulong.MaxValue - 1, "0801"), (send.Number, send.Method, Hex(send.Payload)));
         Assert.Equal("0801", Convert.ToHexString(CallFrame.Read(send.ToByteArray()).Payload));
     }
 
@@ -65,7 +64,7 @@ public sealed class GeneratedFramesTests
     {
         Wired.Reply read = Wired.Reply.Parser.ParseFrom(Samples.Reply().AsSpan(1));
         Assert.Equal(
-            (7u, uint.MaxValue, Wired.ReplyStatus.Interrupted, "0102", "why", (ulong)long.MaxValue),
+            (7u, uint.MaxValue, Wired.ReplyStatus.Interrupted, "0102", "why", long.MaxValue),
             (read.Index, read.Version, read.Status, Hex(read.Payload), read.Message, read.Number)
         );
         Assert.Equal(
@@ -109,16 +108,16 @@ public sealed class GeneratedFramesTests
     {
         Wired.Item item = Wired.Item.Parser.ParseFrom(Samples.Item().AsSpan(1));
         Assert.Equal((7u, uint.MaxValue, "04"), (item.Index, item.Version, Hex(item.Payload)));
-        Assert.Equal("04", Convert.ToHexString(StreamFrame.Read(item.ToByteArray(), ProcessFrameKind.Item).Payload));
+        Assert.Equal("04", Convert.ToHexString(ItemFrame.Read(item.ToByteArray()).Payload));
         Wired.Credit credit = Wired.Credit.Parser.ParseFrom(
-            Samples.Written(static w => StreamFrame.WriteCredit(w, Samples.Id, 16)).AsSpan(1)
+            Samples.Written(static w => new CreditFrame(Samples.Id.Index, Samples.Id.Version, 16).Write(w)).AsSpan(1)
         );
         Assert.Equal((7u, uint.MaxValue, 16u), (credit.Index, credit.Version, credit.Count));
-        Assert.Equal(16u, StreamFrame.Read(credit.ToByteArray(), ProcessFrameKind.Credit).Count);
+        Assert.Equal(16u, CreditFrame.Read(credit.ToByteArray()).Count);
         Wired.Cancel cancel = Wired.Cancel.Parser.ParseFrom(
-            Samples.Written(static w => StreamFrame.WriteCancel(w, Samples.Id)).AsSpan(1)
+            Samples.Written(static w => new CancelFrame(Samples.Id.Index, Samples.Id.Version).Write(w)).AsSpan(1)
         );
-        Assert.Equal(Samples.Id, StreamFrame.Read(cancel.ToByteArray(), ProcessFrameKind.Cancel).Id);
+        Assert.Equal(Samples.Id, RequestId.Find(cancel.ToByteArray()));
     }
 
     [Fact]
@@ -163,32 +162,21 @@ public sealed class GeneratedFramesTests
         StartFrame back = StartFrame.Read(start.ToByteArray());
         Assert.Equal(
             (Samples.Id, "Shop.Cart", "090909", "cart", 9UL, 77L),
-            (back.Id, back.Class, Convert.ToHexString(back.Arguments), back.Name, back.Timeout, back.Link)
+            (back.Id, back.Class, Convert.ToHexString(back.Arguments), back.Name, back.TimeoutMs, back.Link)
         );
 
         Wired.WhereIs where = Wired.WhereIs.Parser.ParseFrom(
             Samples
-                .Written(static w =>
-                    new LookupFrame { Id = Samples.Id, Name = "cart" }.Write(w, ProcessFrameKind.WhereIs)
-                )
+                .Written(static w => new WhereIsFrame(Samples.Id.Index, Samples.Id.Version, "cart").Write(w))
                 .AsSpan(1)
         );
         Assert.Equal((7u, uint.MaxValue, "cart"), (where.Index, where.Version, where.Name));
-        Assert.Equal("cart", LookupFrame.Read(where.ToByteArray(), ProcessFrameKind.WhereIs).Name);
+        Assert.Equal("cart", WhereIsFrame.Read(where.ToByteArray()).Name);
         Wired.IsAlive alive = Wired.IsAlive.Parser.ParseFrom(
-            Samples
-                .Written(static w =>
-                    new LookupFrame
-                    {
-                        Id = Samples.Id,
-                        Name = "",
-                        Number = 8,
-                    }.Write(w, ProcessFrameKind.IsAlive)
-                )
-                .AsSpan(1)
+            Samples.Written(static w => new IsAliveFrame(Samples.Id.Index, Samples.Id.Version, 8).Write(w)).AsSpan(1)
         );
-        Assert.Equal(8UL, alive.Number);
-        Assert.Equal(8, LookupFrame.Read(alive.ToByteArray(), ProcessFrameKind.IsAlive).Number);
+        Assert.Equal(8L, alive.Number);
+        Assert.Equal(8, IsAliveFrame.Read(alive.ToByteArray()).Number);
     }
 
     [Fact]
@@ -199,7 +187,7 @@ public sealed class GeneratedFramesTests
         );
         Assert.Equal((5, ""), (busy.Number, busy.Name));
         Assert.Equal(new FlowControlFrame(5, null), FlowControlFrame.Read(busy.ToByteArray()));
-        Wired.Room room = Wired.Room.Parser.ParseFrom(
+        Wired.Busy room = Wired.Busy.Parser.ParseFrom(
             Samples.Written(static w => new FlowControlFrame(0, "cart").Write(w, ProcessFrameKind.Room)).AsSpan(1)
         );
         Assert.Equal((0, "cart"), (room.Number, room.Name));
@@ -213,7 +201,7 @@ public sealed class GeneratedFramesTests
             Samples.Written(static w => new ClosingFrame(5_000_000_000).Write(w)).AsSpan(1)
         );
         Assert.Equal(5_000_000_000, closing.Bytes);
-        Assert.Equal(new ClosingFrame(5_000_000_000), ClosingFrame.Read(closing.ToByteArray()));
+        Assert.Equal(5_000_000_000, ClosingFrame.Read(closing.ToByteArray()).Bytes);
         Assert.Throws<WireFormatException>(static () =>
             ClosingFrame.Read(new Wired.Closing { Bytes = -1 }.ToByteArray())
         );
@@ -222,7 +210,7 @@ public sealed class GeneratedFramesTests
     [Fact]
     public void NameStartAndItsAnswer_ReadAsGeneratedAndBack()
     {
-        Wired.NameStart start = Wired.NameStart.Parser.ParseFrom(Samples.NameStart().AsSpan(1));
+        Wired.StartName start = Wired.StartName.Parser.ParseFrom(Samples.NameStart().AsSpan(1));
         LockKey key = "cart";
         Assert.Equal(
             (7u, uint.MaxValue, Convert.ToHexString(key.Encoded), "Shop.Cart", "090909", true, true, 9UL),
@@ -249,9 +237,9 @@ public sealed class GeneratedFramesTests
         Assert.True(StartNameFrame.Read(start.ToByteArray()).ToRequest().IsAsDeclared);
         Assert.True(
             Wired
-                .NameStart.Parser.ParseFrom(
+                .StartName.Parser.ParseFrom(
                     Samples
-                        .Written(w => StartNameFrame.Of(default, back with { IsAsDeclared = true }).Write(w))
+                        .Written(w => StartNameCodec.ToFrame(default, back with { IsAsDeclared = true }).Write(w))
                         .AsSpan(1)
                 )
                 .AsDeclared
@@ -263,7 +251,7 @@ public sealed class GeneratedFramesTests
             (back.Key, back.Class, back.Restart, back.OnLost, back.StartTimeout)
         );
         Assert.Throws<WireFormatException>(static () =>
-            StartNameFrame.Read(new Wired.NameStart { Class = "x", Key = ByteString.CopyFrom(200, 1) }.ToByteArray())
+            StartNameFrame.Read(new Wired.StartName { Class = "x", Key = ByteString.CopyFrom(200, 1) }.ToByteArray())
         );
 
         StartNameReply reply = new(StartNameOutcome.Running, new Pid("a@h", 5, 9), "why", 3);
@@ -287,7 +275,7 @@ public sealed class GeneratedFramesTests
     [Fact]
     public void NameStartForAMethod_ReadsAsGeneratedAndBack()
     {
-        Wired.NameStart start = Wired.NameStart.Parser.ParseFrom(Samples.NameStart().AsSpan(1));
+        Wired.StartName start = Wired.StartName.Parser.ParseFrom(Samples.NameStart().AsSpan(1));
         (start.Method, start.MovesTo, start.Stays, start.MovedForMethod) = (uint.MaxValue, "b@h", true, true);
         start.NeedsSpec = true;
         StartNameRequest read = StartNameFrame.Read(start.ToByteArray()).ToRequest();
@@ -298,7 +286,7 @@ public sealed class GeneratedFramesTests
         );
         Assert.Equal(
             start,
-            Wired.NameStart.Parser.ParseFrom(Samples.Written(w => read.Write(w, Samples.Id)).AsSpan(1))
+            Wired.StartName.Parser.ParseFrom(Samples.Written(w => read.Write(w, Samples.Id)).AsSpan(1))
         );
         start.MovesTo = "no node";
         Assert.Throws<WireFormatException>(() => StartNameFrame.Read(start.ToByteArray()));
@@ -315,7 +303,7 @@ public sealed class GeneratedFramesTests
         NameCount count = new(3, new Dictionary<ulong, int> { [ulong.MaxValue] = 2, [5] = 0 });
         Wired.NameCount read = Wired.NameCount.Parser.ParseFrom(Samples.Written(w => NameCountCodec.Write(w, count)));
         Assert.Equal(3u, read.Names);
-        Assert.Equal([(ulong.MaxValue, 2u), (5UL, 0u)], read.Classes.Select(static c => (c.Id, c.StateVersion)));
+        Assert.Equal([(ulong.MaxValue, 2UL), (5UL, 0UL)], read.Classes.Select(static c => (c.Id, c.StateVersion)));
         NameCount back = NameCountCodec.Read(read.ToByteArray());
         Assert.Equal((count.Names, 2, 2), (back.Names, back.Classes[ulong.MaxValue], back.Classes.Count));
     }
@@ -338,7 +326,7 @@ public sealed class GeneratedFramesTests
 
         // That of a newer version.
         read.Kind = (Wired.CommandKind)99;
-        Assert.Equal(NodeCommandKind.Unknown, CommandFrame.Read(read.ToByteArray()).Kind);
+        Assert.Equal((NodeCommandKind)99, CommandFrame.Read(read.ToByteArray()).Kind);
         read.Kind = Wired.CommandKind.ReleaseLock;
         read.Key = ByteString.CopyFrom(200, 1);
         Assert.Throws<WireFormatException>(() => CommandFrame.Read(read.ToByteArray()));
