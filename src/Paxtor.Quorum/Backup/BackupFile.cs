@@ -30,12 +30,9 @@ internal static class BackupFile
         IReadOnlyList<ReadOnlyMemory<byte>> state
     )
     {
-        ProtoWriter body = new(64);
-        body.Int64(1, takenAt.ToUnixTimeMilliseconds());
-        body.Int64(2, revision);
-        body.Bool(3, true);
+        byte[] body = new BackupHeaderProto(takenAt.ToUnixTimeMilliseconds(), revision, hasSmallTokens: true).ToArray();
         byte[] header = new byte[SnapshotFormat.HeaderBytes + body.Length];
-        SnapshotFormat.WritePrefix(header, Magic, Version, body.Written);
+        SnapshotFormat.WritePrefix(header, Magic, Version, body);
         NewFile.Write(path, Content);
 
         void Content(Stream file)
@@ -82,13 +79,16 @@ internal static class BackupFile
             byte[] body = ReadExactly(file, bodyBytes);
             if (!SnapshotFormat.IsWhole(prefix, body, Version))
                 throw Damaged(path);
-            (DateTimeOffset takenAt, long revision, bool hasSmallTokens) = ReadBody(body);
+            BackupHeaderProto header = BackupHeaderProto.Read(body);
+            if (header.TakenAtUnixMs < 0 || header.TakenAtUnixMs > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
+                throw new WireFormatException("its timestamp is out of range");
+            DateTimeOffset takenAt = DateTimeOffset.FromUnixTimeMilliseconds(header.TakenAtUnixMs);
             List<ReadOnlyMemory<byte>> state = ReadChunks(
                 path,
                 file,
                 BinaryPrimitives.ReadUInt32LittleEndian(prefix.AsSpan(12))
             );
-            return (takenAt, revision, state, hasSmallTokens);
+            return (takenAt, header.Revision, state, header.HasSmallTokens);
         }
         catch (EndOfStreamException)
         {
@@ -102,36 +102,6 @@ internal static class BackupFile
                 e
             );
         }
-    }
-
-    private static (DateTimeOffset TakenAt, long Revision, bool HasSmallTokens) ReadBody(ReadOnlySpan<byte> body)
-    {
-        long takenAt = 0,
-            revision = 0;
-        bool hasSmallTokens = false;
-        ProtoReader reader = new(body);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    takenAt = reader.Int64();
-                    break;
-                case 2:
-                    revision = reader.Int64();
-                    break;
-                case 3:
-                    hasSmallTokens = reader.Bool();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (takenAt < 0 || takenAt > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
-            throw new WireFormatException("its timestamp is out of range");
-        return (DateTimeOffset.FromUnixTimeMilliseconds(takenAt), revision, hasSmallTokens);
     }
 
     private static List<ReadOnlyMemory<byte>> ReadChunks(string path, FileStream file, uint crc)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.History;
 
@@ -32,12 +33,8 @@ internal sealed record LogNote
     /// <summary>Returns the command for the log.</summary>
     public Transaction ToTransaction()
     {
-        ProtoWriter writer = new(64);
-        writer.String(1, Node);
-        writer.String(2, Clean(Text));
-        writer.Fixed64(3, (ulong)Lease);
-        writer.Bool(4, IsCrash);
-        return Transaction.Of(Operation.Delete(Prefix.Append(writer.Written)));
+        byte[] note = new LogNoteProto(Node, Clean(Text), (ulong)Lease, IsCrash).ToArray();
+        return Transaction.Of(Operation.Delete(Prefix.Append(note)));
     }
 
     /// <summary>Reads the note in a key; null if it is none.</summary>
@@ -45,47 +42,21 @@ internal sealed record LogNote
     {
         if (!key.StartsWith(Prefix.Span))
             return null;
-        string node = "",
-            text = "";
-        ulong lease = 0;
-        bool isCrash = false;
         try
         {
-            ProtoReader reader = new(key[Prefix.Length..]);
-            while (reader.Next(out int field))
+            LogNoteProto note = LogNoteProto.Read(key[Prefix.Length..]);
+            return new LogNote
             {
-                switch (field)
-                {
-                    case 1:
-                        node = reader.String();
-                        break;
-                    case 2:
-                        text = reader.String();
-                        break;
-                    case 3:
-                        lease = reader.Fixed64();
-                        break;
-                    case 4:
-                        isCrash = reader.Bool();
-                        break;
-                    default:
-                        reader.Skip();
-                        break;
-                }
-            }
+                Node = Clean(note.Node),
+                Text = Clean(note.Text),
+                Lease = (long)note.Lease,
+                IsCrash = note.Crash,
+            };
         }
         catch (WireFormatException)
         {
             return null; // another client may have written it
         }
-
-        return new LogNote
-        {
-            Node = Clean(node),
-            Text = Clean(text),
-            Lease = (long)lease,
-            IsCrash = isCrash,
-        };
     }
 
     /// <summary>

@@ -10,38 +10,14 @@ namespace Paxtor.Quorum.History;
 internal readonly record struct ReportQuestion(string Source, ulong Number)
 {
     /// <summary>Writes the question.</summary>
-    public byte[] ToBytes()
-    {
-        ProtoWriter writer = new(64);
-        writer.String(1, Source ?? "");
-        writer.UInt64(2, Number);
-        return writer.Written.ToArray();
-    }
+    public byte[] ToBytes() => new ReportQuestionProto(Source, Number).ToArray();
 
     /// <summary>Reads a question.</summary>
     /// <exception cref="WireFormatException">It is malformed.</exception>
     public static ReportQuestion Read(ReadOnlySpan<byte> message)
     {
-        string source = "";
-        ulong number = 0;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    source = reader.String();
-                    break;
-                case 2:
-                    number = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new ReportQuestion(source, number);
+        ReportQuestionProto question = ReportQuestionProto.Read(message);
+        return new ReportQuestion(question.Source, question.Number);
     }
 }
 
@@ -65,91 +41,41 @@ internal sealed record VoterReport
     /// <summary>Writes the report, with sessions that <see cref="WriteSession"/> has written.</summary>
     public static void Write(ProtoWriter writer, string source, EventList events, ReportQuestion question)
     {
-        writer.String(1, source);
-        writer.UInt64(2, events.Number);
+        new VoterReportProto(source, events.Number).Write(writer);
         ulong seen = question.Source == source ? question.Number : 0;
         if (seen == events.Number)
             return;
         foreach (HistoryEvent change in events.All)
         {
-            if (change.Number <= seen)
-                continue;
-            int mark = writer.BeginMessage(3);
-            change.Write(writer);
-            writer.EndMessage(mark);
+            if (change.Number > seen)
+                change.Write(writer, VoterReportProto.EventsField);
         }
     }
 
     /// <summary>Writes the remaining time of a lease.</summary>
     public static void WriteSession(ProtoWriter writer, long lease, TimeSpan left)
     {
-        int mark = writer.BeginMessage(4);
-        writer.Fixed64(1, (ulong)lease);
-        writer.UInt64(2, (ulong)Math.Max(0, left.TotalMilliseconds));
-        writer.EndMessage(mark);
+        SessionTimeProto session = new((ulong)lease, (ulong)Math.Max(0, left.TotalMilliseconds));
+        session.Write(writer, VoterReportProto.SessionsField);
     }
 
     /// <summary>Reads a report.</summary>
     /// <exception cref="WireFormatException">It is malformed.</exception>
     public static VoterReport Read(ReadOnlySpan<byte> message)
     {
-        string source = "";
-        ulong number = 0;
-        List<HistoryEvent> events = [];
-        List<(long, TimeSpan)> sessions = [];
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    source = reader.String();
-                    break;
-                case 2:
-                    number = reader.UInt64();
-                    break;
-                case 3:
-                    events.Add(HistoryEvent.Read(reader.Bytes()));
-                    break;
-                case 4:
-                    sessions.Add(ReadSession(reader.Bytes()));
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        VoterReportProto report = VoterReportProto.Read(message);
         return new VoterReport
         {
-            Source = source,
-            Number = number,
-            Events = events,
-            Sessions = sessions,
+            Source = report.Source,
+            Number = report.Number,
+            Events = report.Events.Select(HistoryEvent.Read),
+            Sessions = report.Sessions.Select(ReadSession),
         };
     }
 
     private static (long Lease, TimeSpan Left) ReadSession(ReadOnlySpan<byte> message)
     {
-        ulong lease = 0,
-            left = 0;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    lease = reader.Fixed64();
-                    break;
-                case 2:
-                    left = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return ((long)lease, TimeSpan.FromMilliseconds(Math.Min(left, long.MaxValue / 20_000)));
+        SessionTimeProto session = SessionTimeProto.Read(message);
+        return ((long)session.Lease, TimeSpan.FromMilliseconds(Math.Min(session.LeftMs, long.MaxValue / 20_000)));
     }
 }

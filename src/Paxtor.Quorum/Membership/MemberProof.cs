@@ -1,4 +1,4 @@
-using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Membership;
 
@@ -16,23 +16,15 @@ internal static class MemberProof
     /// What both ends of the connection know and no other connection has; see
     /// <see cref="Transport.PeerInfo.Binding"/>.
     /// </param>
-    public static byte[] Of(string name, ReadOnlySpan<byte> binding)
-    {
-        ProtoWriter writer = new(128);
-        writer.String(1, "paxtor member");
-        writer.String(2, name);
-        writer.Bytes(3, binding);
-        return writer.Written.ToArray();
-    }
+    public static byte[] Of(string name, ReadOnlySpan<byte> binding) =>
+        new SignedConnectionProto("paxtor member", name, binding).ToArray();
 
     /// <summary>Returns the data that a voter signs for a command.</summary>
-    public static byte[] Of(Id128 clusterId, MembershipCommand command)
-    {
-        ProtoWriter writer = new(256);
-        writer.String(1, "paxtor command");
-        writer.Fixed64(2, clusterId.High);
-        writer.Fixed64(3, clusterId.Low);
-        writer.Bytes(4, command.ToBytes(signed: false));
-        return writer.Written.ToArray();
-    }
+    public static byte[] Of(Id128 clusterId, MembershipCommand command) =>
+        new SignedCommandProto(
+            "paxtor command",
+            clusterId.High,
+            clusterId.Low,
+            command.ToBytes(signed: false)
+        ).ToArray();
 }

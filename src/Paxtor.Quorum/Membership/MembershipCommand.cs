@@ -1,4 +1,6 @@
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
+using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Membership;
 
@@ -47,20 +49,19 @@ internal sealed record MembershipCommand
     public byte[] ToBytes(bool signed = true)
     {
         ProtoWriter writer = new(128);
-        writer.UInt64(1, SeenIndex);
-        writer.Bool(2, Voters is not null);
+        new MembershipCommandProto(SeenIndex, hasVoters: Voters is not null).Write(writer);
         foreach (string name in Voters ?? [])
-            writer.String(3, name);
-        writer.String(4, Replaced);
-        writer.String(5, Replacement);
-        writer.Bool(6, IsForced);
-        if (ReadmitAfter is { } readmit)
-            writer.UInt64(7, (ulong)readmit.TotalSeconds + 1);
-        if (ReplaceAfter is { } replace)
-            writer.UInt64(8, (ulong)replace.TotalSeconds + 1);
-        writer.UInt64(9, Signer);
-        if (signed)
-            writer.Bytes(10, Signature.Span);
+            writer.String(MembershipCommandProto.VotersField, name);
+        new MembershipCommandProto
+        {
+            Replaced = Replaced,
+            Replacement = Replacement,
+            Forced = IsForced,
+            ReadmitAfterSPlus1 = ReadmitAfter is { } readmit ? (ulong)readmit.TotalSeconds + 1 : 0,
+            ReplaceAfterSPlus1 = ReplaceAfter is { } replace ? (ulong)replace.TotalSeconds + 1 : 0,
+            Signer = Signer,
+            Signature = signed ? Signature.Span : default,
+        }.Write(writer);
         return writer.Written.ToArray();
     }
 
@@ -68,70 +69,22 @@ internal sealed record MembershipCommand
     /// <exception cref="WireFormatException">It is malformed.</exception>
     public static MembershipCommand Read(ReadOnlySpan<byte> message)
     {
-        ulong seen = 0,
-            readmit = 0,
-            replace = 0,
-            signer = 0;
-        bool hasVoters = false,
-            isForced = false;
-        List<string> voters = [];
-        string replaced = "",
-            replacement = "";
-        byte[] signature = [];
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    seen = reader.UInt64();
-                    break;
-                case 2:
-                    hasVoters = reader.Bool();
-                    break;
-                case 3:
-                    voters.Add(reader.String());
-                    break;
-                case 4:
-                    replaced = reader.String();
-                    break;
-                case 5:
-                    replacement = reader.String();
-                    break;
-                case 6:
-                    isForced = reader.Bool();
-                    break;
-                case 7:
-                    readmit = reader.UInt64();
-                    break;
-                case 8:
-                    replace = reader.UInt64();
-                    break;
-                case 9:
-                    signer = reader.UInt64();
-                    break;
-                case 10:
-                    signature = reader.Bytes().ToArray();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (readmit > int.MaxValue || replace > int.MaxValue || voters.Count > Paxtor.Raft.RaftConfiguration.MaxMembers)
+        MembershipCommandProto command = MembershipCommandProto.Read(message);
+        (ulong readmit, ulong replace) = (command.ReadmitAfterSPlus1, command.ReplaceAfterSPlus1);
+        if (readmit > int.MaxValue || replace > int.MaxValue || command.Voters.Count > RaftConfiguration.MaxMembers)
             throw new WireFormatException("a membership command is out of range");
+        string[] voters = command.Voters.Strings();
         return new MembershipCommand
         {
-            SeenIndex = seen,
-            Voters = hasVoters ? voters : null,
-            Replaced = replaced,
-            Replacement = replacement,
-            IsForced = isForced,
+            SeenIndex = command.SeenIndex,
+            Voters = command.HasVoters ? voters : null,
+            Replaced = command.Replaced,
+            Replacement = command.Replacement,
+            IsForced = command.Forced,
             ReadmitAfter = readmit == 0 ? null : TimeSpan.FromSeconds(readmit - 1),
             ReplaceAfter = replace == 0 ? null : TimeSpan.FromSeconds(replace - 1),
-            Signer = signer,
-            Signature = signature,
+            Signer = command.Signer,
+            Signature = command.Signature.ToArray(),
         };
     }
 }

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Membership;
 
@@ -39,118 +40,44 @@ internal sealed record MembershipView
     /// <summary>Writes the view.</summary>
     public void Write(ProtoWriter writer)
     {
-        writer.UInt64(1, Index);
-        writer.Bytes(2, List.ToBytes());
+        new MembershipViewProto(Index, List.ToBytes()).Write(writer);
         foreach (MemberState state in States)
         {
-            int mark = writer.BeginMessage(3);
-            writer.Bool(1, state.IsHeard);
-            writer.UInt64(2, (ulong)state.Silence.TotalMilliseconds);
-            writer.UInt64(3, state.MatchIndex);
-            writer.EndMessage(mark);
+            MemberStateProto sent = new(state.IsHeard, (ulong)state.Silence.TotalMilliseconds, state.MatchIndex);
+            sent.Write(writer, MembershipViewProto.StatesField);
         }
 
         foreach (QuorumMember node in Willing)
-        {
-            int mark = writer.BeginMessage(4);
-            node.Write(writer);
-            writer.EndMessage(mark);
-        }
-
-        writer.Bool(5, IsReached);
-        writer.String(6, WaitsFor);
-        writer.UInt64(7, (ulong)Spare);
-        writer.UInt64(8, Leader);
+            node.Write(writer, MembershipViewProto.WillingField);
+        new MembershipViewProto(reached: IsReached, waitsFor: WaitsFor, spare: Spare, leader: Leader).Write(writer);
     }
 
     /// <summary>Reads a view.</summary>
     /// <exception cref="WireFormatException">It is malformed.</exception>
     public static MembershipView Read(ReadOnlySpan<byte> message)
     {
-        ulong index = 0,
-            leader = 0;
-        QuorumMembers? list = null;
-        List<MemberState> states = [];
-        List<QuorumMember> willing = [];
-        bool isReached = false;
-        string waitsFor = "";
-        int spare = 0;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    index = reader.UInt64();
-                    break;
-                case 2:
-                    list = QuorumMembers.Read(reader.Bytes());
-                    break;
-                case 3:
-                    states.Add(ReadState(reader.Bytes()));
-                    break;
-                case 4:
-                    willing.Add(QuorumMember.Read(reader.Bytes()));
-                    break;
-                case 5:
-                    isReached = reader.Bool();
-                    break;
-                case 6:
-                    waitsFor = reader.String();
-                    break;
-                case 7:
-                    spare = reader.Int32();
-                    break;
-                case 8:
-                    leader = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (list is null || list.Members.Count != states.Count)
+        MembershipViewProto view = MembershipViewProto.Read(message);
+        QuorumMembers list = QuorumMembers.Read(view.List);
+        if (!view.HasList || list.Members.Count != view.States.Count)
             throw new WireFormatException("a membership view is incomplete");
         return new MembershipView
         {
-            Index = index,
+            Index = view.Index,
             List = list,
-            States = states,
-            Willing = willing,
-            IsReached = isReached,
-            WaitsFor = waitsFor,
-            Spare = spare,
-            Leader = leader,
+            States = view.States.Select(ReadState),
+            Willing = view.Willing.Select(QuorumMember.Read),
+            IsReached = view.Reached,
+            WaitsFor = view.WaitsFor,
+            Spare = view.Spare,
+            Leader = view.Leader,
         };
     }
 
     private static MemberState ReadState(ReadOnlySpan<byte> message)
     {
-        bool isHeard = false;
-        ulong silence = 0,
-            match = 0;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    isHeard = reader.Bool();
-                    break;
-                case 2:
-                    silence = reader.UInt64();
-                    break;
-                case 3:
-                    match = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new MemberState(isHeard, TimeSpan.FromMilliseconds(Math.Min(silence, long.MaxValue / 20_000)), match);
+        MemberStateProto state = MemberStateProto.Read(message);
+        TimeSpan silence = TimeSpan.FromMilliseconds(Math.Min(state.SilenceMs, long.MaxValue / 20_000));
+        return new MemberState(state.Heard, silence, state.MatchIndex);
     }
 }
 

@@ -1,5 +1,6 @@
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Membership;
@@ -107,19 +108,17 @@ internal sealed record QuorumMembers
     public byte[] ToBytes()
     {
         ProtoWriter writer = new(256);
-        writer.UInt64(1, (ulong)Level);
+        new MembersProto((uint)Level).Write(writer);
         foreach (string name in Goal)
-            writer.String(2, name);
-        writer.Bool(3, IsForced);
-        writer.UInt64(4, (ulong)ReadmitAfter.TotalSeconds);
-        writer.UInt64(5, (ulong)ReplaceAfter.TotalSeconds);
-        foreach (QuorumMember member in Members)
+            writer.String(MembersProto.GoalField, name);
+        new MembersProto
         {
-            int mark = writer.BeginMessage(6);
-            member.Write(writer);
-            writer.EndMessage(mark);
-        }
-
+            Forced = IsForced,
+            ReadmitAfterS = (ulong)ReadmitAfter.TotalSeconds,
+            ReplaceAfterS = (ulong)ReplaceAfter.TotalSeconds,
+        }.Write(writer);
+        foreach (QuorumMember member in Members)
+            member.Write(writer, MembersProto.MembersField);
         return writer.Written.ToArray();
     }
 
@@ -127,51 +126,17 @@ internal sealed record QuorumMembers
     /// <exception cref="WireFormatException">The data is malformed.</exception>
     public static QuorumMembers Read(ReadOnlySpan<byte> data)
     {
-        ulong level = 0,
-            readmit = 0,
-            replace = 0;
-        bool isForced = false;
-        List<string> goal = [];
-        List<QuorumMember> members = [];
-        ProtoReader reader = new(data);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    level = reader.UInt64();
-                    break;
-                case 2:
-                    goal.Add(reader.String());
-                    break;
-                case 3:
-                    isForced = reader.Bool();
-                    break;
-                case 4:
-                    readmit = reader.UInt64();
-                    break;
-                case 5:
-                    replace = reader.UInt64();
-                    break;
-                case 6:
-                    members.Add(QuorumMember.Read(reader.Bytes()));
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (level > int.MaxValue || readmit > int.MaxValue || replace > int.MaxValue)
+        MembersProto list = MembersProto.Read(data);
+        if (list.Level > int.MaxValue || list.ReadmitAfterS > int.MaxValue || list.ReplaceAfterS > int.MaxValue)
             throw new WireFormatException("a membership list is out of range");
         return new QuorumMembers
         {
-            Level = (int)level,
-            Goal = goal,
-            IsForced = isForced,
-            ReadmitAfter = TimeSpan.FromSeconds(readmit),
-            ReplaceAfter = TimeSpan.FromSeconds(replace),
-            Members = members,
+            Level = (int)list.Level,
+            Goal = list.Goal.Strings(),
+            IsForced = list.Forced,
+            ReadmitAfter = TimeSpan.FromSeconds(list.ReadmitAfterS),
+            ReplaceAfter = TimeSpan.FromSeconds(list.ReplaceAfterS),
+            Members = list.Members.Select(QuorumMember.Read),
         };
     }
 }
@@ -196,67 +161,21 @@ internal sealed record QuorumMember(ulong Id, string Name, string Endpoint)
     /// <summary>Whether another node takes its place.</summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>Writes the fields.</summary>
-    public void Write(ProtoWriter writer)
-    {
-        writer.UInt64(1, Id);
-        writer.String(2, Name);
-        writer.String(3, Endpoint);
-        writer.Bytes(4, PublicKey.Span);
-        writer.String(5, Zone);
-        writer.Bool(6, IsVoter);
-        writer.Bool(7, IsLeaving);
-    }
+    /// <summary>Writes it as a field of another message.</summary>
+    public void Write(ProtoWriter writer, int field) =>
+        new MemberProto(Id, Name, Endpoint, PublicKey.Span, Zone, IsVoter, IsLeaving).Write(writer, field);
 
     /// <summary>Reads the fields.</summary>
     /// <exception cref="WireFormatException">They are malformed.</exception>
     public static QuorumMember Read(ReadOnlySpan<byte> message)
     {
-        ulong id = 0;
-        string name = "",
-            endpoint = "",
-            zone = "";
-        byte[] key = [];
-        bool isVoter = false,
-            isLeaving = false;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
+        MemberProto member = MemberProto.Read(message);
+        return new QuorumMember(member.Id, member.Name, member.Endpoint)
         {
-            switch (field)
-            {
-                case 1:
-                    id = reader.UInt64();
-                    break;
-                case 2:
-                    name = reader.String();
-                    break;
-                case 3:
-                    endpoint = reader.String();
-                    break;
-                case 4:
-                    key = reader.Bytes().ToArray();
-                    break;
-                case 5:
-                    zone = reader.String();
-                    break;
-                case 6:
-                    isVoter = reader.Bool();
-                    break;
-                case 7:
-                    isLeaving = reader.Bool();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new QuorumMember(id, name, endpoint)
-        {
-            PublicKey = key,
-            Zone = zone,
-            IsVoter = isVoter,
-            IsLeaving = isLeaving,
+            PublicKey = member.PublicKey.ToArray(),
+            Zone = member.Zone,
+            IsVoter = member.Votes,
+            IsLeaving = member.Leaves,
         };
     }
 }

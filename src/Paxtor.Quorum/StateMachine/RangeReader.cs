@@ -21,7 +21,7 @@ internal sealed class RangeReader
         int count = keys.CountIn(get.Range);
         if (!get.CountOnly && count > 0)
             ReadItems(get, keys, count, ref bounded);
-        bounded.Writer!.Int64(StoreFields.OperationResultCount, count);
+        bounded.Writer!.Int64(OperationResultProto.CountField, count);
     }
 
     private void ReadItems(in OperationView get, RecordTree keys, int count, ref BoundedResponse bounded)

@@ -74,40 +74,34 @@ internal sealed class StoreSnapshot
         if (index < Leases.Length)
         {
             (long id, long timeToLive, long grant) = Leases[index];
-            int mark = writer.BeginMessage(2);
-            writer.Int64(1, id);
-            writer.Int64(2, timeToLive);
-            writer.Int64(3, grant);
-            writer.EndMessage(mark);
+            new StoreLeaseProto(id, timeToLive, grant).Write(writer, StoreSnapshotProto.LeasesField);
         }
         else if ((index -= Leases.Length) < Records.Length)
         {
-            StoreCodec.WriteKeyValue(writer, 3, Records[index]);
+            StoreCodec.WriteKeyValue(writer, StoreSnapshotProto.KeysField, Records[index]);
         }
         else
         {
             StoreChange change = Changes[index - Records.Length];
-            int mark = writer.BeginMessage(4);
-            writer.Int64(1, (int)change.Kind);
-            writer.Int64(2, change.Revision);
-            StoreCodec.WriteKeyValue(writer, 3, change.Record);
+            int mark = writer.BeginMessage(StoreSnapshotProto.ChangesField);
+            new StoreChangeProto(change.Kind, change.Revision).Write(writer);
+            StoreCodec.WriteKeyValue(writer, StoreChangeProto.RecordField, change.Record);
             writer.EndMessage(mark);
         }
     }
 
-    private void WriteHeader(ProtoWriter writer)
-    {
-        int mark = writer.BeginMessage(1);
-        writer.Int64(1, Format);
-        writer.Int64(2, Revision);
-        writer.Int64(3, Grants);
-        writer.Int64(4, CompactedRevision);
-        writer.Fixed64(5, StateHash);
-        writer.Int64(6, Leases.Length);
-        writer.Int64(7, Records.Length);
-        writer.Int64(8, Changes.Length);
-        writer.EndMessage(mark);
-    }
+    private void WriteHeader(ProtoWriter writer) =>
+        new StoreHeaderProto
+        {
+            Format = Format,
+            Revision = Revision,
+            Grants = Grants,
+            CompactedRevision = CompactedRevision,
+            StateHash = StateHash,
+            LeaseCount = Leases.Length,
+            KeyCount = Records.Length,
+            ChangeCount = Changes.Length,
+        }.Write(writer, StoreSnapshotProto.HeaderField);
 }
 
 /// <summary>The state that was built from a snapshot, before a state machine uses it.</summary>

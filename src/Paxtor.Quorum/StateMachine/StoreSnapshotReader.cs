@@ -8,60 +8,52 @@ namespace Paxtor.Quorum.StateMachine;
 /// Reads an encoded <see cref="StoreSnapshot"/>, and checks everything on which a state machine relies. The storage has
 /// already checked the checksums.
 /// </summary>
-internal sealed class StoreSnapshotReader
+internal sealed class StoreSnapshotReader(long revision, long grants, long compacted)
 {
+    private const string HeaderMisplaced = "the header of a snapshot is missing, repeated or not first";
+    private const string Incomplete = "a snapshot is incomplete";
+
     private readonly List<(long Id, long TimeToLiveSeconds, long Grant)> leases = [];
     private readonly HashSet<long> leaseIds = [];
     private readonly List<StoreRecord> records = [];
     private readonly List<StoreChange> changes = [];
-    private long format,
-        revision,
-        grants,
-        compacted,
-        leaseCount,
-        keyCount,
-        changeCount;
-    private ulong hash,
-        hashes;
-
-    private StoreSnapshotReader() { }
+    private ulong hashes;
 
     /// <summary>Reads a snapshot.</summary>
     /// <exception cref="WireFormatException">The bytes are not a snapshot, or of a later version.</exception>
     public static StoreSnapshot Read(IReadOnlyList<ReadOnlyMemory<byte>> chunks)
     {
-        StoreSnapshotReader reader = new();
-        reader.ReadAll(new ChunkReader(chunks));
+        ChunkReader fields = new(chunks);
+        StoreHeaderProto header = ReadHeader(fields);
+        StoreSnapshotReader reader = new(header.Revision, header.Grants, header.CompactedRevision);
+        reader.ReadRest(fields, header);
         return new StoreSnapshot
         {
-            Revision = reader.revision,
-            Grants = reader.grants,
-            CompactedRevision = reader.compacted,
-            StateHash = reader.hash,
+            Revision = header.Revision,
+            Grants = header.Grants,
+            CompactedRevision = header.CompactedRevision,
+            StateHash = header.StateHash,
             Leases = [.. reader.leases],
             Records = [.. reader.records],
             Changes = [.. reader.changes],
         };
     }
 
-    private void ReadAll(ChunkReader chunks)
+    private void ReadRest(ChunkReader chunks, in StoreHeaderProto header)
     {
         while (chunks.Next(out int field, out ReadOnlySpan<byte> bytes))
         {
-            if ((field == 1) == (format != 0))
-                throw new WireFormatException("the header of a snapshot is missing, repeated or not first");
             switch (field)
             {
-                case 1:
-                    ReadHeader(bytes);
-                    break;
-                case 2:
+                case StoreSnapshotProto.HeaderField:
+                    throw new WireFormatException(HeaderMisplaced);
+                case StoreSnapshotProto.LeasesField:
                     ReadLease(bytes);
                     break;
-                case 3:
+                case StoreSnapshotProto.KeysField:
                     ReadRecord(bytes);
                     break;
-                case 4:
+                case StoreSnapshotProto.ChangesField:
                     ReadChange(bytes);
                     break;
                 default:
@@ -69,78 +61,45 @@ internal sealed class StoreSnapshotReader
             }
         }
 
-        if (format == 0 || leases.Count != leaseCount || records.Count != keyCount || changes.Count != changeCount)
-            throw new WireFormatException("a snapshot is incomplete");
-        if (StateHasher.Of(hashes, revision, grants) != hash)
+        if (
+            leases.Count != header.LeaseCount
+            || records.Count != header.KeyCount
+            || changes.Count != header.ChangeCount
+        )
+            throw new WireFormatException(Incomplete);
+        if (StateHasher.Of(hashes, revision, grants) != header.StateHash)
             throw new WireFormatException("the state hash of a snapshot does not match");
     }
 
-    private void ReadHeader(ReadOnlySpan<byte> bytes)
+    private static StoreHeaderProto ReadHeader(ChunkReader chunks)
     {
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    format = reader.Int64();
-                    break;
-                case 2:
-                    revision = reader.Int64();
-                    break;
-                case 3:
-                    grants = reader.Int64();
-                    break;
-                case 4:
-                    compacted = reader.Int64();
-                    break;
-                case 5:
-                    hash = reader.Fixed64();
-                    break;
-                case 6:
-                    leaseCount = reader.Int64();
-                    break;
-                case 7:
-                    keyCount = reader.Int64();
-                    break;
-                case 8:
-                    changeCount = reader.Int64();
-                    break;
-                default:
-                    throw new WireFormatException($"the header of a snapshot has an unknown field {field}");
-            }
-        }
-
-        if (format != StoreSnapshot.Format)
+        if (!chunks.Next(out int field, out ReadOnlySpan<byte> bytes))
+            throw new WireFormatException(Incomplete);
+        if (field != StoreSnapshotProto.HeaderField)
+            throw new WireFormatException(HeaderMisplaced);
+        StoreHeaderProto header = StoreHeaderProto.Read(bytes);
+        if (header.UnknownField != 0)
+            throw new WireFormatException($"the header of a snapshot has an unknown field {header.UnknownField}");
+        if (header.Format != StoreSnapshot.Format)
             throw new WireFormatException(
-                $"a snapshot has format {format}; this version reads format {StoreSnapshot.Format}"
+                $"a snapshot has format {header.Format}; this version reads format {StoreSnapshot.Format}"
             );
-        if (revision < 1 || grants < 0 || compacted < 0 || compacted > revision)
+        if (
+            header.Revision < 1
+            || header.Grants < 0
+            || header.CompactedRevision < 0
+            || header.CompactedRevision > header.Revision
+        )
             throw new WireFormatException("the header of a snapshot is inconsistent");
+        return header;
     }
 
     private void ReadLease(ReadOnlySpan<byte> bytes)
     {
-        (long id, long timeToLive, long grant) = (0, 0, 0);
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    id = reader.Int64();
-                    break;
-                case 2:
-                    timeToLive = reader.Int64();
-                    break;
-                case 3:
-                    grant = reader.Int64();
-                    break;
-                default:
-                    throw new WireFormatException($"a lease in a snapshot has an unknown field {field}");
-            }
-        }
-
+        StoreLeaseProto lease = StoreLeaseProto.Read(bytes);
+        if (lease.UnknownField != 0)
+            throw new WireFormatException($"a lease in a snapshot has an unknown field {lease.UnknownField}");
+        (long id, long timeToLive, long grant) = (lease.Id, lease.TimeToLiveSeconds, lease.Grant);
         if (
             id <= 0
             || timeToLive <= 0
@@ -167,32 +126,14 @@ internal sealed class StoreSnapshotReader
 
     private void ReadChange(ReadOnlySpan<byte> bytes)
     {
-        WatchEventKind kind = WatchEventKind.Put;
-        long at = 0;
-        StoreRecord? record = null;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    kind = (WatchEventKind)reader.Int32();
-                    break;
-                case 2:
-                    at = reader.Int64();
-                    break;
-                case 3:
-                    record = ReadChecked(reader.Bytes());
-                    break;
-                default:
-                    throw new WireFormatException($"a change in a snapshot has an unknown field {field}");
-            }
-        }
-
+        StoreChangeProto change = StoreChangeProto.Read(bytes);
+        if (change.UnknownField != 0)
+            throw new WireFormatException($"a change in a snapshot has an unknown field {change.UnknownField}");
+        long at = change.Revision;
         bool inOrder = at > compacted && at <= revision && (changes.Count == 0 || at >= changes[^1].Revision);
-        if (record is null || !inOrder || kind is not (WatchEventKind.Put or WatchEventKind.Delete))
+        if (!change.HasRecord || !inOrder || change.Kind is not (WatchEventKind.Put or WatchEventKind.Delete))
             throw new WireFormatException("a change in a snapshot is out of range or out of order");
-        changes.Add(new StoreChange(record, kind, at));
+        changes.Add(new StoreChange(ReadChecked(change.Record), change.Kind, at));
     }
 
     private StoreRecord ReadChecked(ReadOnlySpan<byte> bytes)

@@ -150,21 +150,21 @@ internal sealed class StoreStateMachine
             return;
         }
 
-        ReadOnlySpan<byte> body = Body(command);
+        StoreRequestProto request = StoreRequestProto.Read(command);
         switch (kind)
         {
             case StoreRequestKind.Transaction or StoreRequestKind.ReadTransaction:
-                runner.Run(body, response);
+                runner.Run(request.Transaction, response);
                 Publish();
                 break;
             case StoreRequestKind.GrantLease:
-                Grant(body, response);
+                Grant(GrantLeaseProto.Read(request.GrantLease), response);
                 break;
             case StoreRequestKind.RevokeLease:
-                Revoke(body, response);
+                Revoke(RevokeLeaseProto.Read(request.RevokeLease).Lease, response);
                 break;
             case StoreRequestKind.ExpireLeases:
-                Expire(body, entryTerm, response);
+                Expire(ExpireLeasesProto.Read(request.ExpireLeases), entryTerm, response);
                 break;
             default:
                 Answer(response, new InvalidStoreRequestException("A keep-alive is not a log command."));
@@ -186,7 +186,7 @@ internal sealed class StoreStateMachine
             return;
         }
 
-        runner.Run(Body(request), response);
+        runner.Run(StoreRequestProto.Read(request).Transaction, response);
         if (state.Changes.Length > 0)
             throw new InvalidOperationException("A read has changed the state.");
     }
@@ -274,24 +274,22 @@ internal sealed class StoreStateMachine
     /// <exception cref="WireFormatException">The bytes are not a snapshot. The state is unchanged.</exception>
     public void Restore(IReadOnlyList<ReadOnlyMemory<byte>> chunks) => Restore(Build(chunks));
 
-    private void Grant(ReadOnlySpan<byte> body, ProtoWriter? response)
+    private void Grant(GrantLeaseProto grant, ProtoWriter? response)
     {
-        StoreCodec.ReadLease(body, out long id, out long timeToLive, out _);
-        if (state.Grant(id, timeToLive) is not { } lease)
+        if (state.Grant(grant.Lease, grant.TimeToLiveSeconds) is not { } lease)
         {
-            Answer(response, new LeaseExistsException(new LeaseId(id)));
+            Answer(response, new LeaseExistsException(new LeaseId(grant.Lease)));
             return;
         }
 
         LeaseObserver?.OnLeaseGranted(lease);
         Observer?.OnLeaseGranted(lease);
         if (response is not null)
-            StoreCodec.WriteLeaseResult(response, timeToLive);
+            StoreCodec.WriteLeaseResult(response, grant.TimeToLiveSeconds);
     }
 
-    private void Revoke(ReadOnlySpan<byte> body, ProtoWriter? response)
+    private void Revoke(long id, ProtoWriter? response)
     {
-        StoreCodec.ReadLease(body, out long id, out _, out _);
         if (state.Leases.Find(id) is not { } lease)
         {
             Answer(response, new LeaseNotFoundException(new LeaseId(id)));
@@ -308,20 +306,13 @@ internal sealed class StoreStateMachine
     /// new leader has extended all leases. It has no effect, either, if the lease was revoked and granted again with
     /// the same id before.
     /// </summary>
-    private void Expire(ReadOnlySpan<byte> body, ulong entryTerm, ProtoWriter? response)
+    private void Expire(ExpireLeasesProto command, ulong entryTerm, ProtoWriter? response)
     {
-        if (TermOf(body) == entryTerm)
+        if (command.Term == entryTerm)
         {
-            ProtoReader reader = new(body);
-            while (reader.Next(out int field))
+            foreach (ReadOnlySpan<byte> bytes in command.Expiries)
             {
-                if (field != 2)
-                {
-                    reader.Skip();
-                    continue;
-                }
-
-                LeaseExpiry expiry = StoreCodec.ReadExpiry(reader.Bytes(), out _);
+                ExpiryProto expiry = ExpiryProto.Read(bytes);
                 if (state.Leases.Find(expiry.Lease) is { } lease && lease.Grant == expiry.Grant)
                     End(lease, isExpired: true);
             }
@@ -349,29 +340,6 @@ internal sealed class StoreStateMachine
         }
 
         state.ForgetChanges();
-    }
-
-    private static ulong TermOf(ReadOnlySpan<byte> expiry)
-    {
-        ulong term = 0;
-        ProtoReader reader = new(expiry);
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                term = reader.UInt64();
-            else
-                reader.Skip();
-        }
-
-        return term;
-    }
-
-    /// <summary>Returns the bytes of the only field of a checked request.</summary>
-    private static ReadOnlySpan<byte> Body(ReadOnlySpan<byte> request)
-    {
-        ProtoReader reader = new(request);
-        reader.Next(out _);
-        return reader.Bytes();
     }
 
     private static void Answer(ProtoWriter? response, StoreException error)

@@ -17,9 +17,10 @@ internal sealed class TransactionRunner(StoreState state, int responseBytesMax)
     /// <param name="response">The writer for the <c>StoreResponse</c> message, or null.</param>
     public void Run(ReadOnlySpan<byte> transaction, ProtoWriter? response)
     {
-        bool succeeded = Holds(transaction);
-        int branch = succeeded ? StoreFields.TransactionThen : StoreFields.TransactionElse;
-        long missing = MissingLease(transaction, branch);
+        TransactionProto parts = TransactionProto.Read(transaction);
+        bool succeeded = Holds(parts.Compares);
+        RepeatedField branch = succeeded ? parts.Then : parts.Otherwise;
+        long missing = MissingLease(branch);
         if (missing != 0)
         {
             if (response is not null)
@@ -28,30 +29,22 @@ internal sealed class TransactionRunner(StoreState state, int responseBytesMax)
         }
 
         BoundedResponse bounded = new(response, responseBytesMax);
-        int mark = response?.BeginMessage(StoreFields.ResponseTransaction) ?? 0;
-        response?.Bool(StoreFields.ResultSucceeded, succeeded);
-        ProtoReader reader = new(transaction);
-        while (reader.Next(out int field))
-        {
-            ReadOnlySpan<byte> bytes = reader.Bytes();
-            if (field == branch)
-                Run(OperationView.Read(bytes), ref bounded);
-        }
-
+        int mark = response?.BeginMessage(StoreResponseProto.TransactionField) ?? 0;
+        response?.Bool(TransactionResultProto.SucceededField, succeeded);
+        foreach (ReadOnlySpan<byte> bytes in branch)
+            Run(OperationView.Read(bytes), ref bounded);
         if (response is null)
             return;
-        response.Int64(StoreFields.ResultRevision, state.RevisionBeingMade);
+        response.Int64(TransactionResultProto.RevisionField, state.RevisionBeingMade);
         response.EndMessage(mark);
         bounded.Close(wrote: state.Changes.Length > 0);
     }
 
-    private bool Holds(ReadOnlySpan<byte> transaction)
+    private bool Holds(in RepeatedField compares)
     {
-        ProtoReader reader = new(transaction);
-        while (reader.Next(out int field))
+        foreach (ReadOnlySpan<byte> bytes in compares)
         {
-            ReadOnlySpan<byte> bytes = reader.Bytes();
-            if (field == StoreFields.TransactionCompare && !CompareEvaluator.Holds(CompareView.Read(bytes), state.Keys))
+            if (!CompareEvaluator.Holds(CompareView.Read(bytes), state.Keys))
                 return false;
         }
 
@@ -61,14 +54,10 @@ internal sealed class TransactionRunner(StoreState state, int responseBytesMax)
     /// <summary>
     /// Returns the first missing lease of a put in a branch, or 0. This must be checked before the first change.
     /// </summary>
-    private long MissingLease(ReadOnlySpan<byte> transaction, int branch)
+    private long MissingLease(in RepeatedField branch)
     {
-        ProtoReader reader = new(transaction);
-        while (reader.Next(out int field))
+        foreach (ReadOnlySpan<byte> bytes in branch)
         {
-            ReadOnlySpan<byte> bytes = reader.Bytes();
-            if (field != branch)
-                continue;
             OperationView operation = OperationView.Read(bytes);
             if (
                 operation.Kind == OperationKind.Put
@@ -83,8 +72,8 @@ internal sealed class TransactionRunner(StoreState state, int responseBytesMax)
 
     private void Run(in OperationView operation, ref BoundedResponse bounded)
     {
-        int mark = bounded.Writer?.BeginMessage(StoreFields.ResultOperation) ?? 0;
-        bounded.Writer?.Int64(StoreFields.OperationResultKind, (int)operation.Kind);
+        int mark = bounded.Writer?.BeginMessage(TransactionResultProto.ResultsField) ?? 0;
+        bounded.Writer?.Int64(OperationResultProto.KindField, (int)operation.Kind);
         switch (operation.Kind)
         {
             case OperationKind.Get:
@@ -136,7 +125,7 @@ internal sealed class TransactionRunner(StoreState state, int responseBytesMax)
             state.Delete(record);
         }
 
-        bounded.Writer?.Int64(StoreFields.OperationResultCount, doomed.Count);
+        bounded.Writer?.Int64(OperationResultProto.CountField, doomed.Count);
         doomed.Clear();
     }
 }
@@ -160,7 +149,7 @@ internal ref struct BoundedResponse(ProtoWriter? writer, int bytesMax)
         if (IsPassed)
             return;
         bool omitsValue = omitValuesOver > 0 && record.Value.Length > omitValuesOver;
-        StoreCodec.WriteKeyValue(Writer!, StoreFields.OperationResultItem, record, omitsValue);
+        StoreCodec.WriteKeyValue(Writer!, OperationResultProto.ItemsField, record, omitsValue);
         IsPassed = Writer!.Length - start > bytesMax;
     }
 

@@ -80,27 +80,23 @@ internal static class IdentityStore
     public static void Save(IDisk disk, StoredIdentity identity)
     {
         var body = new ProtoWriter(256);
-        body.String(1, identity.NodeName);
-        body.UInt64(2, identity.NodeId);
-        body.Fixed64(3, identity.ClusterId.High);
-        body.Fixed64(4, identity.ClusterId.Low);
-        body.UInt64(5, (ulong)identity.State);
+        (ulong high, ulong low) = identity.ClusterId;
+        new IdentityProto(identity.NodeName, identity.NodeId, high, low, (ulong)identity.State).Write(body);
         foreach (StoredVoter voter in identity.Voters)
         {
-            int mark = body.BeginMessage(6);
-            body.String(1, voter.Name);
-            body.UInt64(2, voter.Id);
-            body.String(3, voter.EndPoint);
-            body.Bytes(4, voter.PublicKey.Span);
-            body.EndMessage(mark);
+            FounderProto founder = new(voter.Name, voter.Id, voter.EndPoint, voter.PublicKey.Span);
+            founder.Write(body, IdentityProto.VotersField);
         }
 
-        body.Bytes(7, identity.Joined.Span);
-        body.Bool(8, identity.HasLists);
-        body.Bool(9, identity.IsRemoved);
-        body.Bool(10, identity.OnlyJoins);
-        body.UInt64(11, identity.JoinedIndex);
-        body.UInt64(12, identity.JoinedTerm);
+        new IdentityProto
+        {
+            Joined = identity.Joined.Span,
+            HasLists = identity.HasLists,
+            IsRemoved = identity.IsRemoved,
+            OnlyJoins = identity.OnlyJoins,
+            JoinedIndex = identity.JoinedIndex,
+            JoinedTerm = identity.JoinedTerm,
+        }.Write(body);
         uint version = identity.HasLists || identity.IsRemoved || !identity.Joined.IsEmpty ? NewestVersion : 1;
         var bytes = new byte[SnapshotFormat.HeaderBytes + body.Length];
         SnapshotFormat.WritePrefix(bytes, Magic, version, body.Written);
@@ -118,115 +114,32 @@ internal static class IdentityStore
 
     private static StoredIdentity Read(ReadOnlySpan<byte> body)
     {
-        string name = "";
-        ulong id = 0,
-            high = 0,
-            low = 0,
-            state = 0,
-            joinedIndex = 0,
-            joinedTerm = 0;
-        bool hasLists = false,
-            isRemoved = false,
-            onlyJoins = false;
-        byte[] joined = [];
-        var voters = new List<StoredVoter>();
-        var reader = new ProtoReader(body);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    name = reader.String();
-                    break;
-                case 2:
-                    id = reader.UInt64();
-                    break;
-                case 3:
-                    high = reader.Fixed64();
-                    break;
-                case 4:
-                    low = reader.Fixed64();
-                    break;
-                case 5:
-                    state = reader.UInt64();
-                    break;
-                case 6:
-                    voters.Add(ReadVoter(reader.Bytes()));
-                    break;
-                case 7:
-                    joined = reader.Bytes().ToArray();
-                    break;
-                case 8:
-                    hasLists = reader.Bool();
-                    break;
-                case 9:
-                    isRemoved = reader.Bool();
-                    break;
-                case 10:
-                    onlyJoins = reader.Bool();
-                    break;
-                case 11:
-                    joinedIndex = reader.UInt64();
-                    break;
-                case 12:
-                    joinedTerm = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (state > (ulong)FormationState.Formed)
-            throw new WireFormatException($"it has formation state {state}, which this version does not know");
-        if (voters.Exists(static v => v.Id == 0) || voters.DistinctBy(static v => v.Id).Count() != voters.Count)
+        IdentityProto stored = IdentityProto.Read(body);
+        StoredVoter[] voters = stored.Voters.Select(ReadVoter);
+        if (stored.State > (ulong)FormationState.Formed)
+            throw new WireFormatException($"it has formation state {stored.State}, which this version does not know");
+        if (voters.Any(static v => v.Id == 0) || voters.DistinctBy(static v => v.Id).Count() != voters.Length)
             throw new WireFormatException("a voter id is duplicated or missing");
         return new StoredIdentity
         {
-            NodeName = name,
-            NodeId = id,
+            NodeName = stored.NodeName,
+            NodeId = stored.NodeId,
             Voters = voters,
-            ClusterId = new Id128(high, low),
-            State = (FormationState)state,
-            Joined = joined,
-            HasLists = hasLists,
-            IsRemoved = isRemoved,
-            OnlyJoins = onlyJoins,
-            JoinedIndex = joinedIndex,
-            JoinedTerm = joinedTerm,
+            ClusterId = new Id128(stored.ClusterHigh, stored.ClusterLow),
+            State = (FormationState)stored.State,
+            Joined = stored.Joined.ToArray(),
+            HasLists = stored.HasLists,
+            IsRemoved = stored.IsRemoved,
+            OnlyJoins = stored.OnlyJoins,
+            JoinedIndex = stored.JoinedIndex,
+            JoinedTerm = stored.JoinedTerm,
         };
     }
 
     private static StoredVoter ReadVoter(ReadOnlySpan<byte> body)
     {
-        string name = "",
-            endPoint = "";
-        ulong id = 0;
-        byte[] key = [];
-        var reader = new ProtoReader(body);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    name = reader.String();
-                    break;
-                case 2:
-                    id = reader.UInt64();
-                    break;
-                case 3:
-                    endPoint = reader.String();
-                    break;
-                case 4:
-                    key = reader.Bytes().ToArray();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new StoredVoter(name, id, endPoint) { PublicKey = key };
+        FounderProto voter = FounderProto.Read(body);
+        return new StoredVoter(voter.Name, voter.Id, voter.Endpoint) { PublicKey = voter.PublicKey.ToArray() };
     }
 
     private static StorageDamagedException Damaged(IDisk disk, long offset, string problem) =>

@@ -41,16 +41,13 @@ internal static class SnapshotFormat
     public static byte[] Header(SnapshotData snapshot, Id128 clusterId)
     {
         var body = new ProtoWriter(256);
-        body.Fixed64(1, clusterId.High);
-        body.Fixed64(2, clusterId.Low);
-        body.UInt64(3, snapshot.Meta.Index);
-        body.UInt64(4, snapshot.Meta.Term);
+        new SnapshotHeaderProto(clusterId.High, clusterId.Low, snapshot.Meta.Index, snapshot.Meta.Term).Write(body);
         foreach (ulong voter in snapshot.Meta.Configuration.Voters)
-            body.UInt64(5, voter);
+            body.UInt64(SnapshotHeaderProto.VotersField, voter);
         foreach (ulong learner in snapshot.Meta.Configuration.Learners)
-            body.UInt64(6, learner);
-        body.UInt64(7, (ulong)snapshot.LengthBytes);
-        body.Bytes(8, snapshot.Meta.Configuration.Data.Span);
+            body.UInt64(SnapshotHeaderProto.LearnersField, learner);
+        body.Int64(SnapshotHeaderProto.LengthBytesField, snapshot.LengthBytes);
+        body.Bytes(SnapshotHeaderProto.MembersField, snapshot.Meta.Configuration.Data.Span);
         var bytes = new byte[HeaderBytes + body.Length];
         WritePrefix(bytes, Magic, Version, body.Written);
         return bytes;
@@ -58,50 +55,18 @@ internal static class SnapshotFormat
 
     public static (RaftSnapshot Meta, Id128 ClusterId, long LengthBytes) ReadHeaderBody(ReadOnlySpan<byte> body)
     {
-        ulong high = 0,
-            low = 0,
-            index = 0,
-            term = 0,
-            length = 0;
-        var voters = new List<ulong>();
-        var learners = new List<ulong>();
-        byte[] members = [];
-        var reader = new ProtoReader(body);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    high = reader.Fixed64();
-                    break;
-                case 2:
-                    low = reader.Fixed64();
-                    break;
-                case 3:
-                    index = reader.UInt64();
-                    break;
-                case 4:
-                    term = reader.UInt64();
-                    break;
-                case 5:
-                    voters.Add(reader.UInt64());
-                    break;
-                case 6:
-                    learners.Add(reader.UInt64());
-                    break;
-                case 7:
-                    length = reader.UInt64();
-                    break;
-                case 8:
-                    members = reader.Bytes().ToArray();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return (Describe(index, term, voters, learners, members), new Id128(high, low), (long)length);
+        SnapshotHeaderProto header = SnapshotHeaderProto.Read(body);
+        return (
+            Describe(
+                header.Index,
+                header.Term,
+                header.Voters.Numbers(),
+                header.Learners.Numbers(),
+                header.Members.ToArray()
+            ),
+            new Id128(header.ClusterHigh, header.ClusterLow),
+            header.LengthBytes
+        );
     }
 
     /// <summary>Makes the description of a snapshot that was read from a file or from another voter.</summary>
@@ -114,8 +79,8 @@ internal static class SnapshotFormat
     public static RaftSnapshot Describe(
         ulong index,
         ulong term,
-        List<ulong> voters,
-        List<ulong> learners,
+        ulong[] voters,
+        ulong[] learners,
         ReadOnlyMemory<byte> members
     )
     {

@@ -46,13 +46,12 @@ internal sealed class WalReplay
             var reader = new ProtoReader(segment.Stream.Span);
             while (reader.Next(out int kind))
             {
-                int length = reader.Bytes().Length;
-                ReadOnlyMemory<byte> body = segment.Stream.Slice(reader.Position - length, length);
+                ReadOnlyMemory<byte> body = ProtoReader.Slice(segment.Stream, reader.Bytes());
                 if (SealedBy != 0)
                     throw segment.Damaged(segment.End, "records follow the seal of the segment");
-                if (kind == WalRecords.SegmentHeader)
+                if (kind == WalGroupProto.HeaderField)
                 {
-                    ReadHeader(segment, WalRecords.ReadHeader(body.Span), isFirst);
+                    ReadHeader(segment, WalHeader.Read(body.Span), isFirst);
                     continue;
                 }
 
@@ -91,21 +90,21 @@ internal sealed class WalReplay
     {
         switch (kind)
         {
-            case WalRecords.HardState:
-                (ulong term, ulong vote, _) = WalRecords.ReadNumbers(body.Span);
-                if (term < HardState.Term)
-                    throw segment.Damaged(segment.End, $"the term decreases from {HardState.Term} to {term}");
-                HardState = new RaftHardState(term, vote);
+            case WalGroupProto.HardStateField:
+                WalHardStateProto state = WalHardStateProto.Read(body.Span);
+                if (state.Term < HardState.Term)
+                    throw segment.Damaged(segment.End, $"the term decreases from {HardState.Term} to {state.Term}");
+                HardState = new RaftHardState(state.Term, state.Vote);
                 break;
-            case WalRecords.Entry:
+            case WalGroupProto.EntryField:
                 ReadEntry(segment, WalRecords.ReadEntry(body));
                 break;
-            case WalRecords.SnapshotMark:
-                (ulong index, ulong markTerm, ulong reset) = WalRecords.ReadNumbers(body.Span);
-                ReadMark(segment, index, markTerm, reset != 0);
+            case WalGroupProto.MarkField:
+                WalMarkProto mark = WalMarkProto.Read(body.Span);
+                ReadMark(segment, mark.Index, mark.Term, mark.Reset);
                 break;
-            case WalRecords.Seal:
-                SealedBy = WalRecords.ReadNumbers(body.Span).First;
+            case WalGroupProto.SealField:
+                SealedBy = WalSealProto.Read(body.Span).NextSequence;
                 break;
             default:
                 throw new WireFormatException($"it has a record of kind {kind}, which this version does not know");

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Paxtor.Foundation.Wire;
-using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Storage;
 
@@ -191,10 +190,10 @@ internal sealed class WalSegmentReader
             if (
                 header.Flags != (WalFrame.First | WalFrame.Last)
                 || !reader.Next(out int kind)
-                || kind != WalRecords.SegmentHeader
+                || kind != WalGroupProto.HeaderField
             )
                 throw Damaged(0, "the segment does not begin with its header");
-            return WalRecords.ReadHeader(reader.Bytes());
+            return WalHeader.Read(reader.Bytes());
         }
         catch (WireFormatException e)
         {
@@ -324,29 +323,6 @@ internal sealed class WalSegmentReader
 
     private bool IsZero(int sector) => !bytes.AsSpan(sector, WalFrame.SectorBytes).ContainsAnyExcept((byte)0);
 }
-
-/// <summary>
-/// The first record of a segment. It identifies the segment, and repeats the state after the segments before it, so
-/// that they can be deleted.
-/// </summary>
-/// <param name="ClusterId">The cluster.</param>
-/// <param name="NodeId">The node.</param>
-/// <param name="Sequence">The number of the segment, from 1.</param>
-/// <param name="LengthBytes">The length of the file.</param>
-/// <param name="HardState">Term and vote before this segment.</param>
-/// <param name="MarkIndex">The index of the last snapshot that was marked before this segment; 0 for none.</param>
-/// <param name="MarkTerm">The term of that snapshot.</param>
-/// <param name="LastIndex">The last entry before this segment.</param>
-internal readonly record struct WalHeader(
-    Id128 ClusterId,
-    ulong NodeId,
-    ulong Sequence,
-    long LengthBytes,
-    RaftHardState HardState,
-    ulong MarkIndex,
-    ulong MarkTerm,
-    ulong LastIndex
-);
 
 /// <summary>The names of the log's files.</summary>
 internal static class WalFileNames

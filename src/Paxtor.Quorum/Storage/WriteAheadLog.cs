@@ -394,10 +394,20 @@ internal sealed class WriteAheadLog : IDisposable
         IDiskFile next = spare.Take();
         uint nextSalt = WalFrame.Salt(clusterId, nodeId, sequence + 1);
         long length = next.Length;
-        WalRecords.WriteHeader(
-            stream,
-            new WalHeader(clusterId, nodeId, sequence + 1, length, hardState, MarkIndex, MarkTerm, LastIndex)
-        );
+        new WalHeader
+        {
+            Format = WalHeader.CurrentFormat,
+            ClusterHigh = clusterId.High,
+            ClusterLow = clusterId.Low,
+            NodeId = nodeId,
+            Sequence = sequence + 1,
+            LengthBytes = length,
+            Term = hardState.Term,
+            Vote = hardState.Vote,
+            MarkIndex = MarkIndex,
+            MarkTerm = MarkTerm,
+            LastIndex = LastIndex,
+        }.Write(stream, WalGroupProto.HeaderField);
         int bytes = (int)WalFrame.GroupBytes(stream.Length);
         uint nextChain = WalFrame.WriteGroup(group, stream.Written, 0, number, synced, chain, nextSalt);
         stream.Clear();

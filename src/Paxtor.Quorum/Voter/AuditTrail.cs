@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
-using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
@@ -58,26 +57,10 @@ internal sealed partial class AuditTrail(ILogger log, TimeProvider clock)
     }
 
     /// <summary>Whether the conditions of a transaction held; null when the response is an error.</summary>
-    private static bool? Held(ReadOnlySpan<byte> response)
-    {
-        ProtoReader reader = new(response);
-        while (reader.Next(out int field))
-        {
-            if (field != StoreFields.ResponseTransaction)
-                return null;
-            ProtoReader result = new(reader.Bytes());
-            while (result.Next(out int part))
-            {
-                if (part == StoreFields.ResultSucceeded)
-                    return result.Bool();
-                result.Skip();
-            }
-
-            return false;
-        }
-
-        return null;
-    }
+    private static bool? Held(ReadOnlySpan<byte> response) =>
+        StoreResponseProto.Read(response) is { HasTransaction: true } answer
+            ? TransactionResultProto.Read(answer.Transaction).Succeeded
+            : null;
 
     /// <summary>Logs that the voters have formed a new cluster.</summary>
     [LoggerMessage(

@@ -120,7 +120,7 @@ internal sealed class LeaderBatcher(
     public void AddOwn(ReadOnlySpan<byte> command, RequestRouter router)
     {
         SealIfFull(command.Length, router);
-        commands.BytesAlways(BatchCodec.CommandField, command);
+        commands.BytesAlways(BatchProto.CommandField, command);
         batch.Add(default);
         batch.LeaseCommands++;
         isUrgent = true;
@@ -165,7 +165,7 @@ internal sealed class LeaderBatcher(
             own.Clear();
             StoreCodec.WriteTransaction(own, note.ToTransaction());
             SealIfFull(own.Length + request.Length, router);
-            commands.BytesAlways(BatchCodec.CommandField, own.Written);
+            commands.BytesAlways(BatchProto.CommandField, own.Written);
             batch.Add(default);
         }
 
@@ -188,7 +188,7 @@ internal sealed class LeaderBatcher(
                 endsMarked.Add(lease);
         }
 
-        commands.BytesAlways(BatchCodec.CommandField, request);
+        commands.BytesAlways(BatchProto.CommandField, request);
         batch.Add(origin);
         isUrgent |= !origin.MayWait || kind != StoreRequestKind.Transaction;
     }
@@ -356,16 +356,8 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
     public long LimitOf(ReadOnlySpan<byte> request)
     {
         long limit = long.MaxValue;
-        ProtoReader outer = new(request);
-        if (!outer.Next(out int kind) || kind != StoreFields.RequestTransaction)
-            return limit;
-        ProtoReader reader = new(outer.Bytes());
-        while (reader.Next(out int field))
+        foreach (OperationView operation in new OperationEnumerator(request))
         {
-            ReadOnlySpan<byte> bytes = reader.Bytes();
-            if (field is not (StoreFields.TransactionThen or StoreFields.TransactionElse))
-                continue;
-            OperationView operation = OperationView.Read(bytes);
             if (operation.Kind == OperationKind.Put)
                 limit = Math.Min(limit, ShareOf(operation.Range.Start, operation.Value.Length));
         }

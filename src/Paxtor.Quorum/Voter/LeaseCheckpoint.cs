@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.StateMachine;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
 
@@ -27,53 +28,20 @@ internal readonly record struct LeaseCheckpoint(ulong Term, long Grant, long Rem
     public static StoreKey KeyOf(long lease) => Prefix.Append(new LeaseId(lease).ToString());
 
     /// <summary>Encodes the value of the key.</summary>
-    public byte[] Encode()
-    {
-        ProtoWriter writer = new(32);
-        writer.UInt64(1, Term);
-        writer.Int64(2, Grant);
-        writer.Int64(3, RemainingMilliseconds);
-        writer.Bool(4, IsEnding);
-        return writer.Written.ToArray();
-    }
+    public byte[] Encode() => new LeaseCheckpointProto(Term, Grant, RemainingMilliseconds, IsEnding).ToArray();
 
     /// <summary>Decodes a value; null if it is not a checkpoint.</summary>
     public static LeaseCheckpoint? TryDecode(ReadOnlySpan<byte> value)
     {
-        ulong term = 0;
-        long grant = 0,
-            remaining = 0;
-        bool ending = false;
         try
         {
-            ProtoReader reader = new(value);
-            while (reader.Next(out int field))
-            {
-                switch (field)
-                {
-                    case 1:
-                        term = reader.UInt64();
-                        break;
-                    case 2:
-                        grant = reader.Int64();
-                        break;
-                    case 3:
-                        remaining = reader.Int64();
-                        break;
-                    case 4:
-                        ending = reader.Bool();
-                        break;
-                    default:
-                        reader.Skip();
-                        break;
-                }
-            }
+            return LeaseCheckpointProto.Read(value) is { RemainingMilliseconds: >= 0 } read
+                ? new LeaseCheckpoint(read.Term, read.Grant, read.RemainingMilliseconds, read.Ending)
+                : null;
         }
         catch (WireFormatException)
         {
             return null; // another client may have written the key
         }
-
-        return remaining >= 0 ? new LeaseCheckpoint(term, grant, remaining, ending) : null;
     }
 }

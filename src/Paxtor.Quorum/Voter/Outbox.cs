@@ -53,7 +53,7 @@ internal sealed class Outbox(INetwork network, LocalLink local)
         {
             Id = id,
             Status = status,
-            Message = message,
+            Message = message is "" ? null : message,
         }.WriteHead(Head, payload.Length);
         if (to.Backlog is null && TrySend(to, payload))
             return;

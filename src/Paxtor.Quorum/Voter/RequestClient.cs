@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
 namespace Paxtor.Quorum.Voter;
@@ -23,43 +24,19 @@ internal sealed record RequestClient(string Name, PeerAccess Access)
     /// <exception cref="WireFormatException">The message is malformed.</exception>
     public static RequestClient Read(ReadOnlySpan<byte> bytes)
     {
-        string name = "";
-        int role = 0;
-        List<string>? prefixes = null;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    name = reader.String();
-                    break;
-                case 2:
-                    role = reader.Int32();
-                    break;
-                case 3:
-                    (prefixes ??= []).Add(reader.String());
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        RequestClientProto client = RequestClientProto.Read(bytes);
         // A role of a later version may only read.
-        return new RequestClient(
-            name,
-            new PeerAccess(role == (int)AccessRole.Member ? AccessRole.Member : AccessRole.Viewer, prefixes)
-        );
+        AccessRole role = client.Role == (int)AccessRole.Member ? AccessRole.Member : AccessRole.Viewer;
+        string[]? prefixes = client.KeyPrefixes.Count == 0 ? null : client.KeyPrefixes.Strings();
+        return new RequestClient(client.Name, new PeerAccess(role, prefixes));
     }
 
     private byte[] Encode()
     {
         ProtoWriter writer = new(64);
-        writer.String(1, Name);
-        writer.UInt64(2, (ulong)Access.Role);
+        new RequestClientProto(Name, (int)Access.Role).Write(writer);
         foreach (string prefix in Access.KeyPrefixes ?? [])
-            writer.BytesAlways(3, System.Text.Encoding.UTF8.GetBytes(prefix));
+            writer.StringAlways(RequestClientProto.KeyPrefixesField, prefix);
         return writer.Written.ToArray();
     }
 }

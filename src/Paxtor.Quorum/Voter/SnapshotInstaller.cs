@@ -31,7 +31,7 @@ internal sealed class SnapshotInstaller(
         // A disk that hangs would collect snapshots in memory. Without an answer, the leader tries again in 10 s.
         if (whole.Count > 1)
             return;
-        RaftSnapshot meta = frame.Snapshot!;
+        RaftSnapshot meta = frame.Describe();
         if (!raft.WantsSnapshot(frame.Term, meta.Index))
         {
             bool have = frame.Term >= raft.Term && meta.Index <= raft.Commit;
@@ -113,7 +113,7 @@ internal sealed class SnapshotInstaller(
             Offset = offset,
             Answer = answer,
         };
-        frame.WriteHead(outbox.Head, 0);
+        frame.Write(outbox.Head);
         outbox.TrySend(to);
     }
 }

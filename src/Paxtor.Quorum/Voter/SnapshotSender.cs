@@ -149,14 +149,14 @@ internal sealed class SnapshotSender(
         {
             first = false;
             ReadOnlySpan<byte> part = PartAt(snapshot, transfer.Sent);
-            SnapshotChunkFrame frame = new()
-            {
-                Term = transfer.Term,
-                Snapshot = snapshot.Meta,
-                Length = snapshot.LengthBytes,
-                Offset = transfer.Sent,
-            };
-            frame.WriteHead(outbox.Head, part.Length);
+            SnapshotChunkFrame.WriteHead(
+                outbox.Head,
+                transfer.Term,
+                snapshot.Meta,
+                snapshot.LengthBytes,
+                transfer.Sent,
+                part.Length
+            );
             if (!outbox.TrySend(transfer.To, part))
                 return;
             transfer.Sent += part.Length;

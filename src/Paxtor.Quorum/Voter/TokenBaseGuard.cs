@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Paxtor.Coordination;
-using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
@@ -32,17 +31,11 @@ internal sealed class TokenBaseGuard(RaftNode raft, StoreStateMachine machine, R
     /// <param name="request">A checked <c>StoreRequest</c> with a transaction.</param>
     public bool Admits(in RequestOrigin origin, ReadOnlySpan<byte> request)
     {
-        ProtoReader outer = new(request);
-        outer.Next(out _);
-        ReadOnlySpan<byte> transaction = outer.Bytes();
-        ProtoReader reader = new(transaction);
         long highest = 0;
-        while (reader.Next(out int field))
+        OperationEnumerator operations = new(request);
+        while (operations.MoveNext())
         {
-            ReadOnlySpan<byte> bytes = reader.Bytes();
-            if (field is not (StoreFields.TransactionThen or StoreFields.TransactionElse))
-                continue;
-            OperationView operation = OperationView.Read(bytes);
+            OperationView operation = operations.Current;
             if (operation.Kind == OperationKind.Get || !operation.Range.Contains(Key))
                 continue;
             if (!HasAppliedEarlierTerms())
@@ -51,7 +44,7 @@ internal sealed class TokenBaseGuard(RaftNode raft, StoreStateMachine machine, R
                 return false;
             }
 
-            long? compared = field == StoreFields.TransactionThen ? ComparedRevision(transaction) : null;
+            long? compared = operations.IsElse ? null : ComparedRevision(request);
             if (Refuse(operation, compared) is { } refusal)
             {
                 responder.Answer(origin, ResponseStatus.Invalid, refusal);
@@ -97,14 +90,11 @@ internal sealed class TokenBaseGuard(RaftNode raft, StoreStateMachine machine, R
                 + "'paxtor tokens raise'.";
     }
 
-    private static long? ComparedRevision(ReadOnlySpan<byte> transaction)
+    private static long? ComparedRevision(ReadOnlySpan<byte> request)
     {
-        ProtoReader reader = new(transaction);
-        while (reader.Next(out int field))
+        TransactionProto transaction = TransactionProto.Read(StoreRequestProto.Read(request).Transaction);
+        foreach (ReadOnlySpan<byte> bytes in transaction.Compares)
         {
-            ReadOnlySpan<byte> bytes = reader.Bytes();
-            if (field != StoreFields.TransactionCompare)
-                continue;
             CompareView compare = CompareView.Read(bytes);
             if (
                 compare is { Target: CompareTarget.ModRevision, Operator: CompareOperator.Equal, Range.IsSingle: true }

@@ -52,20 +52,16 @@ internal sealed class WriteBatch
     }
 }
 
-/// <summary>
-/// The data of a log entry: <c>message Batch { repeated bytes command = 1; }</c>, each command a StoreRequest.
-/// </summary>
+/// <summary>Reads the commands of a <see cref="BatchProto"/> in one pass, up to an unknown field.</summary>
 internal static class BatchCodec
 {
-    public const int CommandField = 1;
-
     /// <summary>Reads the next command. Returns false at the end.</summary>
     /// <exception cref="UnsupportedCommandException">The batch has a field of a later version.</exception>
     public static bool Next(ref ProtoReader reader, out ReadOnlySpan<byte> command)
     {
         if (reader.Next(out int field))
         {
-            if (field == CommandField)
+            if (field == BatchProto.CommandField)
             {
                 command = reader.Bytes();
                 return true;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Storage;
 
@@ -73,176 +72,67 @@ internal sealed record FormationFrame
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
-        writer.Raw([(byte)FrameKind.Formation]);
-        writer.UInt64(1, Version);
-        writer.String(2, Name);
-        writer.Fixed64(3, ClusterId.High);
-        writer.Fixed64(4, ClusterId.Low);
-        writer.UInt64(5, (ulong)State);
+        new FormationProto(Version, Name, ClusterId.High, ClusterId.Low, State).Write(writer);
         foreach (FormationVoter voter in Voters)
+            new FormationVoterProto(voter.Name, voter.Id).Write(writer, FormationProto.VotersField);
+        new FormationProto
         {
-            int mark = writer.BeginMessage(6);
-            writer.String(1, voter.Name);
-            writer.UInt64(2, voter.Id);
-            writer.EndMessage(mark);
-        }
-
-        writer.String(7, Refusal);
-        writer.UInt64(8, MemberId);
-        writer.Bytes(9, PublicKey.Span);
-        writer.Bytes(10, Proof.Span);
-        writer.String(11, Endpoint);
-        writer.String(12, Zone);
-        writer.UInt64(13, (ulong)Level);
-        writer.Bytes(14, Invitation.Span);
-        writer.UInt64(15, AppliedIndex);
-        writer.UInt64(16, AppliedTerm);
-        writer.Bool(17, IsRemoved);
+            Refusal = Refusal,
+            MemberId = MemberId,
+            PublicKey = PublicKey.Span,
+            Proof = Proof.Span,
+            Endpoint = Endpoint,
+            Zone = Zone,
+            Level = Level,
+            Invitation = Invitation.Span,
+            AppliedIndex = AppliedIndex,
+            AppliedTerm = AppliedTerm,
+            Removed = IsRemoved,
+        }.WriteFields(writer);
     }
 
     /// <summary>Reads a frame, without the byte of its kind.</summary>
     /// <exception cref="WireFormatException">The frame is malformed.</exception>
     public static FormationFrame Read(ReadOnlySpan<byte> message)
     {
-        ulong high = 0,
-            low = 0,
-            version = 0;
-        int stage = 0;
-        string name = "",
-            refusal = "",
-            endpoint = "",
-            zone = "";
-        ulong member = 0,
-            appliedIndex = 0,
-            appliedTerm = 0;
-        bool isRemoved = false;
-        int level = 0;
-        byte[] key = [],
-            proof = [],
-            invitation = [];
-        List<FormationVoter> voters = [];
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    version = reader.UInt64();
-                    break;
-                case 2:
-                    name = reader.String();
-                    break;
-                case 3:
-                    high = reader.Fixed64();
-                    break;
-                case 4:
-                    low = reader.Fixed64();
-                    break;
-                case 5:
-                    stage = reader.Int32();
-                    break;
-                case 6:
-                    voters.Add(ReadVoter(reader.Bytes()));
-                    break;
-                case 7:
-                    refusal = reader.String();
-                    break;
-                case 8:
-                    member = reader.UInt64();
-                    break;
-                case 9:
-                    key = reader.Bytes().ToArray();
-                    break;
-                case 10:
-                    proof = reader.Bytes().ToArray();
-                    break;
-                case 11:
-                    endpoint = reader.String();
-                    break;
-                case 12:
-                    zone = reader.String();
-                    break;
-                case 13:
-                    level = reader.Int32();
-                    break;
-                case 14:
-                    invitation = reader.Bytes().ToArray();
-                    break;
-                case 15:
-                    appliedIndex = reader.UInt64();
-                    break;
-                case 16:
-                    appliedTerm = reader.UInt64();
-                    break;
-                case 17:
-                    isRemoved = reader.Bool();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        FormationProto frame = FormationProto.Read(message);
         if (
-            version is 0 or > int.MaxValue
-            || stage is < (int)FormationState.Empty or > (int)FormationState.Formed
-            || voters.Count > 64
-            || refusal.Length > 4096
-            || level < 0
-            || key.Length > 1024
+            frame.Version is 0 or > int.MaxValue
+            || frame.Stage is < FormationState.Empty or > FormationState.Formed
+            || frame.Voters.Count > 64
+            || frame.Refusal.Length > 4096
+            || frame.Level < 0
+            || frame.PublicKey.Length > 1024
         )
             throw new WireFormatException("a formation frame is out of range");
-        Id128 cluster = new(high, low);
-        if ((cluster == 0) != (stage == (int)FormationState.Empty))
-            throw new WireFormatException(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"a formation frame of stage {stage} has cluster id {cluster:x32}"
-                )
-            );
+        Id128 cluster = new(frame.ClusterHigh, frame.ClusterLow);
+        if ((cluster == 0) != (frame.Stage == FormationState.Empty))
+            throw new WireFormatException($"a formation frame of stage {(int)frame.Stage} has cluster id {cluster}");
         return new FormationFrame
         {
-            Version = (uint)version,
-            Name = name,
+            Version = frame.Version,
+            Name = frame.Name,
             ClusterId = cluster,
-            State = (FormationState)stage,
-            Voters = voters,
-            Refusal = refusal,
-            MemberId = member,
-            PublicKey = key,
-            Proof = proof,
-            Endpoint = endpoint,
-            Zone = zone,
-            Level = level,
-            Invitation = invitation,
-            AppliedIndex = appliedIndex,
-            AppliedTerm = appliedTerm,
-            IsRemoved = isRemoved,
+            State = frame.Stage,
+            Voters = frame.Voters.Select(ReadVoter),
+            Refusal = frame.Refusal,
+            MemberId = frame.MemberId,
+            PublicKey = frame.PublicKey.ToArray(),
+            Proof = frame.Proof.ToArray(),
+            Endpoint = frame.Endpoint,
+            Zone = frame.Zone,
+            Level = frame.Level,
+            Invitation = frame.Invitation.ToArray(),
+            AppliedIndex = frame.AppliedIndex,
+            AppliedTerm = frame.AppliedTerm,
+            IsRemoved = frame.Removed,
         };
     }
 
     private static FormationVoter ReadVoter(ReadOnlySpan<byte> message)
     {
-        string name = "";
-        ulong id = 0;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    name = reader.String();
-                    break;
-                case 2:
-                    id = reader.UInt64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new FormationVoter(name, id);
+        FormationVoterProto voter = FormationVoterProto.Read(message);
+        return new FormationVoter(voter.Name, voter.Id);
     }
 }
 

@@ -3,217 +3,78 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Quorum.Wire;
 
-/// <summary>An <c>Operation</c> message, read without a copy.</summary>
-internal ref struct OperationView
+internal readonly ref partial struct OperationView
 {
-    public OperationKind Kind;
-    public KeyInterval Range;
-    public ReadOnlySpan<byte> Value;
-    public long Lease;
-    public bool ReturnPrevious;
-    public SortTarget SortBy;
-    public bool Descending;
-    public int Limit;
-    public bool CountOnly;
-    public long MaxCreateRevision;
-    public int OmitValuesOver;
+    public KeyInterval Range => new(Start, End);
 
-    /// <summary>The number of an unknown field, or 0.</summary>
-    public int UnknownField;
-
-    /// <summary>Reads a message.</summary>
-    /// <exception cref="WireFormatException">The message is malformed.</exception>
-    public static OperationView Read(ReadOnlySpan<byte> bytes)
-    {
-        OperationView view = default;
-        ReadOnlySpan<byte> start = default;
-        ReadOnlySpan<byte> end = default;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+    public static OperationView Of(scoped in Operation operation) =>
+        new()
         {
-            switch (field)
-            {
-                case 1:
-                    view.Kind = (OperationKind)reader.Int32();
-                    break;
-                case 2:
-                    start = reader.Bytes();
-                    break;
-                case 3:
-                    end = reader.Bytes();
-                    break;
-                case 4:
-                    view.Value = reader.Bytes();
-                    break;
-                case 5:
-                    view.Lease = reader.Int64();
-                    break;
-                case 6:
-                    view.ReturnPrevious = reader.Bool();
-                    break;
-                case 7:
-                    view.SortBy = (SortTarget)reader.Int32();
-                    break;
-                case 8:
-                    view.Descending = reader.Bool();
-                    break;
-                case 9:
-                    view.Limit = reader.Int32();
-                    break;
-                case 10:
-                    view.CountOnly = reader.Bool();
-                    break;
-                case 11:
-                    view.MaxCreateRevision = reader.Int64();
-                    break;
-                case 12:
-                    view.OmitValuesOver = reader.Int32();
-                    break;
-                default:
-                    view.UnknownField = field;
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        view.Range = new KeyInterval(start, end);
-        return view;
-    }
-
-    /// <summary>Writes a message.</summary>
-    public static void Write(ProtoWriter writer, int field, in Operation operation)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.Int64(1, (int)operation.Kind);
-        writer.Bytes(2, operation.Range.Start.Span);
-        writer.Bytes(3, operation.Range.End.Span);
-        writer.Bytes(4, operation.Value.Span);
-        writer.Int64(5, operation.Lease.Value);
-        writer.Bool(6, operation.ReturnPrevious);
-        writer.Int64(7, (int)operation.SortBy);
-        writer.Bool(8, operation.Descending);
-        writer.Int64(9, operation.Limit);
-        writer.Bool(10, operation.CountOnly);
-        writer.Int64(11, operation.MaxCreateRevision);
-        writer.Int64(12, operation.OmitValuesOver);
-        writer.EndMessage(mark);
-    }
+            Kind = operation.Kind,
+            Start = operation.Range.Start.Span,
+            End = operation.Range.End.Span,
+            Value = operation.Value.Span,
+            Lease = operation.Lease.Value,
+            ReturnPrevious = operation.ReturnPrevious,
+            SortBy = operation.SortBy,
+            Descending = operation.Descending,
+            Limit = operation.Limit,
+            CountOnly = operation.CountOnly,
+            MaxCreateRevision = operation.MaxCreateRevision,
+            OmitValuesOver = operation.OmitValuesOver,
+        };
 }
 
-/// <summary>A <c>Compare</c> message, read without a copy.</summary>
-internal ref struct CompareView
+internal readonly ref partial struct CompareView
 {
-    public KeyInterval Range;
-    public CompareTarget Target;
-    public CompareOperator Operator;
-    public long Number;
-    public ReadOnlySpan<byte> Value;
+    public KeyInterval Range => new(Start, End);
 
-    /// <summary>The number of an unknown field, or 0.</summary>
-    public int UnknownField;
-
-    /// <summary>Reads a message.</summary>
-    /// <exception cref="WireFormatException">The bytes are malformed, or a value is out of range.</exception>
-    public static CompareView Read(ReadOnlySpan<byte> bytes)
-    {
-        CompareView view = default;
-        ReadOnlySpan<byte> start = default;
-        ReadOnlySpan<byte> end = default;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+    public static CompareView Of(scoped in Compare compare) =>
+        new()
         {
-            switch (field)
-            {
-                case 1:
-                    start = reader.Bytes();
-                    break;
-                case 2:
-                    end = reader.Bytes();
-                    break;
-                case 3:
-                    view.Target = (CompareTarget)reader.Int32();
-                    break;
-                case 4:
-                    view.Operator = (CompareOperator)reader.Int32();
-                    break;
-                case 5:
-                    view.Number = reader.Int64();
-                    break;
-                case 6:
-                    view.Value = reader.Bytes();
-                    break;
-                default:
-                    view.UnknownField = field;
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        view.Range = new KeyInterval(start, end);
-        return view;
-    }
-
-    /// <summary>Writes a message.</summary>
-    public static void Write(ProtoWriter writer, int field, in Compare compare)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.Bytes(1, compare.Range.Start.Span);
-        writer.Bytes(2, compare.Range.End.Span);
-        writer.Int64(3, (int)compare.Target);
-        writer.Int64(4, (int)compare.Operator);
-        writer.Int64(5, compare.Number);
-        writer.Bytes(6, compare.Value.Span);
-        writer.EndMessage(mark);
-    }
+            Start = compare.Range.Start.Span,
+            End = compare.Range.End.Span,
+            Target = compare.Target,
+            Operator = compare.Operator,
+            Number = compare.Number,
+            Value = compare.Value.Span,
+        };
 }
 
-/// <summary>A <c>KeyValue</c> message, read without a copy.</summary>
-internal ref struct KeyValueView
+internal readonly ref partial struct KeyValueView
 {
-    public ReadOnlySpan<byte> Key;
-    public ReadOnlySpan<byte> Value;
-    public long CreateRevision;
-    public long ModRevision;
-    public long Version;
-    public long Lease;
-
-    /// <summary>Reads a message.</summary>
-    /// <exception cref="WireFormatException">The bytes are malformed, or there is no key.</exception>
-    public static KeyValueView Read(ReadOnlySpan<byte> bytes)
+    partial void Validate()
     {
-        KeyValueView view = default;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    view.Key = reader.Bytes();
-                    break;
-                case 2:
-                    view.Value = reader.Bytes();
-                    break;
-                case 3:
-                    view.CreateRevision = reader.Int64();
-                    break;
-                case 4:
-                    view.ModRevision = reader.Int64();
-                    break;
-                case 5:
-                    view.Version = reader.Int64();
-                    break;
-                case 6:
-                    view.Lease = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (view.Key.IsEmpty)
+        if (Key.IsEmpty)
             throw new WireFormatException("a key is empty");
-        return view;
+    }
+}
+
+/// <summary>The operations of both branches of a checked request, as sent. Only a transaction has any.</summary>
+internal ref struct OperationEnumerator(ReadOnlySpan<byte> request)
+{
+    private ProtoReader reader = new(StoreRequestProto.Read(request).Transaction);
+
+    public OperationView Current { get; private set; }
+
+    /// <summary>Whether the operation runs when a condition is false.</summary>
+    public bool IsElse { get; private set; }
+
+    public readonly OperationEnumerator GetEnumerator() => this;
+
+    public bool MoveNext()
+    {
+        while (reader.Next(out int field))
+        {
+            ReadOnlySpan<byte> bytes = reader.Bytes();
+            if (field == TransactionProto.ComparesField)
+                continue;
+            Current = OperationView.Read(bytes);
+            IsElse = field == TransactionProto.OtherwiseField;
+            return true;
+        }
+
+        return false;
     }
 }
 

@@ -9,37 +9,35 @@ namespace Paxtor.Quorum.Wire;
 /// <see cref="WireFormatException"/>. If an answer is an error, they throw its <see cref="StoreException"/>.
 /// <see cref="StoreRequestChecker"/> checks requests.
 /// </summary>
-internal static partial class StoreCodec
+internal static class StoreCodec
 {
     /// <summary>Writes a request for a transaction.</summary>
     public static void WriteTransaction(ProtoWriter writer, Transaction transaction)
     {
-        int mark = writer.BeginMessage(StoreFields.RequestTransaction);
+        int mark = writer.BeginMessage(StoreRequestProto.TransactionField);
         foreach (ref readonly Compare compare in transaction.Compares.AsSpan())
-            CompareView.Write(writer, StoreFields.TransactionCompare, in compare);
+            CompareView.Of(compare).Write(writer, TransactionProto.ComparesField);
         foreach (ref readonly Operation operation in transaction.Then.AsSpan())
-            OperationView.Write(writer, StoreFields.TransactionThen, in operation);
+            OperationView.Of(operation).Write(writer, TransactionProto.ThenField);
         foreach (ref readonly Operation operation in transaction.Else.AsSpan())
-            OperationView.Write(writer, StoreFields.TransactionElse, in operation);
+            OperationView.Of(operation).Write(writer, TransactionProto.OtherwiseField);
         writer.EndMessage(mark);
     }
 
     /// <summary>Writes a request for a lease. The time to live is rounded up to whole seconds.</summary>
     public static void WriteGrantLease(ProtoWriter writer, LeaseId lease, TimeSpan timeToLive)
     {
-        int mark = writer.BeginMessage(StoreFields.RequestGrantLease);
-        writer.Int64(1, lease.Value);
-        writer.Int64(2, (long)Math.Ceiling(timeToLive / TimeSpan.FromSeconds(1)));
-        writer.EndMessage(mark);
+        long seconds = (long)Math.Ceiling(timeToLive / TimeSpan.FromSeconds(1));
+        new GrantLeaseProto(lease.Value, seconds).Write(writer, StoreRequestProto.GrantLeaseField);
     }
 
     /// <summary>Writes a request for the end of a lease.</summary>
     public static void WriteRevokeLease(ProtoWriter writer, LeaseId lease) =>
-        WriteLease(writer, StoreFields.RequestRevokeLease, lease);
+        new RevokeLeaseProto(lease.Value).Write(writer, StoreRequestProto.RevokeLeaseField);
 
     /// <summary>Writes a request for the renewal of a lease.</summary>
     public static void WriteKeepAlive(ProtoWriter writer, LeaseId lease) =>
-        WriteLease(writer, StoreFields.RequestKeepAlive, lease);
+        new KeepAliveProto(lease.Value).Write(writer, StoreRequestProto.KeepAliveField);
 
     /// <summary>
     /// Writes the command of a leader that ends expired leases. It takes effect only in an entry of this term, and only
@@ -47,41 +45,22 @@ internal static partial class StoreCodec
     /// </summary>
     public static void WriteExpireLeases(ProtoWriter writer, ulong term, ReadOnlySpan<LeaseExpiry> leases)
     {
-        int mark = writer.BeginMessage(StoreFields.RequestExpireLeases);
-        writer.UInt64(1, term);
+        int mark = writer.BeginMessage(StoreRequestProto.ExpireLeasesField);
+        new ExpireLeasesProto(term).Write(writer);
         foreach (LeaseExpiry expiry in leases)
-        {
-            int inner = writer.BeginMessage(2);
-            writer.Int64(1, expiry.Lease);
-            writer.Int64(2, expiry.Grant);
-            writer.EndMessage(inner);
-        }
-
+            new ExpiryProto(expiry.Lease, expiry.Grant).Write(writer, ExpireLeasesProto.ExpiriesField);
         writer.EndMessage(mark);
     }
 
     /// <summary>Writes a transaction that deletes keys if all of them are attached to a lease.</summary>
     public static void WriteDeleteOfLease(ProtoWriter writer, long lease, ReadOnlySpan<StoreRecord> records)
     {
-        int mark = writer.BeginMessage(StoreFields.RequestTransaction);
+        int mark = writer.BeginMessage(StoreRequestProto.TransactionField);
+        CompareView attached = new(target: CompareTarget.Lease, @operator: CompareOperator.Equal, number: lease);
         foreach (StoreRecord record in records)
-        {
-            int inner = writer.BeginMessage(StoreFields.TransactionCompare);
-            writer.Bytes(1, record.Key);
-            writer.Int64(3, (int)CompareTarget.Lease);
-            writer.Int64(4, (int)CompareOperator.Equal);
-            writer.Int64(5, lease);
-            writer.EndMessage(inner);
-        }
-
+            (attached with { Start = record.Key }).Write(writer, TransactionProto.ComparesField);
         foreach (StoreRecord record in records)
-        {
-            int inner = writer.BeginMessage(StoreFields.TransactionThen);
-            writer.Int64(1, (int)OperationKind.Delete);
-            writer.Bytes(2, record.Key);
-            writer.EndMessage(inner);
-        }
-
+            new OperationView(OperationKind.Delete, record.Key).Write(writer, TransactionProto.ThenField);
         writer.EndMessage(mark);
     }
 
@@ -108,62 +87,14 @@ internal static partial class StoreCodec
 
     /// <summary>Reads the lease of a grant, revoke or keep-alive request.</summary>
     /// <exception cref="WireFormatException">The request is not one of these, or malformed.</exception>
-    public static LeaseId ReadLease(ReadOnlySpan<byte> request)
-    {
-        ProtoReader reader = new(request);
-        if (
-            !reader.Next(out int field)
-            || field
-                is not (StoreFields.RequestGrantLease or StoreFields.RequestRevokeLease or StoreFields.RequestKeepAlive)
-        )
-            throw new WireFormatException("a request is not a lease request");
-        ReadLease(reader.Bytes(), out long lease, out _, out _);
-        return new LeaseId(lease);
-    }
-
-    /// <summary>Reads a <c>GrantLease</c>, <c>RevokeLease</c> or <c>KeepAlive</c> message.</summary>
-    internal static void ReadLease(
-        ReadOnlySpan<byte> bytes,
-        out long lease,
-        out long timeToLiveSeconds,
-        out int unknownField
-    )
-    {
-        lease = 0;
-        timeToLiveSeconds = 0;
-        unknownField = 0;
-        ProtoReader reader = new(bytes);
-        while (reader.Next(out int field))
+    public static LeaseId ReadLease(ReadOnlySpan<byte> request) =>
+        StoreRequestProto.Read(request) switch
         {
-            switch (field)
-            {
-                case 1:
-                    lease = reader.Int64();
-                    break;
-                case 2:
-                    timeToLiveSeconds = reader.Int64();
-                    break;
-                default:
-                    unknownField = field;
-                    reader.Skip();
-                    break;
-            }
-        }
-    }
-
-    /// <summary>Reads an <c>ExpireLeases.Expiry</c> message.</summary>
-    internal static LeaseExpiry ReadExpiry(ReadOnlySpan<byte> bytes, out int unknownField)
-    {
-        ReadLease(bytes, out long lease, out long grant, out unknownField);
-        return new LeaseExpiry(lease, grant);
-    }
-
-    private static void WriteLease(ProtoWriter writer, int field, LeaseId lease)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.Int64(1, lease.Value);
-        writer.EndMessage(mark);
-    }
+            { HasGrantLease: true } read => new(GrantLeaseProto.Read(read.GrantLease).Lease),
+            { HasRevokeLease: true } read => new(RevokeLeaseProto.Read(read.RevokeLease).Lease),
+            { HasKeepAlive: true } read => new(KeepAliveProto.Read(read.KeepAlive).Lease),
+            _ => throw new WireFormatException("a request is not a lease request"),
+        };
 
     // Answers.
 
@@ -172,47 +103,21 @@ internal static partial class StoreCodec
     /// <exception cref="WireFormatException">The answer is malformed, or of another kind.</exception>
     public static TransactionResult ReadTransactionResult(ReadOnlySpan<byte> response)
     {
-        ProtoReader reader = new(Member(response, StoreFields.ResponseTransaction));
-        bool succeeded = false;
-        long revision = 0;
-        OperationResult? first = null,
-            second = null;
-        List<OperationResult>? more = null;
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case StoreFields.ResultSucceeded:
-                    succeeded = reader.Bool();
-                    break;
-                case StoreFields.ResultRevision:
-                    revision = reader.Int64();
-                    break;
-                case StoreFields.ResultOperation:
-                    OperationResult result = ReadOperationResult(reader.Bytes());
-                    if (first is null)
-                        first = result;
-                    else if (second is null)
-                        second = result;
-                    else
-                        (more ??= [first, second]).Add(result);
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new TransactionResult(succeeded, revision, more?.ToArray() ?? CommonResults.Of(first, second));
+        StoreResponseProto answer = StoreResponseProto.Read(response);
+        if (!answer.HasTransaction)
+            throw Unexpected(answer);
+        TransactionResultProto result = TransactionResultProto.Read(answer.Transaction);
+        RepeatedField results = result.Results;
+        if (results.Count > 2)
+            return new TransactionResult(result.Succeeded, result.Revision, results.Select(ReadOperationResult));
+        OperationResult? first = results.MoveNext() ? ReadOperationResult(results.Current) : null;
+        OperationResult? second = results.MoveNext() ? ReadOperationResult(results.Current) : null;
+        return new TransactionResult(result.Succeeded, result.Revision, CommonResults.Of(first, second));
     }
 
     /// <summary>Writes the answer to a grant or keep-alive; with 0, the answer to a revocation.</summary>
-    public static void WriteLeaseResult(ProtoWriter writer, long timeToLiveSeconds)
-    {
-        int mark = writer.BeginMessage(StoreFields.ResponseLease);
-        writer.Int64(1, timeToLiveSeconds);
-        writer.EndMessage(mark);
-    }
+    public static void WriteLeaseResult(ProtoWriter writer, long timeToLiveSeconds) =>
+        new LeaseResultProto(timeToLiveSeconds).Write(writer, StoreResponseProto.LeaseField);
 
     /// <summary>
     /// Reads the answer to a grant, keep-alive or revocation. Returns the time to live; zero after a revocation.
@@ -221,7 +126,10 @@ internal static partial class StoreCodec
     /// <exception cref="WireFormatException">The answer is malformed, or of another kind.</exception>
     public static TimeSpan ReadLeaseResult(ReadOnlySpan<byte> response)
     {
-        ReadLease(Member(response, StoreFields.ResponseLease), out long seconds, out _, out _);
+        StoreResponseProto answer = StoreResponseProto.Read(response);
+        if (!answer.HasLease)
+            throw Unexpected(answer);
+        long seconds = LeaseResultProto.Read(answer.Lease).TimeToLiveSeconds;
         if (seconds is < 0 or > StoreLimits.MaxTimeToLiveSeconds)
             throw new WireFormatException("a TTL is out of range");
         return TimeSpan.FromSeconds(seconds);
@@ -230,55 +138,39 @@ internal static partial class StoreCodec
     /// <summary>Writes an error as an answer.</summary>
     public static void WriteError(ProtoWriter writer, StoreException error)
     {
-        int mark = writer.BeginMessage(StoreFields.ResponseError);
-        writer.Int64(1, (int)CodeOf(error));
-        switch (error)
+        StoreErrorProto answer = error switch
         {
-            case LeaseNotFoundException e:
-                writer.Int64(3, e.Lease.Value);
-                break;
-            case LeaseExistsException e:
-                writer.Int64(3, e.Lease.Value);
-                break;
-            case CompactedException e:
-                writer.Int64(4, e.RequestedRevision);
-                writer.Int64(5, e.CompactedRevision);
-                break;
-            default:
-                writer.String(2, error.Message);
-                break;
-        }
-
-        writer.EndMessage(mark);
+            NoQuorumException => new(StoreErrorCode.NoQuorum, error.Message),
+            OutcomeUnknownException => new(StoreErrorCode.OutcomeUnknown, error.Message),
+            CompactedException e => new(
+                StoreErrorCode.Compacted,
+                requestedRevision: e.RequestedRevision,
+                compactedRevision: e.CompactedRevision
+            ),
+            LeaseNotFoundException e => new(StoreErrorCode.LeaseNotFound, lease: e.Lease.Value),
+            LeaseExistsException e => new(StoreErrorCode.LeaseExists, lease: e.Lease.Value),
+            InvalidStoreRequestException => new(StoreErrorCode.InvalidRequest, error.Message),
+            _ => throw new ArgumentException($"{error.GetType().Name} has no place in an answer.", nameof(error)),
+        };
+        answer.Write(writer, StoreResponseProto.ErrorField);
     }
 
     /// <summary>Returns the error in an answer, or null.</summary>
     /// <exception cref="WireFormatException">The answer is malformed.</exception>
-    public static StoreException? ReadError(ReadOnlySpan<byte> response)
-    {
-        ProtoReader reader = new(response);
-        while (reader.Next(out int field))
-        {
-            if (field == StoreFields.ResponseError)
-                return ReadErrorBody(reader.Bytes());
-            reader.Skip();
-        }
-
-        return null;
-    }
+    public static StoreException? ReadError(ReadOnlySpan<byte> response) =>
+        StoreResponseProto.Read(response) is { HasError: true } answer ? ReadErrorBody(answer.Error) : null;
 
     /// <summary>Writes a record as a <c>KeyValue</c> message.</summary>
-    internal static void WriteKeyValue(ProtoWriter writer, int field, StoreRecord record, bool omitsValue = false)
-    {
-        int mark = writer.BeginMessage(field);
-        writer.Bytes(1, record.Key);
-        writer.Bytes(2, omitsValue ? default : record.Value);
-        writer.Int64(3, record.CreateRevision);
-        writer.Int64(4, record.ModRevision);
-        writer.Int64(5, record.Version);
-        writer.Int64(6, record.Lease);
-        writer.EndMessage(mark);
-    }
+    internal static void WriteKeyValue(ProtoWriter writer, int field, StoreRecord record, bool omitsValue = false) =>
+        new KeyValueView
+        {
+            Key = record.Key,
+            Value = omitsValue ? default : record.Value,
+            CreateRevision = record.CreateRevision,
+            ModRevision = record.ModRevision,
+            Version = record.Version,
+            Lease = record.Lease,
+        }.Write(writer, field);
 
     /// <summary>Reads a <c>KeyValue</c> message into a record of the tree.</summary>
     internal static StoreRecord ReadRecord(ReadOnlySpan<byte> bytes)
@@ -303,164 +195,59 @@ internal static partial class StoreCodec
 
     private static OperationResult ReadOperationResult(ReadOnlySpan<byte> bytes)
     {
-        ProtoReader reader = new(bytes);
-        OperationKind kind = default;
-        long count = 0;
-        KeyValue? first = null;
-        List<KeyValue>? items = null;
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case StoreFields.OperationResultKind:
-                    kind = (OperationKind)reader.Int32();
-                    break;
-                case StoreFields.OperationResultCount:
-                    count = reader.Int64();
-                    break;
-                case StoreFields.OperationResultItem:
-                    KeyValue item = ReadKeyValue(reader.Bytes());
-                    if (first is null)
-                        first = item;
-                    else
-                        (items ??= [first]).Add(item);
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (kind is < OperationKind.Get or > OperationKind.Delete)
+        OperationResultProto result = OperationResultProto.Read(bytes);
+        if (result.Kind is < OperationKind.Get or > OperationKind.Delete)
             throw new WireFormatException("the result of an operation is of an unknown kind");
-        return first is null
-            ? CommonResults.WithoutItems(kind, count)
-            : new OperationResult(kind, items?.ToArray() ?? [first], count);
+        return result.Items.Count == 0
+            ? CommonResults.WithoutItems(result.Kind, result.Count)
+            : new OperationResult(result.Kind, result.Items.Select(ReadKeyValue), result.Count);
     }
 
-    /// <summary>Returns the bytes of the expected field of a response.</summary>
-    private static ReadOnlySpan<byte> Member(ReadOnlySpan<byte> response, int expected)
-    {
-        ProtoReader reader = new(response);
-        while (reader.Next(out int field))
-        {
-            if (field == expected)
-                return reader.Bytes();
-            if (field == StoreFields.ResponseError)
-                throw ReadErrorBody(reader.Bytes());
-            reader.Skip();
-        }
-
-        throw new WireFormatException("a response does not match its request");
-    }
-
-    private static StoreErrorCode CodeOf(StoreException error) =>
-        error switch
-        {
-            NoQuorumException => StoreErrorCode.NoQuorum,
-            OutcomeUnknownException => StoreErrorCode.OutcomeUnknown,
-            CompactedException => StoreErrorCode.Compacted,
-            LeaseNotFoundException => StoreErrorCode.LeaseNotFound,
-            LeaseExistsException => StoreErrorCode.LeaseExists,
-            InvalidStoreRequestException => StoreErrorCode.InvalidRequest,
-            _ => throw new ArgumentException($"{error.GetType().Name} has no place in an answer.", nameof(error)),
-        };
+    private static Exception Unexpected(in StoreResponseProto answer) =>
+        answer.HasError
+            ? ReadErrorBody(answer.Error)
+            : new WireFormatException("a response does not match its request");
 
     private static StoreException ReadErrorBody(ReadOnlySpan<byte> bytes)
     {
-        ProtoReader reader = new(bytes);
-        StoreErrorCode code = default;
-        string message = "";
-        long lease = 0,
-            requested = 0,
-            compacted = 0;
-        while (reader.Next(out int field))
+        StoreErrorProto error = StoreErrorProto.Read(bytes);
+        return error.Code switch
         {
-            switch (field)
-            {
-                case 1:
-                    code = (StoreErrorCode)reader.Int32();
-                    break;
-                case 2:
-                    message = reader.String();
-                    break;
-                case 3:
-                    lease = reader.Int64();
-                    break;
-                case 4:
-                    requested = reader.Int64();
-                    break;
-                case 5:
-                    compacted = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return code switch
-        {
-            StoreErrorCode.NoQuorum => new NoQuorumException(message),
-            StoreErrorCode.OutcomeUnknown => new OutcomeUnknownException(message),
-            StoreErrorCode.Compacted => new CompactedException(requested, compacted),
-            StoreErrorCode.LeaseNotFound => new LeaseNotFoundException(new LeaseId(lease)),
-            StoreErrorCode.LeaseExists => new LeaseExistsException(new LeaseId(lease)),
-            StoreErrorCode.InvalidRequest => new InvalidStoreRequestException(message),
+            StoreErrorCode.NoQuorum => new NoQuorumException(error.Message),
+            StoreErrorCode.OutcomeUnknown => new OutcomeUnknownException(error.Message),
+            StoreErrorCode.Compacted => new CompactedException(error.RequestedRevision, error.CompactedRevision),
+            StoreErrorCode.LeaseNotFound => new LeaseNotFoundException(new LeaseId(error.Lease)),
+            StoreErrorCode.LeaseExists => new LeaseExistsException(new LeaseId(error.Lease)),
+            StoreErrorCode.InvalidRequest => new InvalidStoreRequestException(error.Message),
             // An error of a later version. The request may have been carried out.
-            _ => new OutcomeUnknownException($"The response is an error of an unknown kind ({(int)code}): {message}"),
+            _ => new OutcomeUnknownException(
+                $"The response is an error of an unknown kind ({(int)error.Code}): {error.Message}"
+            ),
         };
     }
 
     // Watches.
 
     /// <summary>Writes the request for a watch as a <c>WatchTarget</c> message.</summary>
-    public static void WriteWatchRequest(ProtoWriter writer, WatchRequest request)
-    {
-        writer.Bytes(1, request.Range.Start.Span);
-        writer.Bytes(2, request.Range.End.Span);
-        writer.Int64(3, request.FromRevision);
-    }
+    public static void WriteWatchRequest(ProtoWriter writer, WatchRequest request) =>
+        new WatchTargetProto(request.Range.Start.Span, request.Range.End.Span, request.FromRevision).Write(writer);
 
     /// <summary>Reads the request for a watch.</summary>
     /// <exception cref="WireFormatException">The request is malformed.</exception>
     /// <exception cref="InvalidStoreRequestException">The request breaks a rule or exceeds a limit.</exception>
     public static WatchRequest ReadWatchRequest(ReadOnlySpan<byte> bytes, StoreLimits limits)
     {
-        ProtoReader reader = new(bytes);
-        KeyInterval range = default;
-        ReadOnlySpan<byte> start = default;
-        ReadOnlySpan<byte> end = default;
-        long revision = 0;
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    start = reader.Bytes();
-                    break;
-                case 2:
-                    end = reader.Bytes();
-                    break;
-                case 3:
-                    revision = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        range = new KeyInterval(start, end);
+        WatchTargetProto target = WatchTargetProto.Read(bytes);
+        KeyInterval range = new(target.Start, target.End);
         if (StoreRequestChecker.RefuseRange(range, limits.MaxKeyBytes) is { } refusal)
             throw new InvalidStoreRequestException(refusal);
-        if (revision <= 0)
+        if (target.FromRevision <= 0)
             throw new InvalidStoreRequestException("The start revision of a watch must be positive.");
-        StoreKey first = StoreKey.Copy(start);
-        if (WellKnownKeys.IsUnwatched(start))
+        StoreKey first = StoreKey.Copy(range.Start);
+        if (WellKnownKeys.IsUnwatched(range.Start))
             throw new InvalidStoreRequestException(WatchRequest.CannotWatch(first));
-        KeyRange keys = range.IsSingle ? KeyRange.Single(first) : KeyRange.Between(first, StoreKey.Copy(end));
-        return new WatchRequest(keys, revision);
+        KeyRange keys = range.IsSingle ? KeyRange.Single(first) : KeyRange.Between(first, StoreKey.Copy(range.End));
+        return new WatchRequest(keys, target.FromRevision);
     }
 
     /// <summary>Writes a <c>WatchEvents</c> message.</summary>
@@ -468,75 +255,35 @@ internal static partial class StoreCodec
     {
         foreach (ref readonly StoreChange change in changes)
         {
-            int mark = writer.BeginMessage(StoreFields.EventsEvent);
-            writer.Int64(1, (int)change.Kind);
+            int mark = writer.BeginMessage(WatchEventsProto.EventsField);
+            new WatchEventProto(change.Kind).Write(writer);
             if (change.Kind == WatchEventKind.Put)
-            {
-                WriteKeyValue(writer, 2, change.Record);
-            }
+                WriteKeyValue(writer, WatchEventProto.ItemField, change.Record);
             else
-            {
-                int inner = writer.BeginMessage(2);
-                writer.Bytes(1, change.Record.Key);
-                writer.Int64(4, change.Revision);
-                writer.EndMessage(inner);
-            }
-
+                new KeyValueView(change.Record.Key, modRevision: change.Revision).Write(
+                    writer,
+                    WatchEventProto.ItemField
+                );
             writer.EndMessage(mark);
         }
 
-        writer.Int64(StoreFields.EventsRevision, revision);
+        writer.Int64(WatchEventsProto.RevisionField, revision);
     }
 
     /// <summary>Reads a <c>WatchEvents</c> message; see <see cref="WatchBatch.Encoded"/>.</summary>
     /// <exception cref="WireFormatException">The message is malformed.</exception>
     public static WatchEvent[] ReadWatchEvents(ReadOnlySpan<byte> bytes, out long revision)
     {
-        ProtoReader reader = new(bytes);
-        List<WatchEvent>? events = null;
-        revision = 0;
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case StoreFields.EventsEvent:
-                    (events ??= []).Add(ReadWatchEvent(reader.Bytes()));
-                    break;
-                case StoreFields.EventsRevision:
-                    revision = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return events?.ToArray() ?? [];
+        WatchEventsProto batch = WatchEventsProto.Read(bytes);
+        revision = batch.Revision;
+        return batch.Events.Select(ReadWatchEvent);
     }
 
     private static WatchEvent ReadWatchEvent(ReadOnlySpan<byte> bytes)
     {
-        ProtoReader reader = new(bytes);
-        WatchEventKind kind = WatchEventKind.Put;
-        KeyValue? item = null;
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    kind = (WatchEventKind)reader.Int32();
-                    break;
-                case 2:
-                    item = ReadKeyValue(reader.Bytes());
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        if (kind is not (WatchEventKind.Put or WatchEventKind.Delete) || item is null)
+        WatchEventProto change = WatchEventProto.Read(bytes);
+        if (change.Kind is not (WatchEventKind.Put or WatchEventKind.Delete) || !change.HasItem)
             throw new WireFormatException("an event of a watch has no key, or is of an unknown kind");
-        return new WatchEvent(kind, item);
+        return new WatchEvent(change.Kind, ReadKeyValue(change.Item));
     }
 }

@@ -8,6 +8,10 @@ namespace Paxtor.Quorum.Wire;
 /// Checks requests on voters. A leader checks them with limits before it proposes them. Committed commands are checked
 /// without limits, because all voters must apply them in the same way, also with different settings.
 /// </summary>
+/// <remarks>
+/// The first fault in a command decides whether a voter answers with an error or stops. Voters of all versions must
+/// agree on that, so the fields are checked in the order in which they were sent.
+/// </remarks>
 internal ref struct StoreRequestChecker
 {
     private readonly StoreLimits? limits;
@@ -38,7 +42,7 @@ internal ref struct StoreRequestChecker
             {
                 if (kind != default)
                     return Refuse("A request contains more than one command.");
-                if (field is < StoreFields.RequestTransaction or > StoreFields.RequestKeepAlive)
+                if (field is < StoreRequestProto.TransactionField or > StoreRequestProto.KeepAliveField)
                     return Unsupported($"request {field}");
                 if (!CheckMember(field, reader.Bytes(), out kind))
                     return false;
@@ -65,19 +69,19 @@ internal ref struct StoreRequestChecker
     {
         switch (field)
         {
-            case StoreFields.RequestTransaction:
+            case StoreRequestProto.TransactionField:
                 kind = StoreRequestKind.Transaction;
                 if (!CheckTransaction(bytes))
                     return false;
                 kind = writes ? StoreRequestKind.Transaction : StoreRequestKind.ReadTransaction;
                 return true;
-            case StoreFields.RequestGrantLease:
+            case StoreRequestProto.GrantLeaseField:
                 kind = StoreRequestKind.GrantLease;
                 return CheckLease(bytes, isGrant: true);
-            case StoreFields.RequestRevokeLease:
+            case StoreRequestProto.RevokeLeaseField:
                 kind = StoreRequestKind.RevokeLease;
                 return CheckLease(bytes, isGrant: false);
-            case StoreFields.RequestKeepAlive:
+            case StoreRequestProto.KeepAliveField:
                 kind = StoreRequestKind.KeepAlive;
                 return CheckLease(bytes, isGrant: false);
             default:
@@ -88,7 +92,9 @@ internal ref struct StoreRequestChecker
 
     private bool CheckLease(ReadOnlySpan<byte> bytes, bool isGrant)
     {
-        StoreCodec.ReadLease(bytes, out long lease, out long seconds, out int unknown);
+        // All versions read the three requests as a grant, and so accept an explicit TTL of 0 in the other two.
+        GrantLeaseProto grant = GrantLeaseProto.Read(bytes);
+        (long lease, long seconds, int unknown) = (grant.Lease, grant.TimeToLiveSeconds, grant.UnknownField);
         if (unknown != 0 || (!isGrant && seconds != 0))
             return Unsupported($"field {(unknown != 0 ? unknown : 2)} of a lease request");
         if (lease <= 0)
@@ -108,12 +114,11 @@ internal ref struct StoreRequestChecker
         {
             switch (field)
             {
-                case 1:
+                case ExpireLeasesProto.TermField:
                     reader.UInt64();
                     break;
-                case 2:
-                    StoreCodec.ReadExpiry(reader.Bytes(), out int unknown);
-                    if (unknown != 0)
+                case ExpireLeasesProto.ExpiriesField:
+                    if (ExpiryProto.Read(reader.Bytes()).UnknownField is not 0 and var unknown)
                         return Unsupported($"field {unknown} of an expiry");
                     break;
                 default:
@@ -138,15 +143,15 @@ internal ref struct StoreRequestChecker
             bool passed;
             switch (field)
             {
-                case StoreFields.TransactionCompare:
+                case TransactionProto.ComparesField:
                     compares++;
                     passed = CheckCompare(reader.Bytes());
                     break;
-                case StoreFields.TransactionThen:
+                case TransactionProto.ThenField:
                     then++;
                     passed = CheckOperation(reader.Bytes(), ref thenWrites);
                     break;
-                case StoreFields.TransactionElse:
+                case TransactionProto.OtherwiseField:
                     otherwise++;
                     passed = CheckOperation(reader.Bytes(), ref otherwiseWrites);
                     break;
@@ -165,11 +170,8 @@ internal ref struct StoreRequestChecker
         // Such a command would be in the log, where a voter of an older version exits at it.
         if (writes && omitsValues)
             return Unsupported("omitting values in a transaction that writes");
-        return !writes
-            || (
-                CheckBranch(bytes, StoreFields.TransactionThen, thenWrites)
-                && CheckBranch(bytes, StoreFields.TransactionElse, otherwiseWrites)
-            );
+        return (thenWrites < 2 || CheckBranch(TransactionProto.Read(bytes).Then))
+            && (otherwiseWrites < 2 || CheckBranch(TransactionProto.Read(bytes).Otherwise));
     }
 
     private bool CheckCompare(ReadOnlySpan<byte> bytes)
@@ -226,20 +228,14 @@ internal ref struct StoreRequestChecker
     /// Checks that a branch does not put a key twice, or put and delete it. It compares each put with each write, which
     /// is fast because of the limit of operations.
     /// </summary>
-    private bool CheckBranch(ReadOnlySpan<byte> transaction, int branch, int branchWrites)
+    private bool CheckBranch(RepeatedField branch)
     {
-        if (branchWrites < 2)
-            return true;
-        (int Start, int Length)[] puts = ArrayPool<(int Start, int Length)>.Shared.Rent(branchWrites);
+        (int Start, int Length)[] puts = ArrayPool<(int Start, int Length)>.Shared.Rent(branch.Count);
         try
         {
             int count = 0;
-            ProtoReader reader = new(transaction);
-            while (reader.Next(out int field))
+            foreach (ReadOnlySpan<byte> bytes in branch)
             {
-                ReadOnlySpan<byte> bytes = reader.Bytes();
-                if (field != branch)
-                    continue;
                 OperationView view = OperationView.Read(bytes);
                 if (view.Kind != OperationKind.Put)
                     continue;
@@ -254,7 +250,7 @@ internal ref struct StoreRequestChecker
                 puts[count++] = (offset, key.Length);
             }
 
-            return CheckDeletes(transaction, branch, puts.AsSpan(0, count));
+            return CheckDeletes(branch, puts.AsSpan(0, count));
         }
         finally
         {
@@ -262,16 +258,12 @@ internal ref struct StoreRequestChecker
         }
     }
 
-    private bool CheckDeletes(ReadOnlySpan<byte> transaction, int branch, ReadOnlySpan<(int Start, int Length)> puts)
+    private bool CheckDeletes(RepeatedField branch, ReadOnlySpan<(int Start, int Length)> puts)
     {
         if (puts.IsEmpty)
             return true;
-        ProtoReader reader = new(transaction);
-        while (reader.Next(out int field))
+        foreach (ReadOnlySpan<byte> bytes in branch)
         {
-            ReadOnlySpan<byte> bytes = reader.Bytes();
-            if (field != branch)
-                continue;
             OperationView view = OperationView.Read(bytes);
             if (view.Kind != OperationKind.Delete)
                 continue;

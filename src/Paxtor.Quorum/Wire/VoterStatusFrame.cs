@@ -3,22 +3,6 @@ using Paxtor.Quorum.Client;
 
 namespace Paxtor.Quorum.Wire;
 
-/// <summary>The roles of a voter, for its clients. The numbers are part of the wire format.</summary>
-internal enum VoterRole
-{
-    /// <summary>The cluster is not formed yet.</summary>
-    Forming = 0,
-
-    /// <summary>The voter follows a leader, or waits for one.</summary>
-    Follower = 1,
-
-    /// <summary>The voter requests votes or pre-votes.</summary>
-    Candidate = 2,
-
-    /// <summary>The voter leads.</summary>
-    Leader = 3,
-}
-
 /// <summary>
 /// The status of a voter. It sends it to all connected nodes, on each change and at least twice a second.
 /// </summary>
@@ -108,219 +92,67 @@ internal readonly record struct VoterStatusFrame
     /// <summary>Writes the frame without the byte of its kind, as the answer to a status request.</summary>
     public void WriteMessage(ProtoWriter writer)
     {
-        writer.Fixed64(1, ClusterId.High);
-        writer.Fixed64(2, ClusterId.Low);
-        writer.UInt64(3, (ulong)Role);
-        writer.String(4, Leader ?? "");
-        writer.UInt64(5, Term);
-        writer.Bool(6, HasQuorum);
-        writer.Int64(7, AppliedRevision);
-        writer.Int64(8, WatchRevision);
-        writer.UInt64(9, CommitIndex);
-        writer.UInt64(10, AppliedIndex);
-        writer.UInt64(11, FirstIndex);
-        writer.UInt64(12, LastIndex);
-        writer.UInt64(13, SnapshotIndex);
-        writer.UInt64(14, (ulong)Leases);
-        writer.String(15, Problem ?? "");
-        writer.Bool(16, IsLogNearlyFull);
-        writer.UInt64(17, MembersIndex);
-        foreach (VoterAddress voter in Voters ?? [])
+        new VoterStatusProto
         {
-            int mark = writer.BeginMessage(18);
-            writer.String(1, voter.Name);
-            writer.String(2, voter.Endpoint);
-            writer.EndMessage(mark);
-        }
-
+            ClusterHigh = ClusterId.High,
+            ClusterLow = ClusterId.Low,
+            Role = Role,
+            Leader = Leader,
+            Term = Term,
+            HasQuorum = HasQuorum,
+            AppliedRevision = AppliedRevision,
+            WatchRevision = WatchRevision,
+            CommitIndex = CommitIndex,
+            AppliedIndex = AppliedIndex,
+            FirstIndex = FirstIndex,
+            LastIndex = LastIndex,
+            SnapshotIndex = SnapshotIndex,
+            Leases = Leases,
+            Problem = Problem,
+            LogNearlyFull = IsLogNearlyFull,
+            MembersIndex = MembersIndex,
+        }.WriteFields(writer);
+        foreach (VoterAddress voter in Voters ?? [])
+            new VoterAddressProto(voter.Name, voter.Endpoint).Write(writer, VoterStatusProto.VotersField);
         foreach (string name in VoterNames ?? [])
-            writer.String(19, name);
-        writer.Bool(20, IsSplit);
-        writer.Int64(21, StoredBytes);
-        writer.Int64(22, NameBytesMax);
+            writer.String(VoterStatusProto.VoterNamesField, name);
+        new VoterStatusProto(split: IsSplit, storedBytes: StoredBytes, nameBytesMax: NameBytesMax).WriteFields(writer);
     }
 
     /// <summary>Reads a frame, without the byte of its kind.</summary>
     /// <exception cref="WireFormatException">The frame is malformed.</exception>
     public static VoterStatusFrame Read(ReadOnlySpan<byte> message)
     {
-        ulong high = 0,
-            low = 0,
-            term = 0;
-        int role = 0;
-        string leader = "";
-        bool hasQuorum = false;
-        long applied = 0,
-            stored = 0,
-            nameBytesMax = 0,
-            watched = 0;
-        ulong commit = 0,
-            appliedIndex = 0,
-            first = 0,
-            last = 0,
-            snapshot = 0;
-        int leases = 0;
-        string problem = "";
-        bool isLogNearlyFull = false;
-        ulong membersIndex = 0;
-        List<VoterAddress>? voters = null;
-        List<string>? voterNames = null;
-        bool isSplit = false;
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    high = reader.Fixed64();
-                    break;
-                case 2:
-                    low = reader.Fixed64();
-                    break;
-                case 3:
-                    role = reader.Int32();
-                    break;
-                case 4:
-                    leader = reader.String();
-                    break;
-                case 5:
-                    term = reader.UInt64();
-                    break;
-                case 6:
-                    hasQuorum = reader.Bool();
-                    break;
-                case 7:
-                    applied = reader.Int64();
-                    break;
-                case 8:
-                    watched = reader.Int64();
-                    break;
-                case 9:
-                    commit = reader.UInt64();
-                    break;
-                case 10:
-                    appliedIndex = reader.UInt64();
-                    break;
-                case 11:
-                    first = reader.UInt64();
-                    break;
-                case 12:
-                    last = reader.UInt64();
-                    break;
-                case 13:
-                    snapshot = reader.UInt64();
-                    break;
-                case 14:
-                    leases = reader.Int32();
-                    break;
-                case 15:
-                    problem = reader.String();
-                    break;
-                case 16:
-                    isLogNearlyFull = reader.Bool();
-                    break;
-                case 17:
-                    membersIndex = reader.UInt64();
-                    break;
-                case 18:
-                    (voters ??= []).Add(ReadVoter(reader.Bytes()));
-                    break;
-                case 19:
-                    (voterNames ??= []).Add(reader.String());
-                    break;
-                case 20:
-                    isSplit = reader.Bool();
-                    break;
-                case 21:
-                    stored = reader.Int64();
-                    break;
-                case 22:
-                    nameBytesMax = reader.Int64();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
+        VoterStatusProto status = VoterStatusProto.Read(message);
         return new VoterStatusFrame
         {
-            ClusterId = new Id128(high, low),
-            Role = (VoterRole)role,
-            Leader = leader,
-            Term = term,
-            HasQuorum = hasQuorum,
-            AppliedRevision = applied,
-            WatchRevision = watched,
-            CommitIndex = commit,
-            AppliedIndex = appliedIndex,
-            FirstIndex = first,
-            LastIndex = last,
-            SnapshotIndex = snapshot,
-            Leases = leases,
-            Problem = problem,
-            IsLogNearlyFull = isLogNearlyFull,
-            MembersIndex = membersIndex,
-            Voters = voters,
-            VoterNames = voterNames,
-            IsSplit = isSplit,
-            StoredBytes = stored,
-            NameBytesMax = nameBytesMax,
+            ClusterId = new Id128(status.ClusterHigh, status.ClusterLow),
+            Role = status.Role,
+            Leader = status.Leader,
+            Term = status.Term,
+            HasQuorum = status.HasQuorum,
+            AppliedRevision = status.AppliedRevision,
+            WatchRevision = status.WatchRevision,
+            CommitIndex = status.CommitIndex,
+            AppliedIndex = status.AppliedIndex,
+            FirstIndex = status.FirstIndex,
+            LastIndex = status.LastIndex,
+            SnapshotIndex = status.SnapshotIndex,
+            Leases = status.Leases,
+            Problem = status.Problem,
+            IsLogNearlyFull = status.LogNearlyFull,
+            MembersIndex = status.MembersIndex,
+            Voters = status.Voters.Count == 0 ? null : status.Voters.Select(ReadVoter),
+            VoterNames = status.VoterNames.Count == 0 ? null : status.VoterNames.Strings(),
+            IsSplit = status.Split,
+            StoredBytes = status.StoredBytes,
+            NameBytesMax = status.NameBytesMax,
         };
     }
 
     private static VoterAddress ReadVoter(ReadOnlySpan<byte> message)
     {
-        string name = "",
-            endpoint = "";
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    name = reader.String();
-                    break;
-                case 2:
-                    endpoint = reader.String();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new VoterAddress(name, endpoint);
-    }
-}
-
-/// <summary>Says that the sender leaves in good order. The receiver need not wait for a new connection.</summary>
-internal readonly ref struct GoodbyeFrame
-{
-    /// <summary>The reason, for people.</summary>
-    public string Reason { get; init; }
-
-    /// <summary>Writes the whole frame.</summary>
-    public void Write(ProtoWriter writer)
-    {
-        writer.Raw([(byte)FrameKind.Goodbye]);
-        writer.String(1, Reason ?? "");
-    }
-
-    /// <summary>Reads a frame, without the byte of its kind.</summary>
-    /// <exception cref="WireFormatException">The frame is malformed.</exception>
-    public static GoodbyeFrame Read(ReadOnlySpan<byte> message)
-    {
-        string reason = "";
-        ProtoReader reader = new(message);
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                reason = reader.String();
-            else
-                reader.Skip();
-        }
-
-        return new GoodbyeFrame { Reason = reason };
+        VoterAddressProto voter = VoterAddressProto.Read(message);
+        return new VoterAddress(voter.Name, voter.Endpoint);
     }
 }

@@ -11,34 +11,15 @@ internal sealed record HandshakeMessage(
 )
 {
     /// <exception cref="WireFormatException">The message is malformed.</exception>
-    public static HandshakeMessage Decode(ReadOnlySpan<byte> data)
-    {
-        HandshakeMessage? message = null;
-        var reader = new ProtoReader(data);
-        while (reader.Next(out int field))
+    public static HandshakeMessage Decode(ReadOnlySpan<byte> data) =>
+        HandshakeProto.Read(data) switch
         {
-            switch (field)
-            {
-                case 1:
-                    message = new HandshakeMessage(Hello: Hello.Decode(reader.Bytes()));
-                    break;
-                case 2:
-                    message = new HandshakeMessage(Decision: Decision.Decode(reader.Bytes()));
-                    break;
-                case 3:
-                    message = new HandshakeMessage(Refusal: Refusal.Decode(reader.Bytes()));
-                    break;
-                case 4:
-                    message = new HandshakeMessage(Notice: reader.Bytes().ToArray());
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return message ?? throw new WireFormatException("a handshake message is empty");
-    }
+            { HasHello: true } read => new(Hello: Hello.Decode(read.Hello)),
+            { HasDecision: true } read => new(Decision: Decision.Decode(read.Decision)),
+            { HasRefusal: true } read => new(Refusal: Refusal.Decode(read.Refusal)),
+            { HasNotice: true } read => new(Notice: read.Notice.ToArray()),
+            _ => throw new WireFormatException("a handshake message is empty"),
+        };
 
     /// <summary>Encodes messages as frames.</summary>
     public static byte[] Encode(params ReadOnlySpan<HandshakeMessage> messages)
@@ -60,21 +41,10 @@ internal sealed record HandshakeMessage(
 
     private void Write(ProtoWriter writer)
     {
-        if (Notice is not null)
-        {
-            writer.Bytes(4, Notice);
-            return;
-        }
-
-        int mark = writer.BeginMessage(
-            Hello is not null ? 1
-            : Decision is not null ? 2
-            : 3
-        );
         Hello?.Write(writer);
         Decision?.Write(writer);
         Refusal?.Write(writer);
-        writer.EndMessage(mark);
+        writer.Bytes(HandshakeProto.NoticeField, Notice);
     }
 }
 
@@ -83,36 +53,11 @@ internal sealed record Decision(ulong Number)
 {
     public static Decision Decode(ReadOnlySpan<byte> data)
     {
-        ulong number = 0;
-        var reader = new ProtoReader(data);
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                number = reader.UInt64();
-            else
-                reader.Skip();
-        }
-
+        ulong number = DecisionProto.Read(data).Number;
         return number == 0 ? throw new WireFormatException("a decision has no number") : new Decision(number);
     }
 
-    public void Write(ProtoWriter writer) => writer.UInt64(1, Number);
-}
-
-/// <summary>The reasons for the refusal of a connection; see Protos/handshake.proto.</summary>
-internal enum RefusalCode
-{
-    Unspecified,
-    Malformed,
-    Version,
-    Cluster,
-    Name,
-    Duplicate,
-    TooManyPeers,
-    NameInUse,
-
-    /// <summary>Never sent: the dialer must use its next secret.</summary>
-    OtherSecret,
+    public void Write(ProtoWriter writer) => new DecisionProto(Number).Write(writer, HandshakeProto.DecisionField);
 }
 
 /// <summary>A refusal: a code for the program, and a sentence for people.</summary>
@@ -122,32 +67,14 @@ internal sealed record Refusal(RefusalCode Code, string Text)
 
     public static Refusal Decode(ReadOnlySpan<byte> data)
     {
-        int code = 0;
-        string text = string.Empty;
-        var reader = new ProtoReader(data);
-        while (reader.Next(out int field))
-        {
-            switch (field)
-            {
-                case 1:
-                    code = reader.Int32();
-                    break;
-                case 2:
-                    text = reader.String();
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return new Refusal((RefusalCode)code, Printable(text));
+        RefusalProto refusal = RefusalProto.Read(data);
+        return new Refusal(refusal.Code, Printable(refusal.Text));
     }
 
     public void Write(ProtoWriter writer)
     {
-        writer.UInt64(1, (ulong)Code);
-        writer.String(2, Text.Length > MaxTextChars ? Text[..MaxTextChars] : Text);
+        string text = Text.Length > MaxTextChars ? Text[..MaxTextChars] : Text;
+        new RefusalProto(Code, text).Write(writer, HandshakeProto.RefusalField);
     }
 
     /// <summary>Replaces control characters of a stranger, because the text is logged.</summary>

@@ -50,75 +50,38 @@ internal sealed record Hello
 
     public static Hello Decode(ReadOnlySpan<byte> data)
     {
-        var hello = new Hello
+        HelloProto hello = HelloProto.Read(data);
+        return new Hello
         {
-            Magic = 0,
-            Min = 0,
-            Max = 0,
+            Magic = hello.Magic,
+            Min = hello.VersionMin,
+            Max = hello.VersionMax,
+            Cluster = hello.Cluster,
+            Node = hello.Node,
+            Target = hello.Target,
+            Incarnation = hello.Incarnation,
+            LostDecision = hello.LostDecision,
+            LostIncarnation = hello.LostIncarnation,
+            MaxFrameBytes = hello.MaxFrameBytes,
+            Renewal = hello.Renewal,
+            IsForNotice = hello.ForNotice,
         };
-        var reader = new ProtoReader(data);
-        while (reader.Next(out int field))
+    }
+
+    public void Write(ProtoWriter writer) =>
+        new HelloProto
         {
-            switch (field)
-            {
-                case 1:
-                    hello = hello with { Magic = reader.Fixed64() };
-                    break;
-                case 2:
-                    hello = hello with { Min = reader.Int32() };
-                    break;
-                case 3:
-                    hello = hello with { Max = reader.Int32() };
-                    break;
-                case 4:
-                    hello = hello with { Cluster = reader.String() };
-                    break;
-                case 5:
-                    hello = hello with { Node = reader.String() };
-                    break;
-                case 6:
-                    hello = hello with { Target = reader.String() };
-                    break;
-                case 7:
-                    hello = hello with { Incarnation = reader.UInt64() };
-                    break;
-                case 8:
-                    hello = hello with { LostDecision = reader.UInt64() };
-                    break;
-                case 9:
-                    hello = hello with { LostIncarnation = reader.UInt64() };
-                    break;
-                case 10:
-                    hello = hello with { MaxFrameBytes = reader.Int32() };
-                    break;
-                case 11:
-                    hello = hello with { Renewal = reader.Fixed64() };
-                    break;
-                case 12:
-                    hello = hello with { IsForNotice = reader.Bool() };
-                    break;
-                default:
-                    reader.Skip();
-                    break;
-            }
-        }
-
-        return hello;
-    }
-
-    public void Write(ProtoWriter writer)
-    {
-        writer.Fixed64(1, Magic);
-        writer.UInt64(2, (ulong)Min);
-        writer.UInt64(3, (ulong)Max);
-        writer.String(4, Cluster);
-        writer.String(5, Node);
-        writer.String(6, Target);
-        writer.UInt64(7, Incarnation);
-        writer.UInt64(8, LostDecision);
-        writer.UInt64(9, LostIncarnation);
-        writer.UInt64(10, (ulong)MaxFrameBytes);
-        writer.Fixed64(11, Renewal);
-        writer.Bool(12, IsForNotice);
-    }
+            Magic = Magic,
+            VersionMin = Min,
+            VersionMax = Max,
+            Cluster = Cluster,
+            Node = Node,
+            Target = Target,
+            Incarnation = Incarnation,
+            LostDecision = LostDecision,
+            LostIncarnation = LostIncarnation,
+            MaxFrameBytes = MaxFrameBytes,
+            Renewal = Renewal,
+            ForNotice = IsForNotice,
+        }.Write(writer, HandshakeProto.HelloField);
 }

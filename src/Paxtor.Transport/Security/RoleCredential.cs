@@ -37,55 +37,21 @@ internal sealed record RoleCredential(byte[] Key, byte[] Certificate, byte[] Aut
         return PeerAccess.Of([certificate]);
     }
 
-    public byte[] Encode()
-    {
-        ProtoWriter writer = new(1024);
-        writer.Bytes(1, Key);
-        writer.Bytes(2, Certificate);
-        writer.Bytes(3, Authority);
-        writer.Bytes(4, GateKey);
-        return writer.Written.ToArray();
-    }
+    public byte[] Encode() => new RoleCredentialProto(Key, Certificate, Authority, GateKey).ToArray();
 
     /// <summary>Reads a credential, and checks its key and certificates.</summary>
     /// <returns>The credential; null if the bytes are not one.</returns>
     public static RoleCredential? Decode(ReadOnlySpan<byte> data)
     {
-        byte[] key = [],
-            certificate = [],
-            authority = [],
-            gateKey = [];
         try
         {
-            ProtoReader reader = new(data);
-            while (reader.Next(out int field))
-            {
-                switch (field)
-                {
-                    case 1:
-                        key = reader.Bytes().ToArray();
-                        break;
-                    case 2:
-                        certificate = reader.Bytes().ToArray();
-                        break;
-                    case 3:
-                        authority = reader.Bytes().ToArray();
-                        break;
-                    case 4:
-                        gateKey = reader.Bytes().ToArray();
-                        break;
-                    default:
-                        reader.Skip();
-                        break;
-                }
-            }
-
+            RoleCredentialProto parts = RoleCredentialProto.Read(data);
             using ECDsa read = ECDsa.Create();
-            read.ImportPkcs8PrivateKey(key, out _);
-            using X509Certificate2 own = X509CertificateLoader.LoadCertificate(certificate);
+            read.ImportPkcs8PrivateKey(parts.Key, out _);
+            using X509Certificate2 own = X509CertificateLoader.LoadCertificate(parts.Certificate);
             using X509Certificate2 issuer = own.CopyWithPrivateKey(read);
-            using X509Certificate2 root = X509CertificateLoader.LoadCertificate(authority);
-            return new RoleCredential(key, certificate, authority, gateKey);
+            using X509Certificate2 root = X509CertificateLoader.LoadCertificate(parts.Authority);
+            return new RoleCredential([.. parts.Key], [.. parts.Certificate], [.. parts.Authority], [.. parts.GateKey]);
         }
         catch (Exception e)
             when (e

@@ -50,9 +50,8 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
             case StoreRequestKind.RevokeLease or StoreRequestKind.KeepAlive:
                 return RefuseLease(peer, StoreCodec.ReadLease(request).Value, state);
             case StoreRequestKind.Transaction:
-                foreach (ReadOnlySpan<byte> bytes in new OperationEnumerator(request))
+                foreach (OperationView operation in new OperationEnumerator(request))
                 {
-                    OperationView operation = OperationView.Read(bytes);
                     if (operation.Kind != OperationKind.Get && RefuseChange(access, peer, operation, state) is { } why)
                         return why;
                 }
@@ -78,7 +77,7 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
         OperationEnumerator operations = new(request);
         while (operations.MoveNext())
         {
-            if (Describe(OperationView.Read(operations.Current)) is not { } change)
+            if (Describe(operations.Current) is not { } change)
                 continue;
             ref string? changes = ref operations.IsElse ? ref otherwise : ref then;
             changes = changes is null ? change : $"{changes} and {change}";
@@ -103,7 +102,7 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
     private static LogNote? NoteIn(ReadOnlySpan<byte> transaction)
     {
         OperationEnumerator operations = new(transaction);
-        return operations.MoveNext() ? LogNote.TryRead(OperationView.Read(operations.Current).Range.Start) : null;
+        return operations.MoveNext() ? LogNote.TryRead(operations.Current.Range.Start) : null;
     }
 
     private static string? Describe(OperationView operation) =>
@@ -204,47 +203,9 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
             : null;
     }
 
-    private static long SecondsOf(ReadOnlySpan<byte> grant)
-    {
-        ProtoReader reader = new(grant);
-        reader.Next(out _);
-        StoreCodec.ReadLease(reader.Bytes(), out _, out long seconds, out _);
-        return seconds;
-    }
+    private static long SecondsOf(ReadOnlySpan<byte> grant) =>
+        GrantLeaseProto.Read(StoreRequestProto.Read(grant).GrantLease).TimeToLiveSeconds;
 
     private static string OperatorOnly(string peer, string what) =>
         $"'{peer}' has the credential of a member, and only an operator may {what}.";
-
-    /// <summary>The operations of both branches of a transaction that was checked.</summary>
-    private ref struct OperationEnumerator
-    {
-        private ProtoReader reader;
-
-        public OperationEnumerator(ReadOnlySpan<byte> request)
-        {
-            ProtoReader outer = new(request);
-            outer.Next(out _);
-            reader = new ProtoReader(outer.Bytes());
-        }
-
-        public ReadOnlySpan<byte> Current { get; private set; }
-
-        /// <summary>Whether the operation runs when a condition is false.</summary>
-        public bool IsElse { get; private set; }
-
-        public readonly OperationEnumerator GetEnumerator() => this;
-
-        public bool MoveNext()
-        {
-            while (reader.Next(out int field))
-            {
-                Current = reader.Bytes();
-                IsElse = field == StoreFields.TransactionElse;
-                if (field is StoreFields.TransactionThen or StoreFields.TransactionElse)
-                    return true;
-            }
-
-            return false;
-        }
-    }
 }

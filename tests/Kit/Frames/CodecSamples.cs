@@ -101,13 +101,7 @@ internal static class CodecSamples
             yield return Written(Formation.Write);
             yield return Written(static w =>
             {
-                new SnapshotChunkFrame
-                {
-                    Term = 4,
-                    Snapshot = Snapshot,
-                    Length = 1000,
-                    Offset = 10,
-                }.WriteHead(w, 4);
+                SnapshotChunkFrame.WriteHead(w, term: 4, Snapshot, length: 1000, offset: 10, dataLength: 4);
                 w.Raw([1, 2, 3, 4]);
             });
             yield return Written(static w =>
@@ -118,7 +112,7 @@ internal static class CodecSamples
                     SnapshotTerm = 3,
                     Offset = 99,
                     Answer = SnapshotAnswer.Continue,
-                }.WriteHead(w, 0)
+                }.Write(w)
             );
             yield return Written(static w =>
                 new ResponseFrame

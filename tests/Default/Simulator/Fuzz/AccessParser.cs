@@ -5,7 +5,6 @@ using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Node;
 using Paxtor.Quorum.StateMachine;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Sessions;
 using Paxtor.Transport;
@@ -52,7 +51,7 @@ internal static class AccessParser
         Parser.Unless<WireFormatException>(() =>
         {
             ProtoReader reader = new(input.AsSpan(1));
-            while (reader.Next(out int field) && field == BatchCodec.CommandField)
+            while (reader.Next(out int field) && field == BatchProto.CommandField)
             {
                 ReadOnlySpan<byte> request = reader.Bytes();
                 Access.Describe(request);
@@ -130,7 +129,7 @@ internal static class AccessParser
                     role,
                     .. Parser.Written(w =>
                     {
-                        int mark = w.BeginMessage(BatchCodec.CommandField);
+                        int mark = w.BeginMessage(BatchProto.CommandField);
                         request(w);
                         w.EndMessage(mark);
                     }),

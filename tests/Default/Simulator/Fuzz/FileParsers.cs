@@ -201,7 +201,7 @@ internal static class FileParsers
     private static byte[] Command(string key) =>
         Parser.Written(writer =>
         {
-            int mark = writer.BeginMessage(BatchCodec.CommandField);
+            int mark = writer.BeginMessage(BatchProto.CommandField);
             StoreCodec.WriteTransaction(writer, Transaction.Of(Operation.Put(StoreKey.FromText(key), new byte[500])));
             writer.EndMessage(mark);
         });

@@ -4,7 +4,6 @@ using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Tests.Voter.Kit;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 
 namespace Fuzz;
@@ -131,7 +130,7 @@ internal static class QuorumParsers
         Parser.Unless<WireFormatException>(() =>
         {
             ProtoReader reader = new(input);
-            while (reader.Next(out int field) && field == BatchCodec.CommandField)
+            while (reader.Next(out int field) && field == BatchProto.CommandField)
             {
                 ReadOnlySpan<byte> request = reader.Bytes();
                 if (!StoreCodec.Check(request, Limits, out StoreRequestKind kind, out _))
@@ -218,7 +217,7 @@ internal static class QuorumParsers
         {
             foreach (Action<ProtoWriter> request in requests)
             {
-                int mark = writer.BeginMessage(BatchCodec.CommandField);
+                int mark = writer.BeginMessage(BatchProto.CommandField);
                 request(writer);
                 writer.EndMessage(mark);
             }

@@ -42,22 +42,22 @@ internal static class CodecSamples
     {
         yield return MachineKit.Encode(w => w.EndMessage(w.BeginMessage(9)));
         yield return InTransaction(w => w.UInt64(7, 1));
-        yield return InTransaction(w => Nested(w, StoreFields.TransactionThen, o => Fields(o, (1, 4UL))));
-        yield return InTransaction(w => Nested(w, StoreFields.TransactionThen, o => Fields(o, (1, 1UL), (13, 1UL))));
-        yield return InTransaction(w => Nested(w, StoreFields.TransactionThen, o => Fields(o, (1, 1UL), (7, 5UL))));
-        yield return InTransaction(w => Nested(w, StoreFields.TransactionCompare, o => Fields(o, (3, 5UL))));
-        yield return InTransaction(w => Nested(w, StoreFields.TransactionCompare, o => Fields(o, (4, 4UL))));
-        yield return InTransaction(w => Nested(w, StoreFields.TransactionCompare, o => Fields(o, (7, 1UL))));
-        yield return MachineKit.Encode(w => Nested(w, StoreFields.RequestGrantLease, o =>
+        yield return InTransaction(w => Nested(w, TransactionProto.ThenField, o => Fields(o, (1, 4UL))));
+        yield return InTransaction(w => Nested(w, TransactionProto.ThenField, o => Fields(o, (1, 1UL), (13, 1UL))));
+        yield return InTransaction(w => Nested(w, TransactionProto.ThenField, o => Fields(o, (1, 1UL), (7, 5UL))));
+        yield return InTransaction(w => Nested(w, TransactionProto.ComparesField, o => Fields(o, (3, 5UL))));
+        yield return InTransaction(w => Nested(w, TransactionProto.ComparesField, o => Fields(o, (4, 4UL))));
+        yield return InTransaction(w => Nested(w, TransactionProto.ComparesField, o => Fields(o, (7, 1UL))));
+        yield return MachineKit.Encode(w => Nested(w, StoreRequestProto.GrantLeaseField, o =>
             {
                 o.UInt64(1, 5);
                 o.UInt64(2, 5);
                 o.UInt64(3, 1);
             }));
-        yield return MachineKit.Encode(w => Nested(w, StoreFields.RequestExpireLeases, o => o.UInt64(3, 1)));
+        yield return MachineKit.Encode(w => Nested(w, StoreRequestProto.ExpireLeasesField, o => o.UInt64(3, 1)));
 
         static byte[] InTransaction(Action<ProtoWriter> write) =>
-            MachineKit.Encode(w => Nested(w, StoreFields.RequestTransaction, write));
+            MachineKit.Encode(w => Nested(w, StoreRequestProto.TransactionField, write));
 
         static void Nested(ProtoWriter writer, int field, Action<ProtoWriter> write)
         {

@@ -19,9 +19,9 @@ public sealed class GeneratedCodeTests
         Transaction transaction = CodecSamples.Rich();
         Proto.Transaction read = Proto.StoreRequest.Parser.ParseFrom(MachineKit.Encode(transaction)).Transaction;
         Assert.Equal((3, 2, 2), (read.Compares.Count, read.Then.Count, read.Otherwise.Count));
-        Assert.Equal((Proto.Compare.Types.Target.ModRevision, 5L), (read.Compares[0].Target, read.Compares[0].Number));
+        Assert.Equal((Proto.CompareTarget.ModRevision, 5L), (read.Compares[0].Target, read.Compares[0].Number));
         Assert.Equal(
-            (Proto.Compare.Types.Operator.NotEqual, "00FF"),
+            (Proto.CompareOperator.NotEqual, "00FF"),
             (read.Compares[1].Operator, Convert.ToHexString(read.Compares[1].Value.Span))
         );
         Assert.Equal((long.MaxValue, "00"), (read.Compares[2].Number, Convert.ToHexString(read.Compares[2].End.Span)));
@@ -30,7 +30,7 @@ public sealed class GeneratedCodeTests
             (read.Then[0].Kind, read.Then[0].Value.Length, read.Then[0].Lease, read.Then[0].ReturnPrevious)
         );
         Assert.Equal(
-            (Proto.Operation.Types.SortTarget.CreateRevision, true, 2, true, 9L),
+            (Proto.SortTarget.CreateRevision, true, 2, true, 9L),
             (
                 read.Then[1].SortBy,
                 read.Then[1].Descending,
@@ -130,7 +130,7 @@ public sealed class GeneratedCodeTests
             )
             .Error;
         Assert.Equal(
-            (Proto.StoreError.Types.Code.Compacted, 3L, 8L),
+            (Proto.StoreErrorCode.Compacted, 3L, 8L),
             (error.Code, error.RequestedRevision, error.CompactedRevision)
         );
         Proto.WatchTarget target = Proto.WatchTarget.Parser.ParseFrom(
@@ -151,9 +151,9 @@ public sealed class GeneratedCodeTests
         machine.Put("a", "1", lease: 7);
         machine.ApplyBytes(MachineKit.Revoke(7));
         machine.Put("b", "2");
-        Proto.WatchEvents.Types.Event deletion = Assert.Single(sink.Batches[1].Events);
+        Proto.WatchEvent deletion = Assert.Single(sink.Batches[1].Events);
         Assert.Equal(
-            (3L, Proto.WatchEvents.Types.Event.Types.Kind.Delete, "a", 3L),
+            (3L, Proto.WatchEventKind.Delete, "a", 3L),
             (sink.Batches[1].Revision, deletion.Kind, deletion.Item.Key.ToStringUtf8(), deletion.Item.ModRevision)
         );
 

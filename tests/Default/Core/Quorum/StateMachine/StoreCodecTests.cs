@@ -39,7 +39,7 @@ public sealed class StoreCodecTests
     {
         byte[] bytes = MachineKit.Encode(w =>
         {
-            int mark = w.BeginMessage(StoreFields.ResponseError);
+            int mark = w.BeginMessage(StoreResponseProto.ErrorField);
             w.UInt64(1, 99);
             w.EndMessage(mark);
         });

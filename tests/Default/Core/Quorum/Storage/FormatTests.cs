@@ -92,7 +92,7 @@ public sealed class FormatTests
     {
         StorageException e = OpenWith(w =>
         {
-            int mark = w.BeginMessage(WalRecords.Entry);
+            int mark = w.BeginMessage(WalGroupProto.EntryField);
             w.UInt64(1, 1);
             w.UInt64(2, 1);
             w.UInt64(3, 200);
@@ -106,7 +106,7 @@ public sealed class FormatTests
     {
         SimulatedDisk disk = DiskWith(w =>
         {
-            int mark = w.BeginMessage(WalRecords.HardState);
+            int mark = w.BeginMessage(WalGroupProto.HardStateField);
             w.UInt64(1, 9);
             w.UInt64(2, 3);
             w.String(50, "from a newer version");
@@ -119,7 +119,7 @@ public sealed class FormatTests
     [Fact]
     public void NewerFrameVersion_IsRefusedAndNotTakenForDamage()
     {
-        SimulatedDisk disk = DiskWith(w => w.BytesAlways(WalRecords.HardState, [8, 1]));
+        SimulatedDisk disk = DiskWith(w => w.BytesAlways(WalGroupProto.HardStateField, [8, 1]));
         string name = WalFileNames.Segment(1);
         using (IDiskFile file = disk.Open(name))
         {

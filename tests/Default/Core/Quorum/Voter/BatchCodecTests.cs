@@ -14,9 +14,9 @@ public sealed class BatchCodecTests
     public void CommittedBatchWithAnUnknownField_IsRefused_NotPassedOver()
     {
         ProtoWriter batch = new();
-        batch.BytesAlways(BatchCodec.CommandField, [1, 2]);
+        batch.BytesAlways(BatchProto.CommandField, [1, 2]);
         batch.UInt64(2, 7);
-        batch.BytesAlways(BatchCodec.CommandField, [3]);
+        batch.BytesAlways(BatchProto.CommandField, [3]);
         byte[] bytes = batch.Written.ToArray();
         Assert.Throws<UnsupportedCommandException>(() =>
         {

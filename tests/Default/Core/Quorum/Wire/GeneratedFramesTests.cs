@@ -11,8 +11,7 @@ using Samples = Paxtor.Quorum.Tests.Voter.Kit.CodecSamples;
 namespace Paxtor.Quorum.Tests.Wire;
 
 /// <summary>
-/// Holds the frames, written by hand, to quorum.proto: what one writes the code generated from that file reads, and the
-/// other way round.
+/// Holds the frames to quorum.proto: the code of protoc reads what a node writes, and the other way round.
 /// </summary>
 public sealed class GeneratedFramesTests
 {
@@ -68,7 +67,7 @@ public sealed class GeneratedFramesTests
         byte[] part = Samples.All.Skip(4).First();
         Proto.SnapshotChunk read = Proto.SnapshotChunk.Parser.ParseFrom(part.AsSpan(1));
         Assert.Equal(
-            (4UL, 40UL, 3UL, 3, 1, 1000UL, 10UL, "01020304"),
+            (4UL, 40UL, 3UL, 3, 1, 1000L, 10L, "01020304"),
             (
                 read.Term,
                 read.SnapshotIndex,
@@ -81,10 +80,10 @@ public sealed class GeneratedFramesTests
             )
         );
         SnapshotChunkFrame back = SnapshotChunkFrame.Read(read.ToByteArray());
-        Assert.Equal(Samples.Snapshot, back.Snapshot);
+        Assert.Equal(Samples.Snapshot, back.Describe());
         Assert.Equal("01020304", Convert.ToHexString(back.Data));
         Proto.SnapshotChunk reply = Proto.SnapshotChunk.Parser.ParseFrom(Samples.All.Skip(5).First().AsSpan(1));
-        Assert.Equal((99UL, Proto.SnapshotAnswer.Continue), (reply.Offset, reply.Answer));
+        Assert.Equal((99L, Proto.SnapshotAnswer.Continue), (reply.Offset, reply.Answer));
     }
 
     [Fact]
@@ -101,8 +100,8 @@ public sealed class GeneratedFramesTests
         );
         Proto.Request read = Proto.Request.Parser.ParseFrom(request.AsSpan(1));
         Assert.Equal(
-            (ulong.MaxValue, Proto.RequestOperation.KeepAlive, 300UL, 1u, "0908"),
-            (read.Id, read.Operation, read.RemainingMs, read.Hops, Convert.ToHexString(read.Payload.Span))
+            (ulong.MaxValue, Proto.RequestOperation.KeepAlive, 300UL, 1, "0908"),
+            (read.Id, read.Operation, read.RemainingMilliseconds, read.Hops, Convert.ToHexString(read.Payload.Span))
         );
         RequestFrame back = RequestFrame.Read(read.ToByteArray());
         Assert.Equal(
@@ -115,7 +114,7 @@ public sealed class GeneratedFramesTests
 
         RequestClient client = new("web@x", new PeerAccess(AccessRole.Member, ["orders/", ""]));
         Proto.RequestClient known = Proto.RequestClient.Parser.ParseFrom(client.Encoded);
-        Assert.Equal(("web@x", 2u, "orders/,"), (known.Name, known.Role, string.Join(',', known.KeyPrefixes)));
+        Assert.Equal(("web@x", 2, "orders/,"), (known.Name, known.Role, string.Join(',', known.KeyPrefixes)));
         RequestClient same = RequestClient.Read(known.ToByteArray());
         Assert.Equal((client.Name, client.Access.ToString()), (same.Name, same.Access.ToString()));
 
@@ -260,8 +259,8 @@ public sealed class GeneratedFramesTests
     {
         byte[] bytes = Samples.Written(static w =>
         {
-            w.BytesAlways(BatchCodec.CommandField, [1, 2]);
-            w.BytesAlways(BatchCodec.CommandField, [3]);
+            w.BytesAlways(BatchProto.CommandField, [1, 2]);
+            w.BytesAlways(BatchProto.CommandField, [3]);
         });
         Assert.Equal(
             ["0102", "03"],

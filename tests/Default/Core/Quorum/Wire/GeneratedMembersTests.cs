@@ -6,7 +6,7 @@ using Proto = Paxtor.Frames.V1;
 
 namespace Paxtor.Quorum.Tests.Wire;
 
-/// <summary>Holds the messages about the members of the quorum, written by hand, to quorum.proto.</summary>
+/// <summary>Holds the messages about the members of the quorum to quorum.proto.</summary>
 public sealed class GeneratedMembersTests
 {
     private static readonly QuorumMembers List = new()
@@ -131,7 +131,7 @@ public sealed class GeneratedMembersTests
         view.Write(writer);
         Proto.MembershipView read = Proto.MembershipView.Parser.ParseFrom(writer.Written);
         Assert.Equal(
-            (11UL, "n3@h", true, "n2@h", 2u, 1UL),
+            (11UL, "n3@h", true, "n2@h", 2, 1UL),
             (read.Index, Assert.Single(read.Willing).Name, read.Reached, read.WaitsFor, read.Spare, read.Leader)
         );
         Assert.Equal(

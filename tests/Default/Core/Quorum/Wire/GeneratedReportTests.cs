@@ -6,7 +6,7 @@ using Proto = Paxtor.Frames.V1;
 
 namespace Paxtor.Quorum.Tests.Wire;
 
-/// <summary>Holds the messages about events, written by hand, to quorum.proto and store.proto.</summary>
+/// <summary>Holds the messages about events to history.proto and store.proto.</summary>
 public sealed class GeneratedReportTests
 {
     private static readonly DateTimeOffset At = new(2026, 1, 2, 3, 4, 5, 678, TimeSpan.Zero);
