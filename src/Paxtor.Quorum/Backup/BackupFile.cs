@@ -31,8 +31,7 @@ internal static class BackupFile
     )
     {
         byte[] body = new BackupHeaderProto(takenAt.ToUnixTimeMilliseconds(), revision, hasSmallTokens: true).ToArray();
-        byte[] header = new byte[SnapshotFormat.HeaderBytes + body.Length];
-        SnapshotFormat.WritePrefix(header, Magic, Version, body);
+        byte[] header = SnapshotFormat.WithPrefix(Magic, Version, body);
         NewFile.Write(path, Content);
 
         void Content(Stream file)

@@ -138,13 +138,7 @@ internal sealed class StoreCall(EventLoop loop, CallPool pool)
             loop.Post(this);
     }
 
-    ValueTaskSourceStatus IValueTaskSource<TransactionResult>.GetStatus(short token) => Status(token);
-
-    ValueTaskSourceStatus IValueTaskSource<TimeSpan>.GetStatus(short token) => Status(token);
-
-    ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => Status(token);
-
-    private ValueTaskSourceStatus Status(short token)
+    public ValueTaskSourceStatus GetStatus(short token)
     {
         CheckToken(token);
         return !completed ? ValueTaskSourceStatus.Pending
@@ -168,34 +162,18 @@ internal sealed class StoreCall(EventLoop loop, CallPool pool)
 
     void IValueTaskSource.GetResult(short token) => Finish(token);
 
-    void IValueTaskSource<TransactionResult>.OnCompleted(
+    public void OnCompleted(
         Action<object?> continuation,
         object? state,
         short token,
         ValueTaskSourceOnCompletedFlags flags
-    ) => OnCompleted(continuation, state, token);
-
-    void IValueTaskSource<TimeSpan>.OnCompleted(
-        Action<object?> continuation,
-        object? state,
-        short token,
-        ValueTaskSourceOnCompletedFlags flags
-    ) => OnCompleted(continuation, state, token);
-
-    void IValueTaskSource.OnCompleted(
-        Action<object?> continuation,
-        object? state,
-        short token,
-        ValueTaskSourceOnCompletedFlags flags
-    ) => OnCompleted(continuation, state, token);
-
-    private void OnCompleted(Action<object?> action, object? state, short token)
+    )
     {
         loop.AssertCurrent();
         CheckToken(token);
-        if (continuation is not null)
+        if (this.continuation is not null)
             throw new InvalidOperationException("A call is awaited once.");
-        continuation = action;
+        this.continuation = continuation;
         continuationState = state;
         if (completed)
             loop.Post(this);

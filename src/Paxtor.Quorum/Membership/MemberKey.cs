@@ -17,8 +17,6 @@ internal sealed class MemberKey
     /// <summary>The name of the file.</summary>
     public const string FileName = "member.key";
 
-    private const string Temporary = "member.key.tmp";
-
     private static ReadOnlySpan<byte> Magic => "PXMK"u8;
 
     private readonly Lock gate = new();
@@ -61,20 +59,9 @@ internal sealed class MemberKey
         if (disk.Exists(FileName))
             return Load(disk);
         ECDsa made = Create(fillRandom);
-        if (disk.Exists(Temporary))
-            disk.Delete(Temporary);
-        using (IDiskFile file = disk.Create(Temporary))
-        {
-            byte[] body = made.ExportPkcs8PrivateKey();
-            byte[] bytes = new byte[SnapshotFormat.HeaderBytes + body.Length];
-            SnapshotFormat.WritePrefix(bytes, Magic, 1, body);
-            file.Write(0, bytes);
-            CryptographicOperations.ZeroMemory(body);
-            file.DataSync();
-        }
-
-        disk.Rename(Temporary, FileName);
-        disk.SyncDirectory();
+        byte[] body = made.ExportPkcs8PrivateKey();
+        VoterFiles.Replace(disk, FileName, SnapshotFormat.WithPrefix(Magic, 1, body));
+        CryptographicOperations.ZeroMemory(body);
         return new MemberKey(made);
     }
 

@@ -9,7 +9,6 @@ namespace Paxtor.Quorum.Storage;
 internal static class IdentityStore
 {
     public const string Name = "meta";
-    private const string Temporary = "meta.tmp";
 
     /// <summary>Version 2 may have lists of members in log and snapshots; version 1 has none.</summary>
     private const uint NewestVersion = 2;
@@ -98,18 +97,7 @@ internal static class IdentityStore
             JoinedTerm = identity.JoinedTerm,
         }.Write(body);
         uint version = identity.HasLists || identity.IsRemoved || !identity.Joined.IsEmpty ? NewestVersion : 1;
-        var bytes = new byte[SnapshotFormat.HeaderBytes + body.Length];
-        SnapshotFormat.WritePrefix(bytes, Magic, version, body.Written);
-        if (disk.Exists(Temporary))
-            disk.Delete(Temporary);
-        using (IDiskFile file = disk.Create(Temporary))
-        {
-            file.Write(0, bytes);
-            file.DataSync();
-        }
-
-        disk.Rename(Temporary, Name);
-        disk.SyncDirectory();
+        VoterFiles.Replace(disk, Name, SnapshotFormat.WithPrefix(Magic, version, body.Written));
     }
 
     private static StoredIdentity Read(ReadOnlySpan<byte> body)

@@ -48,9 +48,7 @@ internal static class SnapshotFormat
             body.UInt64(SnapshotHeaderProto.LearnersField, learner);
         body.Int64(SnapshotHeaderProto.LengthBytesField, snapshot.LengthBytes);
         body.Bytes(SnapshotHeaderProto.MembersField, snapshot.Meta.Configuration.Data.Span);
-        var bytes = new byte[HeaderBytes + body.Length];
-        WritePrefix(bytes, Magic, Version, body.Written);
-        return bytes;
+        return WithPrefix(Magic, Version, body.Written);
     }
 
     public static (RaftSnapshot Meta, Id128 ClusterId, long LengthBytes) ReadHeaderBody(ReadOnlySpan<byte> body)
@@ -106,14 +104,16 @@ internal static class SnapshotFormat
     /// </summary>
     public static bool IsWhole(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> body) => IsWhole(prefix, body, Version);
 
-    /// <summary>Writes the fixed part and the body of a message with a checksum.</summary>
-    public static void WritePrefix(Span<byte> target, ReadOnlySpan<byte> magic, uint version, ReadOnlySpan<byte> body)
+    /// <summary>Returns the fixed part and the body of a message with a checksum.</summary>
+    public static byte[] WithPrefix(ReadOnlySpan<byte> magic, uint version, ReadOnlySpan<byte> body)
     {
-        magic.CopyTo(target);
-        BinaryPrimitives.WriteUInt32LittleEndian(target[4..], version);
-        BinaryPrimitives.WriteUInt32LittleEndian(target[8..], (uint)body.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(target[12..], Crc32C.Append(Crc32C.Of(target[..12]), body));
-        body.CopyTo(target[HeaderBytes..]);
+        byte[] bytes = new byte[HeaderBytes + body.Length];
+        magic.CopyTo(bytes);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(4), version);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), (uint)body.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(12), Crc32C.Append(Crc32C.Of(bytes.AsSpan(0, 12)), body));
+        body.CopyTo(bytes.AsSpan(HeaderBytes));
+        return bytes;
     }
 
     public static bool TryReadPrefix(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> magic, out int bodyBytes)

@@ -29,4 +29,20 @@ internal static class VoterFiles
 
     private static bool IsReplacedWhole(string name) =>
         name is IdentityStore.Name or MemberKey.FileName || SnapshotFormat.TryParse(name, out _, out _);
+
+    /// <summary>Writes a small file durably. After a crash, it is as before or has all the new bytes.</summary>
+    public static void Replace(IDisk disk, string name, ReadOnlySpan<byte> bytes)
+    {
+        string temporary = name + TemporarySuffix;
+        if (disk.Exists(temporary))
+            disk.Delete(temporary);
+        using (IDiskFile file = disk.Create(temporary))
+        {
+            file.Write(0, bytes);
+            file.DataSync();
+        }
+
+        disk.Rename(temporary, name);
+        disk.SyncDirectory();
+    }
 }

@@ -7,7 +7,6 @@ using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 using Paxtor.Testing.Disks;
@@ -147,8 +146,7 @@ internal static class FileParsers
     private static void IdentityFile(byte[] input)
     {
         SimulatedDisk disk = Formed.CopyDurable(new Random(1));
-        byte[] file = new byte[SnapshotFormat.HeaderBytes + input.Length];
-        SnapshotFormat.WritePrefix(file, "PXID"u8, 1, input);
+        byte[] file = SnapshotFormat.WithPrefix("PXID"u8, 1, input);
         disk.Delete(IdentityStore.Name);
         disk.Create(IdentityStore.Name).Dispose();
         Write(disk, IdentityStore.Name, 0, file);
@@ -228,8 +226,7 @@ internal static class FileParsers
     private static byte[] WithChecksums(byte[] input, ReadOnlySpan<byte> magic)
     {
         int length = input.Length == 0 ? 0 : Math.Min(input[0], input.Length - 1);
-        byte[] header = new byte[SnapshotFormat.HeaderBytes + length];
-        SnapshotFormat.WritePrefix(header, magic, 1, input.AsSpan(Math.Min(1, input.Length), length));
+        byte[] header = SnapshotFormat.WithPrefix(magic, 1, input.AsSpan(Math.Min(1, input.Length), length));
         uint crc = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(12));
         byte[] state = input[Math.Min(input.Length, 1 + length)..];
         try

@@ -14,8 +14,7 @@ public sealed class BackupFileTests
     public void Backup_TakenAtATimeThatThereIsNot_IsRefused()
     {
         byte[] body = Convert.FromHexString("08FFFFFFFFFFFFFF7F");
-        byte[] file = new byte[SnapshotFormat.HeaderBytes + body.Length];
-        SnapshotFormat.WritePrefix(file, "PXBK"u8, 1, body);
+        byte[] file = SnapshotFormat.WithPrefix("PXBK"u8, 1, body);
         using TempFolder folder = new();
         string path = folder["backup"];
         File.WriteAllBytes(path, file);
