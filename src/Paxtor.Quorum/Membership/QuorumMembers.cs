@@ -108,7 +108,7 @@ internal sealed record QuorumMembers
     public byte[] ToBytes()
     {
         ProtoWriter writer = new(256);
-        new MembersProto((uint)Level).Write(writer);
+        new MembersProto((ulong)Level).Write(writer);
         foreach (string name in Goal)
             writer.String(MembersProto.GoalField, name);
         new MembersProto

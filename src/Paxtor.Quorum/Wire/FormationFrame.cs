@@ -110,7 +110,7 @@ internal sealed record FormationFrame
             throw new WireFormatException($"a formation frame of stage {(int)frame.Stage} has cluster id {cluster}");
         return new FormationFrame
         {
-            Version = frame.Version,
+            Version = (uint)frame.Version,
             Name = frame.Name,
             ClusterId = cluster,
             State = frame.Stage,

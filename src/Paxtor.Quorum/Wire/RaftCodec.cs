@@ -13,7 +13,7 @@ internal static class RaftCodec
     public static void WriteHead(ProtoWriter writer, in RaftMessage message) =>
         new RaftProto
         {
-            Type = (uint)message.Type,
+            Type = (int)message.Type,
             From = message.From,
             To = message.To,
             Term = message.Term,
@@ -32,7 +32,7 @@ internal static class RaftCodec
     public static void WriteEntries(ProtoWriter writer, ReadOnlySpan<RaftEntry> entries)
     {
         foreach (ref readonly RaftEntry entry in entries)
-            new RaftEntryProto(entry.Term, (uint)entry.Kind, entry.Data.Span).Write(writer, RaftProto.EntriesField);
+            new RaftEntryProto(entry.Term, (int)entry.Kind, entry.Data.Span).Write(writer, RaftProto.EntriesField);
     }
 
     /// <summary>Reads a frame, without the byte of its kind. The data of the entries are slices of one copy.</summary>
@@ -40,7 +40,7 @@ internal static class RaftCodec
     public static RaftMessage Read(ReadOnlySpan<byte> message, LogMemory memory)
     {
         RaftProto raft = RaftProto.Read(message);
-        if (raft.Type is 0 or > (uint)RaftMessageType.CommitNotice or (uint)RaftMessageType.InstallSnapshot)
+        if (raft.Type is <= 0 or > (int)RaftMessageType.CommitNotice or (int)RaftMessageType.InstallSnapshot)
             throw new WireFormatException("a Raft message has a type that is not sent in a frame of its own");
         return new RaftMessage
         {
@@ -61,7 +61,7 @@ internal static class RaftCodec
 
     private static RaftEntry[] ReadEntries(in RaftProto raft, ReadOnlySpan<byte> message, LogMemory memory)
     {
-        if (raft.Type != (uint)RaftMessageType.Append)
+        if (raft.Type != (int)RaftMessageType.Append)
             throw new WireFormatException("a Raft message that is not an append has entries");
         if (raft.LogIndex > ulong.MaxValue - (ulong)raft.Entries.Count)
             throw new WireFormatException("an append has an invalid log position");
@@ -71,7 +71,7 @@ internal static class RaftCodec
         foreach (ReadOnlySpan<byte> bytes in raft.Entries)
         {
             RaftEntryProto entry = RaftEntryProto.Read(bytes);
-            if (entry.Kind > (uint)RaftEntryKind.Configuration)
+            if (entry.Kind is < 0 or > (int)RaftEntryKind.Configuration)
                 throw new WireFormatException("an entry is of a kind that this version does not know");
             if (entry.Term < (i == 0 ? raft.LogTerm : entries[i - 1].Term) || entry.Term > raft.Term)
                 throw new WireFormatException("the terms of an append decrease, or exceed the sender's term");

@@ -25,7 +25,7 @@ public sealed class GeneratedFramesTests
         Proto.Raft read = Proto.Raft.Parser.ParseFrom(Samples.Of(message).AsSpan(1));
         Assert.Equal(
             (
-                (uint)message.Type,
+                (int)message.Type,
                 message.From,
                 message.To,
                 message.Term,
@@ -53,7 +53,7 @@ public sealed class GeneratedFramesTests
     {
         Proto.Formation read = Proto.Formation.Parser.ParseFrom(Samples.Written(Samples.Formation.Write).AsSpan(1));
         Assert.Equal(
-            (1u, "v1@sim", 5UL, 6UL, Proto.FormationStage.Promised, 2, "no"),
+            (1UL, "v1@sim", 5UL, 6UL, Proto.FormationStage.Promised, 2, "no"),
             (read.Version, read.Name, read.ClusterHigh, read.ClusterLow, read.Stage, read.Voters.Count, read.Refusal)
         );
         FormationFrame back = FormationFrame.Read(read.ToByteArray());

@@ -28,7 +28,7 @@ public sealed class GeneratedMembersTests
     {
         Proto.Members read = Proto.Members.Parser.ParseFrom(List.ToBytes());
         Assert.Equal(
-            (1u, "n1@h n2@h", true, 300UL, 1800UL),
+            (1UL, "n1@h n2@h", true, 300UL, 1800UL),
             (read.Level, string.Join(' ', read.Goal), read.Forced, read.ReadmitAfterS, read.ReplaceAfterS)
         );
         Assert.Equal(
