@@ -77,7 +77,9 @@ public sealed partial class LayeringTests
         "Locks",
         "Processes",
         "Names",
+        "Singletons",
         "Node",
+        "Configuration",
         "Hosting",
     ];
 
@@ -95,10 +97,12 @@ public sealed partial class LayeringTests
                 continue;
             }
 
+            // Singletons and Configuration share the namespace of Hosting, so only the next test can tell them apart.
             foreach (Match used in Using().Matches(File.ReadAllText(file)))
             {
-                if (Array.IndexOf(Folders, used.Groups[1].Value) > folder)
-                    wrong.Add($"{path} uses {used.Groups[1].Value}");
+                string name = used.Groups[1].Value;
+                if (Array.IndexOf(Folders, name == "Hosting" ? "Singletons" : name) > folder)
+                    wrong.Add($"{path} uses {name}");
             }
         }
 
@@ -125,7 +129,7 @@ public sealed partial class LayeringTests
     ];
 
     /// <summary>
-    /// Finds what needs no <c>using</c> line: a type of the namespace Paxtor, or one that is named with its folder.
+    /// Finds what no <c>using</c> line shows, since a type need not be in the namespace of its folder.
     /// </summary>
     [Fact]
     public void Types_AreUsedOnlyFromTheirFolderAndAbove()
@@ -140,7 +144,7 @@ public sealed partial class LayeringTests
             .ToList();
         ILookup<string, int> folderOf = (
             from file in files
-            let prefix = file.Code.Contains("namespace Paxtor;", StringComparison.Ordinal) ? "" : file.Folder + "."
+            let prefix = Namespace().Matches(file.Code)[^1].Groups[1].Value + "."
             from Match type in TopLevelType().Matches(file.Code)
             select (Name: prefix + type.Groups[1].Value, Folder: Array.IndexOf(Folders, file.Folder))
         ).ToLookup(static t => t.Name, static t => t.Folder, StringComparer.Ordinal);
@@ -148,9 +152,10 @@ public sealed partial class LayeringTests
         string[] found =
         [
             .. from file in files
+            from visible in Namespace().Matches(file.Code).Select(static m => m.Groups[1].Value).Append("Paxtor")
             from Match used in Name().Matches(file.Code)
             from name in new[] { used.Groups[1].Value, used.Groups[1].Value + used.Groups[2].Value }
-            where folderOf[name].Any(folder => folder > Array.IndexOf(Folders, file.Folder))
+            where folderOf[$"{visible}.{name}"].Any(folder => folder > Array.IndexOf(Folders, file.Folder))
             select $"{file.Name} -> {name}",
         ];
 
@@ -223,6 +228,9 @@ public sealed partial class LayeringTests
 
     [GeneratedRegex(@"^using Paxtor\.(\w+);", RegexOptions.Multiline)]
     private static partial Regex Using();
+
+    [GeneratedRegex(@"^(?:using|namespace) ([\w.]+);", RegexOptions.Multiline)]
+    private static partial Regex Namespace();
 
     /// <summary>Comments and texts, and the names of members of enums, of properties and of nullable values.</summary>
     [GeneratedRegex(@"//.*|""(?:[^""\\\n]|\\.)*""|^ +\w+,$|\b\w+(?= \{ get|\?\.)", RegexOptions.Multiline)]
