@@ -33,7 +33,7 @@ internal sealed class NameService : IClusterNames
         ForeignRecords = new ForeignRecordLog(store.Loop, log);
         Claims = new NameClaims(store, sessions);
         Idle = new IdleDeactivation(this);
-        Host = new NameHost(store.Loop, runtime, Claims, log) { Forwarding = new MailForwarding(this), Idle = Idle };
+        Host = new NameHost(this, Claims);
         HostedCounts = new HostedNameCounts(this);
         Versions = new ClusterVersions(this);
         Moves = new MethodMoves(this);
@@ -47,10 +47,6 @@ internal sealed class NameService : IClusterNames
         Evacuation = new NameEvacuation(this, sessions);
         starvation.OnChanged = Evacuation.Publish;
         members.Observe(Evacuation.OnMembersChanged);
-        Host.Admit = Evacuation.AdmitAsync;
-        Host.FindSpec = Permanents.Find;
-        Host.Move = new NameHandover(this).MoveAsync;
-        Host.TryMoveForReminder = Moves.TryMoveForReminder;
         Public = new NodeNames(runtime.Declarations, runtime.Processes);
         Public.Begin(this);
         runtime.ClusterNames = this;
@@ -114,39 +110,6 @@ internal sealed class NameService : IClusterNames
     public NodeNames Public { get; }
 
     /// <summary>
-    /// Finds the process of a name, or has it started. Thread-safe. Await it on the caller's context.
-    /// </summary>
-    /// <param name="spec">The name.</param>
-    /// <param name="method">The method that the process must have; null for none.</param>
-    /// <param name="notPid">
-    /// A process that has ended or cannot be reached, and so is not the result. The default value for none.
-    /// </param>
-    /// <param name="unreachable">
-    /// The exception, if that process cannot be reached. Thrown when the name still has that process after the time
-    /// limit.
-    /// </param>
-    /// <param name="timeout">The time limit.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    public ValueTask<Pid> FindAsync(
-        NamedProcessSpec spec,
-        ContractMethod? method,
-        Pid notPid,
-        NodeUnreachableException? unreachable,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    ) =>
-        FindAsync(
-            new NameLookup(spec)
-            {
-                Method = method,
-                NotPid = notPid,
-                Unreachable = unreachable,
-            },
-            timeout,
-            cancellationToken
-        );
-
-    /// <summary>
     /// Finds the process of a name, or has it started, for a caller without a time-out. It waits for as long as the
     /// start may take. While there is no quorum or no node can be reached, it waits only for as long as a call would.
     /// Thread-safe.
@@ -158,7 +121,8 @@ internal sealed class NameService : IClusterNames
             cancellationToken
         );
 
-    private ValueTask<Pid> FindAsync(NameLookup lookup, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Finds or starts the process of a name. Thread-safe. Await it on the caller's context.</summary>
+    public ValueTask<Pid> FindAsync(NameLookup lookup, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<Pid>(cancellationToken);

@@ -9,9 +9,9 @@ namespace Paxtor;
 /// <remarks>If the class is also started without a name, give the parameter the default value null.</remarks>
 public sealed class NameTenure
 {
-    private readonly HostedName name;
+    private readonly Activation name;
 
-    internal NameTenure(HostedName name) => this.name = name;
+    internal NameTenure(Activation name) => this.name = name;
 
     /// <summary>The key of the name.</summary>
     public LockKey Key => name.Key;

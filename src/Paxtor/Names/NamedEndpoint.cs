@@ -246,15 +246,10 @@ internal sealed class NamedEndpoint(
                     .CallAsync<TContract, TRequest, TResult>(request, cancellationToken)
                     .ConfigureAwait(OwnContext.IsCurrent);
             }
-            catch (ProcessNotFoundException)
+            catch (PaxtorException e) when (e is ProcessNotFoundException or NodeUnreachableException)
             {
                 Forget(resolved);
-                (dead, unreachable) = (resolved, null);
-            }
-            catch (NodeUnreachableException e)
-            {
-                Forget(resolved);
-                (dead, unreachable) = (resolved, e);
+                (dead, unreachable) = (resolved, e as NodeUnreachableException);
             }
             catch (CallInterruptedException)
             {
@@ -424,16 +419,10 @@ internal sealed class NamedEndpoint(
                 {
                     any = await items.MoveNextAsync().ConfigureAwait(OwnContext.IsCurrent);
                 }
-                catch (ProcessNotFoundException)
+                catch (PaxtorException e) when (e is ProcessNotFoundException or NodeUnreachableException)
                 {
                     Forget(resolved);
-                    (dead, unreachable) = (resolved, null);
-                    continue;
-                }
-                catch (NodeUnreachableException e)
-                {
-                    Forget(resolved);
-                    (dead, unreachable) = (resolved, e);
+                    (dead, unreachable) = (resolved, e as NodeUnreachableException);
                     continue;
                 }
 
@@ -454,10 +443,14 @@ internal sealed class NamedEndpoint(
     {
         try
         {
+            NameLookup lookup = new(spec)
+            {
+                Method = method,
+                NotPid = dead?.Pid ?? default,
+                Unreachable = unreachable,
+            };
             return Resolve(
-                await names
-                    .FindAsync(spec, method, dead?.Pid ?? default, unreachable, timeout, cancellationToken)
-                    .ConfigureAwait(OwnContext.IsCurrent)
+                await names.FindAsync(lookup, timeout, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             );
         }
         catch (ProcessNotFoundException e) when (options.Timeout > TimeSpan.Zero)

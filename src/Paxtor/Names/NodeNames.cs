@@ -239,19 +239,19 @@ internal sealed class NodeNames : INames
                 dead == default && service.Cache.Find(spec) is { } last
                     ? last
                     : await service
-                        .FindAsync(spec, null, dead, unreachable, declarations.CallOptions.Timeout, cancellationToken)
+                        .FindAsync(
+                            new NameLookup(spec) { NotPid = dead, Unreachable = unreachable },
+                            declarations.CallOptions.Timeout,
+                            cancellationToken
+                        )
                         .ConfigureAwait(OwnContext.IsCurrent);
             try
             {
                 return await deliver(pid, state).ConfigureAwait(OwnContext.IsCurrent);
             }
-            catch (ProcessNotFoundException)
+            catch (PaxtorException e) when (e is ProcessNotFoundException or NodeUnreachableException)
             {
-                (dead, unreachable) = (pid, null);
-            }
-            catch (NodeUnreachableException e)
-            {
-                (dead, unreachable) = (pid, e);
+                (dead, unreachable) = (pid, e as NodeUnreachableException);
             }
 
             service.Cache.Drop(spec, dead);

@@ -25,9 +25,6 @@ internal sealed class SingletonState(
     public LockKey Key => hold.Key;
 
     /// <inheritdoc/>
-    public bool NeedsOpen => false;
-
-    /// <inheritdoc/>
     public int Version { get; } = writer.Record.Version;
 
     /// <inheritdoc/>
@@ -42,9 +39,6 @@ internal sealed class SingletonState(
             $"The state of the singleton {hold.Key} is {size} bytes, but the limit is {MaxBytes:N0}. The previous "
                 + "state is unchanged. Store less in it, and keep the rest in a database."
         );
-
-    /// <inheritdoc/>
-    public ValueTask OpenAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte>? TakeValue() => first;
@@ -93,13 +87,4 @@ internal sealed class SingletonState(
             )
         );
     }
-
-    /// <inheritdoc/>
-    public ValueTask RemindAsync(string name, Schedule schedule) => throw NoReminders();
-
-    /// <inheritdoc/>
-    public ValueTask ForgetAsync(string name) => throw NoReminders();
-
-    private NotSupportedException NoReminders() =>
-        new($"The singleton {hold.Key} does not support reminders. Pass a schedule to AddClusterSingleton instead.");
 }

@@ -33,6 +33,15 @@ internal static class ReminderEdits
         return Put(record, named);
     }
 
+    /// <summary>Replaces one reminder; null removes it.</summary>
+    public static StateRecord Replace(StateRecord record, ReminderRecord old, ReminderRecord? next)
+    {
+        ImmutableArray<ReminderRecord> reminders = record.Reminders.Remove(old);
+        if (next is not null)
+            reminders = reminders.Add(next);
+        return record with { Reminders = reminders, Start = reminders.IsEmpty ? default : record.Start };
+    }
+
     /// <summary>Divides changes by whether their reminder is set or removed in the end.</summary>
     public static (ReminderChange[] Sets, ReminderChange[] Removals) Split(ReminderChange[] changes)
     {

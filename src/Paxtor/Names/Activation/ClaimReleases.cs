@@ -23,7 +23,7 @@ internal sealed class ClaimReleases(ICoordinationStore store)
     /// <param name="name">The name.</param>
     /// <param name="record">The record of the name, if it is empty and so to be removed too.</param>
     /// <returns>False when the claim may still be there.</returns>
-    public ValueTask<bool> TryReleaseAsync(HostedName name, StoreKey? record)
+    public ValueTask<bool> TryReleaseAsync(Activation name, StoreKey? record)
     {
         StoreKey claim = NameKeys.Claim(name.Key, name.Request.Restart);
         int bytes = 3 * (claim.Length + OverheadBytes);
@@ -80,9 +80,9 @@ internal sealed class ClaimReleases(ICoordinationStore store)
         Send();
     }
 
-    private sealed class Batch(HostedName first, LoopBroadcast<bool> done)
+    private sealed class Batch(Activation first, LoopBroadcast<bool> done)
     {
-        public HostedName First => first;
+        public Activation First => first;
 
         public LoopBroadcast<bool> Done => done;
 

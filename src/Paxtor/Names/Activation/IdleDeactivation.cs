@@ -35,7 +35,7 @@ internal sealed class IdleDeactivation
     private readonly LoopTimer timer;
 
     /// <summary>The names with a time-out, by the timestamp before which it cannot have passed.</summary>
-    private PriorityQueue<HostedName, long> timed = new();
+    private PriorityQueue<Activation, long> timed = new();
 
     /// <summary>The number of names in <see cref="timed"/> whose process has ended for another reason.</summary>
     private int ended;
@@ -77,7 +77,7 @@ internal sealed class IdleDeactivation
         request.Restart == NameRestart.Temporary && OptionOf(request) is { Ticks: > 0 } timeout ? timeout : null;
 
     /// <summary>Begins to follow a name whose process has started.</summary>
-    public void Add(HostedName name)
+    public void Add(Activation name)
     {
         if (name.HasEnded)
             return;
@@ -94,7 +94,7 @@ internal sealed class IdleDeactivation
     }
 
     /// <summary>Forgets a name whose process has ended.</summary>
-    public void Remove(HostedName name)
+    public void Remove(Activation name)
     {
         if (name.Idleness == Idleness.Unknown)
             return;
@@ -184,7 +184,7 @@ internal sealed class IdleDeactivation
         }
     }
 
-    private void Look(HostedName name, long now)
+    private void Look(Activation name, long now)
     {
         if (name.HasEnded)
         {
@@ -210,7 +210,7 @@ internal sealed class IdleDeactivation
         }
     }
 
-    private bool TryDeactivate(HostedName name, ExitReason reason, bool despiteMonitors)
+    private bool TryDeactivate(Activation name, ExitReason reason, bool despiteMonitors)
     {
         // A node monitors a process as long as it sends one-way messages to it. Such a process needs a forwarder. While
         // there are too many, it waits until its monitors have ended, and then needs none.

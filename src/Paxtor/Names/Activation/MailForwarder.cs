@@ -102,7 +102,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
     }
 
     /// <summary>Puts the messages from the mailbox of the process before those that came later.</summary>
-    public void Collect(HostedName name, ProcessCell cell, List<OneWayMessage> left)
+    public void Collect(Activation name, ProcessCell cell, List<OneWayMessage> left)
     {
         IsClosed = true;
         session = name.Session;
@@ -238,7 +238,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
     private void PostFirst(OneWayMessage message, Pid target)
     {
         ProcessCell? cell = Runtime.Find(target);
-        if (cell?.ClusterName is HostedName name)
+        if (cell?.ClusterName is Activation name)
             name.GotRemoteMessages = true;
         Runtime.Budget.Remove(this, message);
         switch (cell?.Post(message, isSent: true) ?? PostResult.NotFound)

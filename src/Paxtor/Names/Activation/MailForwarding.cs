@@ -44,7 +44,7 @@ internal sealed class MailForwarding(NameService service)
     public MailForwarder? Of(long number) =>
         forwarders.GetValueOrDefault(number)
         ?? (
-            service.Runtime.Find(number)?.ClusterName is HostedName { IsEnding: true, HasEnded: false } name
+            service.Runtime.Find(number)?.ClusterName is Activation { IsEnding: true, HasEnded: false } name
                 ? Of(name)
                 : null
         );
@@ -55,7 +55,7 @@ internal sealed class MailForwarding(NameService service)
         // A call waits only if it could overtake messages of its sender.
         MailForwarder? forwarder =
             message is OneWayMessage
-            || service.Runtime.Find(number)?.ClusterName is not HostedName { GotRemoteMessages: false }
+            || service.Runtime.Find(number)?.ClusterName is not Activation { GotRemoteMessages: false }
                 ? Of(number)
                 : forwarders.GetValueOrDefault(number);
         mailbox = forwarder;
@@ -77,7 +77,7 @@ internal sealed class MailForwarding(NameService service)
 
     /// <summary>Takes the one-way messages of a process that has ended.</summary>
     /// <returns>Its forwarder. Null when it has no messages and expects none.</returns>
-    public MailForwarder? Collect(HostedName name, ProcessCell cell, List<OneWayMessage>? left)
+    public MailForwarder? Collect(Activation name, ProcessCell cell, List<OneWayMessage>? left)
     {
         MailForwarder? forwarder =
             left is not null || cell.HasRemoteLinks || name.GotRemoteMessages
@@ -174,7 +174,7 @@ internal sealed class MailForwarding(NameService service)
 
     private bool IsIdle => busy.Count == 0 && service.SendQueues.IsEmpty;
 
-    private MailForwarder Of(HostedName name)
+    private MailForwarder Of(Activation name)
     {
         if (!forwarders.TryGetValue(name.Pid.Number, out MailForwarder? forwarder))
             forwarders.Add(name.Pid.Number, forwarder = new MailForwarder(this, name.Pid, name.Request));

@@ -18,7 +18,7 @@ namespace Paxtor.Names;
 /// that read the claim can send to the pid at once: messages that arrive before the process has started wait in its
 /// mailbox.
 /// </remarks>
-internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaims claims, ILogger log)
+internal sealed class NameHost(NameService service, NameClaims claims)
 {
     /// <summary>
     /// The time for which a start is tried without a quorum. Then the reply is <see cref="StartNameOutcome.NoQuorum"/>.
@@ -27,14 +27,15 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
 
     public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("the actor was removed");
 
-    private readonly Dictionary<LockKey, HostedName> hosted = [];
+    private readonly Dictionary<LockKey, Activation> hosted = [];
+    private readonly NameHandover handover = new(service);
     private bool leaving;
 
-    public EventLoop Loop { get; } = loop;
+    public EventLoop Loop { get; } = service.Loop;
 
-    public ProcessRuntime Runtime { get; } = runtime;
+    public ProcessRuntime Runtime { get; } = service.Runtime;
 
-    public ILogger Log { get; } = log;
+    public ILogger Log { get; } = service.Log;
 
     /// <summary>The rights of this node, by its own credential.</summary>
     public PeerAccess Access { get; set; } = PeerAccess.Full;
@@ -43,7 +44,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
     public int Count => hosted.Count;
 
     /// <summary>The names that this node has.</summary>
-    public IEnumerable<HostedName> All => hosted.Values;
+    public IEnumerable<Activation> All => hosted.Values;
 
     /// <summary>Whether this node leaves. Then it starts no more processes.</summary>
     public bool IsLeaving => leaving;
@@ -53,39 +54,27 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
     {
         Loop.AssertCurrent();
         leaving = true;
-        foreach (HostedName name in hosted.Values)
+        foreach (Activation name in hosted.Values)
             name.MovesAtEnd |= !name.IsEnding;
     }
 
-    /// <summary>
-    /// Hands a name over to another node. Returns the process that has the name then, or null.
-    /// </summary>
-    public Func<HostedName, int, ValueTask<Pid?>>? Move { get; set; }
-
-    /// <summary>See <see cref="NameEvacuation.AdmitAsync"/>.</summary>
-    public Func<HostedName, ValueTask<StartNameReply?>>? Admit { get; set; }
-
-    /// <summary>See <see cref="MethodMoves.TryMoveForReminder"/>.</summary>
-    public Predicate<StatefulName>? TryMoveForReminder { get; set; }
+    public NameService Service => service;
 
     /// <summary>Passes on the one-way messages that processes leave.</summary>
-    public required MailForwarding Forwarding { get; init; }
+    public MailForwarding Forwarding { get; } = new(service);
 
-    public required IdleDeactivation Idle { get; init; }
+    public IdleDeactivation Idle { get; } = service.Idle;
 
     /// <summary>Whether names must be on other nodes, if one of them takes them.</summary>
     public bool KeepsOut { get; set; }
 
     /// <summary>The reminders of the names on this node.</summary>
-    public HostedReminders Reminders { get; } = new(loop);
+    public ReminderTimer Reminders { get; } = new(service.Loop);
 
     /// <summary>The metrics of this node's names.</summary>
     public NameMetrics Metrics { get; } = new();
 
-    /// <summary>Returns what this node knows of a permanent name: its spec, or when it was removed.</summary>
-    public Func<LockKey, PermanentName?>? FindSpec { get; set; }
-
-    public HostedName? Find(LockKey key) => hosted.GetValueOrDefault(key);
+    public Activation? Find(LockKey key) => hosted.GetValueOrDefault(key);
 
     /// <summary>Whether a name is claimed for a process and not released. For tests.</summary>
     public bool HoldsClaimOf(Pid pid) => hosted.Values.Any(h => h.IsClaimed && h.Pid == pid);
@@ -94,9 +83,9 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
     public void EndIfRemoved(LockKey key)
     {
         if (
-            hosted.TryGetValue(key, out HostedName? name)
+            hosted.TryGetValue(key, out Activation? name)
             && name.Request.Restart == NameRestart.Permanent
-            && FindSpec?.Invoke(key) is { Spec: null } known
+            && service.Permanents.Find(key) is { Spec: null } known
             && known.SpecRevision >= name.Revision
         )
             name.AskToExit(RemovedReason);
@@ -120,7 +109,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
             };
         while (true)
         {
-            if (hosted.TryGetValue(request.Key, out HostedName? here))
+            if (hosted.TryGetValue(request.Key, out Activation? here))
             {
                 if (!here.IsEnding)
                 {
@@ -146,7 +135,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
             // The class is declared here, but this node may not have the name. So the caller asks another node.
             if (Access.KeyPrefixes is not null && KeyAccess.Refuse(Access, Runtime.Node, request.Key) is { } denial)
                 return new StartNameReply(StartNameOutcome.Leaving, Text: denial, Names: Count);
-            HostedName added = Make(request);
+            Activation added = Make(request);
             hosted.Add(request.Key, added);
             LoopBroadcast<StartNameReply> started = added.Started!;
             // The reply to a move comes before the process has started.
@@ -168,12 +157,12 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
     /// Releases the name of a process that has ended. If the name moves, it is first handed over to another node. If
     /// one-way messages are left, it goes straight to a new process.
     /// </summary>
-    public async ValueTask ReleaseAsync(HostedName name, MailForwarder? mail)
+    public async ValueTask ReleaseAsync(Activation name, MailForwarder? mail)
     {
-        bool isLeftEmpty = name is StatefulName stateful && await stateful.CloseAsync().ConfigureAwait(false);
+        bool isLeftEmpty = name is StatefulActivation stateful && await stateful.CloseAsync().ConfigureAwait(false);
         bool isRestarted = mail is { Messages: > 0 } && await TryRestartAsync(name, mail).ConfigureAwait(false);
-        if (!isRestarted && name.MovesAtEnd && !name.Session!.IsLost && Move is { } move)
-            name.MovedTo = await move(name, mail?.Messages ?? 0).ConfigureAwait(false);
+        if (!isRestarted && name.MovesAtEnd && !name.Session!.IsLost)
+            name.MovedTo = await handover.MoveAsync(name, mail?.Messages ?? 0).ConfigureAwait(false);
 
         // If the claim has moved although no node confirmed it, it has another revision. Then this release does not
         // remove it.
@@ -187,7 +176,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
         mail?.Open(name.MovedTo);
     }
 
-    private async ValueTask ReleaseClaimAsync(HostedName name, StoreKey? record)
+    private async ValueTask ReleaseClaimAsync(Activation name, StoreKey? record)
     {
         if (!name.IsDeactivated || !await Idle.Releases.TryReleaseAsync(name, record).ConfigureAwait(false))
             await claims
@@ -200,12 +189,12 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
     /// mailbox. The claim moves in one transaction, so no other process can get later messages first.
     /// </summary>
     /// <returns>Whether the next process has the messages.</returns>
-    private async ValueTask<bool> TryRestartAsync(HostedName name, MailForwarder mail)
+    private async ValueTask<bool> TryRestartAsync(Activation name, MailForwarder mail)
     {
         name.MovesAtEnd |= leaving || (KeepsOut && !name.Request.IsLastResort);
         if (name.MovesAtEnd || name.Session!.IsLost)
             return false;
-        HostedName next = Make(
+        Activation next = Make(
             name.Request with
             {
                 MovesFrom = name.Revision,
@@ -240,17 +229,17 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
             ? Conflict(conflict)
             : new StartNameReply(StartNameOutcome.Running, claim.Pid, Names: Count);
 
-    private HostedName Make(StartNameRequest request)
+    private Activation Make(StartNameRequest request)
     {
         // The string of the declaration is in memory anyway. The string of the frame would stay as long as the name.
         ProcessDeclaration? declaration = Runtime.Declarations.Find(request.Class);
         request.Class = declaration?.Name ?? request.Class;
         return declaration is { Info.HasRecord: true }
-            ? new StatefulName(this, request, declaration)
-            : new HostedName(this, request);
+            ? new StatefulActivation(this, request, declaration)
+            : new Activation(this, request);
     }
 
-    private async ValueTask RunAsync(HostedName name, string? from = null)
+    private async ValueTask RunAsync(Activation name, string? from = null)
     {
         try
         {
@@ -290,14 +279,17 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
     }
 
     /// <returns>Null when the process runs, else the reply that says why it does not.</returns>
-    private async ValueTask<StartNameReply?> ClaimAndStartAsync(HostedName name, string? from)
+    private async ValueTask<StartNameReply?> ClaimAndStartAsync(Activation name, string? from)
     {
-        if (Admit is { } admit && await admit(name).ConfigureAwait(false) is { } reply)
+        if (await service.Evacuation.AdmitAsync(name).ConfigureAwait(false) is { } reply)
             return reply;
         // The request is used again for later processes of the name.
         (int mail, name.Request.Mail) = (name.Request.Mail, 0);
         long specRevision = 0;
-        if (name.Request.Restart == NameRestart.Permanent && FindSpec?.Invoke(name.Key) is { Spec: { } first } seen)
+        if (
+            name.Request.Restart == NameRestart.Permanent
+            && service.Permanents.Find(name.Key) is { Spec: { } first } seen
+        )
             (specRevision, name.Request) = (
                 seen.SpecRevision,
                 name.Request.Conflict(first.Class, NameRestart.Permanent) is null
@@ -324,7 +316,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
                     mayCreate ? request.ToSpec() : null,
                     specRevision,
                     request.MovesFrom,
-                    name is StatefulName { Reads: var reads } ? reads : [],
+                    name is StatefulActivation { Reads: var reads } ? reads : [],
                     deadline,
                     () => !leaving && cell.Phase == ProcessPhase.Starting
                 )
@@ -336,7 +328,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
                 cell.TakeClusterName(name);
                 // The watch may have reported a removal before the result of the claim came.
                 EndIfRemoved(request.Key);
-                if (name is StatefulName stateful && stateful.Read(claims.Store, result.Read) is { } problem)
+                if (name is StatefulActivation stateful && stateful.Read(claims.Store, result.Read) is { } problem)
                 {
                     begin.Drop(cell);
                     return new StartNameReply(StartNameOutcome.UnusableState, Text: problem, Names: Count);
@@ -352,7 +344,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
                 {
                     await begin.Launch(cell, request.StartTimeout, CancellationToken.None).ConfigureAwait(false);
                 }
-                catch (ProcessStartException) when (name is StatefulName { Problem: { } cannotStart })
+                catch (ProcessStartException) when (name is StatefulActivation { Problem: { } cannotStart })
                 {
                     return new StartNameReply(StartNameOutcome.UnusableState, Text: cannotStart, Names: Count);
                 }
@@ -406,7 +398,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
         return new StartNameReply(StartNameOutcome.Conflict, Text: text, Names: Count);
     }
 
-    private static PaxtorException Describe(HostedName name, Exception error) =>
+    private static PaxtorException Describe(Activation name, Exception error) =>
         error switch
         {
             PaxtorException known => known,
@@ -423,7 +415,7 @@ internal sealed class NameHost(EventLoop loop, ProcessRuntime runtime, NameClaim
             ),
         };
 
-    private void Forget(HostedName name)
+    private void Forget(Activation name)
     {
         if (ReferenceEquals(Find(name.Key), name))
             hosted.Remove(name.Key);

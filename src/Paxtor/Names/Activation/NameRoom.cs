@@ -48,7 +48,7 @@ internal sealed class NameRoom(NameService service)
     private static readonly TimeSpan ShortestIdle = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, ClassUse> classes = new(StringComparer.Ordinal);
-    private Queue<(HostedName Name, long UsedAt)> chosen = [];
+    private Queue<(Activation Name, long UsedAt)> chosen = [];
     private (long Bytes, long Limit)? reported;
 
     /// <summary>The size of the claims of this node.</summary>
@@ -75,7 +75,7 @@ internal sealed class NameRoom(NameService service)
     public void Report(long bytes, long limit) => reported = limit > 0 ? (bytes, limit) : null;
 
     /// <summary>Counts a name that comes (1) or goes (-1).</summary>
-    public void Count(HostedName name, bool hasTimeout, int change)
+    public void Count(Activation name, bool hasTimeout, int change)
     {
         ref ClassUse use = ref CollectionsMarshal.GetValueRefOrAddDefault(classes, name.Request.Class, out _);
         long bytes = change * ClaimBytes(name);
@@ -138,9 +138,9 @@ internal sealed class NameRoom(NameService service)
     }
 
     /// <summary>Returns the next name that was chosen, and its last use at that time. Null for none.</summary>
-    public (HostedName Name, long UsedAt)? TakeChosen()
+    public (Activation Name, long UsedAt)? TakeChosen()
     {
-        if (!chosen.TryDequeue(out (HostedName, long) next))
+        if (!chosen.TryDequeue(out (Activation, long) next))
             return null;
         if (chosen.Count == 0)
             chosen = [];
@@ -160,12 +160,12 @@ internal sealed class NameRoom(NameService service)
     {
         long latest = Time.GetTimestamp() - Time.ToTimestamp(ShortestIdle);
         HashSet<string> allowed = new(classes.Keys.Where(MayBeChosen), StringComparer.Ordinal);
-        PriorityQueue<HostedName, long> idle = new(
+        PriorityQueue<Activation, long> idle = new(
             service
                 .Host.All.Where(n => n.UsedAt <= latest && allowed.Contains(n.Request.Class) && n.MayDeactivate)
                 .Select(static n => (n, n.UsedAt))
         );
-        while (bytes > 0 && idle.TryDequeue(out HostedName? name, out long usedAt))
+        while (bytes > 0 && idle.TryDequeue(out Activation? name, out long usedAt))
         {
             // References to a name with its own arguments need not say how to start it again.
             if (
@@ -191,7 +191,7 @@ internal sealed class NameRoom(NameService service)
 
     private bool HasPassed(long? since, TimeSpan time) => since is not { } at || Time.GetElapsedTime(at) >= time;
 
-    private int ClaimBytes(HostedName name) =>
+    private int ClaimBytes(Activation name) =>
         ClaimOverheadBytes + name.Key.Encoded.Length + name.Request.Class.Length + service.Node.Length;
 
     /// <summary>The claims of one class on this node: all, and the temporary ones without a time-out.</summary>

@@ -181,7 +181,7 @@ internal sealed class NameBalancer
     private async ValueTask HandOverAsync(Round round, List<NameTaker> takers, double mean)
     {
         LoopAutoResetEvent timer = new(Loop);
-        Queue<HostedName> names = new(service.Host.All);
+        Queue<Activation> names = new(service.Host.All);
         long end = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(RoundTime);
         while (MayMove && round.Failed == 0 && Loop.Time.GetTimestamp() < end)
         {
@@ -191,11 +191,11 @@ internal sealed class NameBalancer
                 begun < MovesPerBeat
                     && round.Moving <= round.Moved
                     && service.Host.Count - round.Moving > mean
-                    && names.TryDequeue(out HostedName? next);
+                    && names.TryDequeue(out Activation? next);
 
             )
             {
-                if (next is StatefulName name && TryMove(round, name, takers, mean))
+                if (next is StatefulActivation name && TryMove(round, name, takers, mean))
                     begun++;
             }
 
@@ -205,7 +205,7 @@ internal sealed class NameBalancer
         }
     }
 
-    private bool TryMove(Round round, StatefulName name, List<NameTaker> takers, double mean)
+    private bool TryMove(Round round, StatefulActivation name, List<NameTaker> takers, double mean)
     {
         if (
             !name.IsIdle
@@ -233,7 +233,7 @@ internal sealed class NameBalancer
         return true;
     }
 
-    private async ValueTask FollowAsync(Round round, StatefulName name, NameTaker taker)
+    private async ValueTask FollowAsync(Round round, StatefulActivation name, NameTaker taker)
     {
         await name.WaitReleasedAsync().ConfigureAwait(false);
         round.Moving--;

@@ -33,10 +33,10 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     private const int MaxMoving = 256;
 
     /// <summary>The names that did not move at once, each with the timestamp of the first try.</summary>
-    private readonly Dictionary<HostedName, long> late = [];
+    private readonly Dictionary<Activation, long> late = [];
 
     /// <summary>The names whose processes end so that they can move.</summary>
-    private readonly HashSet<HostedName> moving = [];
+    private readonly HashSet<Activation> moving = [];
 
     /// <summary>The hosts that take names. Null until this maintenance has met another host that does not.</summary>
     private string[]? openHosts;
@@ -60,7 +60,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     /// Waits for the thread pool before a name is claimed, since only a process that has run can release its claim.
     /// </summary>
     /// <returns>Null if the name may start here. Otherwise its process elsewhere, or a refusal.</returns>
-    public async ValueTask<StartNameReply?> AdmitAsync(HostedName name)
+    public async ValueTask<StartNameReply?> AdmitAsync(Activation name)
     {
         StartNameRequest request = name.Request;
         // These messages have no other mailbox to wait in.
@@ -103,7 +103,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         service.Host.KeepsOut = true;
         Publish();
         OnMembersChanged();
-        foreach (HostedName name in service.Host.All)
+        foreach (Activation name in service.Host.All)
             name.Request.IsLastResort = false;
         if (isMoving)
             return;
@@ -160,10 +160,10 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     private bool TryMoveSome()
     {
         Dictionary<(string, uint, int), bool> known = [];
-        foreach (HostedName name in moving)
+        foreach (Activation name in moving)
             CancelIfLate(name);
         bool isLeft = false;
-        foreach (HostedName name in service.Host.All)
+        foreach (Activation name in service.Host.All)
         {
             // The other nodes have refused this name, or would. It would only come back.
             if (name.Request.IsLastResort || !IsElsewhere(name, known))
@@ -189,13 +189,13 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         return isLeft || moving.Count > 0;
     }
 
-    private void CancelIfLate(HostedName name)
+    private void CancelIfLate(Activation name)
     {
         if (IsLate(name, HandlerTimeout))
             name.AskToExit(LateReason);
     }
 
-    private bool IsLate(HostedName name, TimeSpan timeout)
+    private bool IsLate(Activation name, TimeSpan timeout)
     {
         if (late.TryGetValue(name, out long since))
             return Loop.Time.GetElapsedTime(since) >= timeout;
@@ -203,7 +203,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         return false;
     }
 
-    private async ValueTask FollowAsync(HostedName name)
+    private async ValueTask FollowAsync(Activation name)
     {
         await name.WaitReleasedAsync().ConfigureAwait(false);
         late.Remove(name);
@@ -213,7 +213,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     }
 
     /// <summary>Whether another node takes the class of a name, has its method and can read its state.</summary>
-    private bool IsElsewhere(HostedName name, Dictionary<(string, uint, int), bool> known)
+    private bool IsElsewhere(Activation name, Dictionary<(string, uint, int), bool> known)
     {
         var need = (name.Request.Class, name.Request.Method, name.StateVersion);
         if (!known.TryGetValue(need, out bool isElsewhere))

@@ -26,7 +26,7 @@ internal sealed class NameHandover(NameService service)
     /// <param name="name">The name.</param>
     /// <param name="mail">The number of one-way messages that its process has left.</param>
     /// <returns>The process that has the name now; null when this node still has the claim.</returns>
-    public async ValueTask<Pid?> MoveAsync(HostedName name, int mail)
+    public async ValueTask<Pid?> MoveAsync(Activation name, int mail)
     {
         HashSet<string> asked = new(StringComparer.Ordinal) { service.Node };
         // A node that stays has time to wait for the start, unless that may take for ever. Messages are sent after the
@@ -83,7 +83,7 @@ internal sealed class NameHandover(NameService service)
         return null;
     }
 
-    private string? Choose(HostedName name, uint[] mail, HashSet<string> asked)
+    private string? Choose(Activation name, uint[] mail, HashSet<string> asked)
     {
         if (
             name.MovesTo is { } node

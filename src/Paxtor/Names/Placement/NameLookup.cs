@@ -26,7 +26,7 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     /// </summary>
     public Pid NotPid { get; init; }
 
-    /// <summary>Why <see cref="NotPid"/> cannot be reached; null when it has ended.</summary>
+    /// <summary>Why <see cref="NotPid"/> cannot be reached; null when it has ended. Thrown at the timeout.</summary>
     public NodeUnreachableException? Unreachable { get; init; }
 
     /// <summary>

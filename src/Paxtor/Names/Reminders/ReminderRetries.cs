@@ -1,12 +1,21 @@
 namespace Paxtor.Names;
 
-/// <summary>The retry policy for the reminders of a class that has set one. Their failures are stored.</summary>
+/// <summary>
+/// Decides when a failed reminder is retried. A value is the policy of a class that has set one, whose failures are
+/// stored. Other classes get <see cref="DefaultPauseMs"/>.
+/// </summary>
 /// <param name="MaxRetries">The retries of one due time; null for no limit.</param>
 /// <param name="BackOff">The pause after the first failure.</param>
 /// <param name="MaxBackOff">The longest pause.</param>
 internal readonly record struct ReminderRetries(int? MaxRetries, TimeSpan BackOff, TimeSpan MaxBackOff)
 {
+    public const long LongestDefaultPauseMs = 30_000;
+    private const long ShortestDefaultPauseMs = 1_000;
+
     private static readonly TimeSpan Longest = TimeSpan.FromDays(365);
+
+    /// <summary>Returns a pause as long as the reminder is late, so it doubles with each failure.</summary>
+    public static long DefaultPauseMs(long lateMs) => Math.Clamp(lateMs, ShortestDefaultPauseMs, LongestDefaultPauseMs);
 
     /// <summary>Returns the pause after one more failure; null if the due time is given up.</summary>
     /// <param name="earlier">The failures before this one.</param>

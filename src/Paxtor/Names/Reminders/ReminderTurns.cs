@@ -12,9 +12,6 @@ namespace Paxtor.Names;
 /// </remarks>
 internal sealed class ReminderTurns
 {
-    private const long ShortestPauseMs = 1_000;
-    private const long LongestPauseMs = 30_000;
-
     /// <summary>The time in which reminders that are handled share one save.</summary>
     private const long SharedMarkMs = 1_000;
 
@@ -33,11 +30,9 @@ internal sealed class ReminderTurns
 
     public bool HasPaused => paused.Count > 0;
 
-    /// <summary>
-    /// Returns the pause after a failure. It is as long as the reminder is late, so it doubles. Thread-safe.
-    /// </summary>
+    /// <summary>Returns the pause after a failure that is not stored. Thread-safe.</summary>
     public long PauseAfter(ReminderRecord reminder, long nowMs) =>
-        Math.Clamp(nowMs - LateSince(reminder), ShortestPauseMs, LongestPauseMs);
+        ReminderRetries.DefaultPauseMs(nowMs - LateSince(reminder));
 
     /// <summary>Holds back a reminder that has failed.</summary>
     /// <param name="failed">The reminder as it was delivered.</param>
@@ -79,7 +74,7 @@ internal sealed class ReminderTurns
             // Schedule.At cuts off less than a millisecond, and the handler must not find that its time has not come.
             long at = until ?? (reminder.DueMs + (reminder.Schedule.Once is null ? 0 : 1));
             // Of those that are ready, one that has failed lets the others pass, but not for ever.
-            (long, long) order = (Math.Max(at, nowMs), until is null ? at : at + LongestPauseMs);
+            (long, long) order = (Math.Max(at, nowMs), until is null ? at : at + ReminderRetries.LongestDefaultPauseMs);
             if (order.CompareTo(best) < 0)
                 (next, best) = ((reminder, at), order);
         }

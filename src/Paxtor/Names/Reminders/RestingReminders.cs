@@ -71,7 +71,7 @@ internal sealed class RestingReminders
                 || host.Find(key) is not null
                 || (
                     wake.Request.Restart == NameRestart.Permanent
-                    && host.FindSpec?.Invoke(key) is not { Spec: not null }
+                    && host.Service.Permanents.Find(key) is not { Spec: not null }
                 )
             )
                 return;

@@ -105,7 +105,7 @@ internal sealed class ClusterVersions
         Of(member, className)?.HasAllOf(own[className]) ?? !Probes.LacksAny(member, own[className]);
 
     /// <summary>Whether a node may get an actor of this node although nothing makes the actor leave.</summary>
-    public bool IsAsGood(string node, HostedName name) =>
+    public bool IsAsGood(string node, Activation name) =>
         service.Members.Find(node) is { } member
         && HasOwnMethods(member, name.Request.Class)
         // It could not come back from a node that knows nothing of versions.

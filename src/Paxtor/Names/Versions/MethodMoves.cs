@@ -28,7 +28,7 @@ internal sealed class MethodMoves(NameService service)
 
     /// <summary>Begins to move an actor whose reminder is due, if its class here has no handler.</summary>
     /// <returns>Whether it moves.</returns>
-    public bool TryMoveForReminder(StatefulName name) =>
+    public bool TryMoveForReminder(StatefulActivation name) =>
         Versions.LacksHere(name.Request.Class, ClassVersion.ReminderMethod)
         && Obstacle(name, name.Request) is null
         && TryMove(name, ClassVersion.ReminderMethod, Targets(name, ClassVersion.ReminderMethod), null);
@@ -56,7 +56,7 @@ internal sealed class MethodMoves(NameService service)
     }
 
     /// <summary>Returns why an actor cannot move at all; null when it can.</summary>
-    private string? Obstacle(HostedName name, StartNameRequest request) =>
+    private string? Obstacle(Activation name, StartNameRequest request) =>
         service.Runtime.Declarations.Find(name.Request.Class)! switch
         {
             // With an idle time-out, it already accepts losing its fields.
@@ -66,7 +66,7 @@ internal sealed class MethodMoves(NameService service)
             _ => null,
         };
 
-    private List<NameCandidate> Targets(HostedName name, uint method)
+    private List<NameCandidate> Targets(Activation name, uint method)
     {
         string type = name.Request.Class;
         return service.HostedCounts.Candidates(type, [], m =>
@@ -76,7 +76,7 @@ internal sealed class MethodMoves(NameService service)
         );
     }
 
-    private bool TryMove(HostedName name, uint method, List<NameCandidate> targets, string? chosen)
+    private bool TryMove(Activation name, uint method, List<NameCandidate> targets, string? chosen)
     {
         string type = name.Request.Class;
         // Each attempt ends an activation that serves the other callers well.
@@ -94,7 +94,7 @@ internal sealed class MethodMoves(NameService service)
         return true;
     }
 
-    private static string NoTarget(HostedName name) =>
+    private static string NoTarget(Activation name) =>
         (
             name.Request.HasMovedForMethod
                 ? "it has already moved for another method, and no node has this one and all of its present ones"

@@ -26,8 +26,6 @@ internal sealed class Saves : TimeProvider, IStateOwner
 
     public LockKey Key => "ada";
 
-    public bool NeedsOpen => false;
-
     public int Version { get; init; }
 
     public int ClassVersion { get; init; }
@@ -55,10 +53,4 @@ internal sealed class Saves : TimeProvider, IStateOwner
         stored = value?.ToArray();
         return default;
     }
-
-    public ValueTask OpenAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
-    public ValueTask RemindAsync(string name, Schedule schedule) => throw new NotSupportedException();
-
-    public ValueTask ForgetAsync(string name) => throw new NotSupportedException();
 }

@@ -6,13 +6,6 @@ internal interface IStateOwner
     /// <summary>The key of the name or singleton.</summary>
     LockKey Key { get; }
 
-    /// <summary>Whether <see cref="OpenAsync"/> must be called before the state is read.</summary>
-    bool NeedsOpen { get; }
-
-    /// <summary>Reads the state from an <see cref="IStateStore"/>.</summary>
-    /// <param name="cancellationToken">Cancelled when the start is abandoned.</param>
-    ValueTask OpenAsync(CancellationToken cancellationToken);
-
     /// <summary>
     /// Returns the state when the owner started, as the serializer has written it; null for none. Call it once: the
     /// owner may not keep the bytes.
@@ -51,10 +44,4 @@ internal interface IStateOwner
 
     /// <summary>See <see cref="ProcessContext.GetReminders"/>.</summary>
     IReadOnlyList<ReminderInfo> GetReminders() => [];
-
-    /// <summary>See <see cref="ProcessContext.RemindAsync"/>.</summary>
-    ValueTask RemindAsync(string name, Schedule schedule);
-
-    /// <summary>See <see cref="ProcessContext.ForgetAsync"/>.</summary>
-    ValueTask ForgetAsync(string name);
 }

@@ -6,7 +6,7 @@ namespace Paxtor.Names;
 /// Gives the names of this node their reminders when they are due. <see cref="ReminderWaker"/> starts the names that do
 /// not run. On the loop.
 /// </summary>
-internal sealed class HostedReminders
+internal sealed class ReminderTimer
 {
     /// <summary>The longest wait, so that a change of the clock is noticed.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
@@ -15,27 +15,27 @@ internal sealed class HostedReminders
     private readonly LoopTimer timer;
 
     /// <summary>The names that have a reminder, by time. A token belongs to only one of them.</summary>
-    private readonly SortedDictionary<(long DueMs, long Token), StatefulName> due = [];
+    private readonly SortedDictionary<(long DueMs, long Token), ActivationReminders> due = [];
 
-    public HostedReminders(EventLoop loop)
+    public ReminderTimer(EventLoop loop)
     {
         this.loop = loop;
-        timer = loop.CreateTimer(static s => ((HostedReminders)s!).Check(), this);
+        timer = loop.CreateTimer(static s => ((ReminderTimer)s!).Check(), this);
     }
 
     /// <summary>The names whose process has ended here with a reminder overdue.</summary>
     public RestingReminders Resting { get; } = new();
 
-    /// <summary>Calls <see cref="StatefulName.RemindIfDue"/> at a time.</summary>
+    /// <summary>Calls <see cref="ActivationReminders.RemindIfDue"/> at a time.</summary>
     /// <param name="name">The name.</param>
     /// <param name="dueMs">The time in milliseconds since 1970.</param>
-    public void Add(StatefulName name, long dueMs)
+    public void Add(ActivationReminders name, long dueMs)
     {
         due[(dueMs, name.Token)] = name;
         Arm();
     }
 
-    public void Remove(StatefulName name, long dueMs)
+    public void Remove(ActivationReminders name, long dueMs)
     {
         if (due.Remove((dueMs, name.Token)))
             Arm();

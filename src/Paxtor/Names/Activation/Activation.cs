@@ -6,9 +6,9 @@ using Paxtor.State;
 namespace Paxtor.Names;
 
 /// <summary>
-/// A name whose process runs, or is about to start, on this node. On the loop, except for members that say otherwise.
+/// A virtual actor that runs, or is about to start, on this node. On the loop, except for members that say otherwise.
 /// </summary>
-internal class HostedName : SessionResource, IProcessTenure
+internal class Activation : SessionResource, IProcessTenure
 {
     private readonly NameHost host;
     private TwoStepCancellation? lostSource;
@@ -21,7 +21,7 @@ internal class HostedName : SessionResource, IProcessTenure
     private bool needsNoForwarder;
     private long usedAt;
 
-    public HostedName(NameHost host, StartNameRequest request)
+    public Activation(NameHost host, StartNameRequest request)
     {
         this.host = host;
         Request = request;
@@ -37,9 +37,9 @@ internal class HostedName : SessionResource, IProcessTenure
     public NameTenure Public => new(this);
 
     /// <inheritdoc/>
-    public virtual IStateOwner? State => null;
+    public virtual ActorState? State => null;
 
-    protected NameHost Host => host;
+    public NameHost Host => host;
 
     /// <summary>The fencing token. Set before the process begins. Thread-safe.</summary>
     public long Token { get; private set; }
@@ -66,7 +66,7 @@ internal class HostedName : SessionResource, IProcessTenure
     public bool MovesAtEnd { get; set; }
 
     /// <summary>The node to which it moves. Null when any node may take it.</summary>
-    public string? MovesTo { get; protected set; }
+    public string? MovesTo { get; private set; }
 
     /// <summary>The version of its stored state, once that is read.</summary>
     public virtual int StateVersion => 0;
@@ -221,7 +221,7 @@ internal class HostedName : SessionResource, IProcessTenure
     public bool TryPost(ProcessMessage message) => cell?.Post(message) == PostResult.Accepted;
 
     /// <summary>Gives a process that has not begun its first message, before those that it inherits.</summary>
-    protected void PostFirst(ProcessMessage message) => cell!.Inherit(message, 1);
+    public void PostFirst(ProcessMessage message) => cell!.Inherit(message, 1);
 
     /// <summary>
     /// Requests the exit of the process, because its name was lost or removed. It exits whether it traps exits or not.
@@ -243,6 +243,16 @@ internal class HostedName : SessionResource, IProcessTenure
             return false;
         if (isForced ? !AskToExit(IProcessTenure.MovesReason) : IsBusy || !TryExitIdle(IProcessTenure.MovesReason))
             return false;
+        MovesAtEnd = true;
+        return true;
+    }
+
+    /// <summary>Ends the process if it is idle and not tied to this node. Then the name moves to another one.</summary>
+    public bool TryMoveTo(string node)
+    {
+        if (IsBusy || !TryExitIdle(ExitReason.ShutdownWith($"the actor is moving to {node}")))
+            return false;
+        MovesTo = node;
         MovesAtEnd = true;
         return true;
     }
@@ -279,7 +289,7 @@ internal class HostedName : SessionResource, IProcessTenure
     protected virtual bool IsOverdue => false;
 
     /// <summary>See <see cref="ProcessCell.TryExitIdle"/>.</summary>
-    protected bool TryExitIdle(ExitReason reason) => cell is { } process && process.TryExitIdle(reason);
+    private bool TryExitIdle(ExitReason reason) => cell is { } process && process.TryExitIdle(reason);
 
     /// <inheritdoc/>
     public ValueTask ReleaseAsync()
@@ -289,7 +299,7 @@ internal class HostedName : SessionResource, IProcessTenure
         // The others stay, and are rejected after these are passed on.
         if (cell!.TakeUnserved() is { } unserved)
             cell.Inherit(UnservedMessages.Take(unserved, left = [], static m => m.FollowsName), 0);
-        return new LoopCall<(HostedName Name, List<OneWayMessage>? Left), bool>(
+        return new LoopCall<(Activation Name, List<OneWayMessage>? Left), bool>(
             host.Loop,
             static s => s.Name.ReleaseOnLoopAsync(s.Left is [] ? null : s.Left),
             (this, left)
