@@ -29,13 +29,13 @@ internal sealed class TestNode(string name, SerialLoop loop, MemoryNetwork netwo
     public async Task KillAsync()
     {
         // A node that has only just got its lease owns nothing yet, and would keep the lease for ever.
-        bool ownsNothing = Runtime?.Status.SessionValid != true;
+        bool ownsNothing = Runtime?.Reporter.Status.SessionValid != true;
         CutOff();
         if (ownsNothing)
             Store?.End();
         if (Store is not null)
             await Store.WhenReleasedAsync().ConfigureAwait(false);
         if (Runtime is not null)
-            await Runtime.KillAsync().ConfigureAwait(false);
+            await Runtime.Shutdown.KillAsync().ConfigureAwait(false);
     }
 }

@@ -109,7 +109,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
             // An existing test may ask for the application's health at once.
             if (settings.IsSoleVoterOfTest)
             {
-                patience.CancelAfter(settings.SessionTimeToLive);
+                patience.CancelAfter(settings.Session.TimeToLive);
                 await Node.WhenMemberAsync(Node.Name, patience.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -136,7 +136,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         LoopAutoResetEvent pause = new(locks.Loop);
         // The next answer may predate a database that was created just before a request. The one after that cannot.
         (object? seen, LockRequest[] waiting, LockRequest[] stuck) = (null, [], []);
-        for (; !hasHostStarted; await pause.WaitAsync(FirstQuorum.Patience / 2).ConfigureAwait(false))
+        for (; !hasHostStarted; await pause.WaitAsync(NodeWarnings.FirstQuorumTime / 2).ConfigureAwait(false))
         {
             if (store.Absence is not { } absence || absence == seen)
                 continue;

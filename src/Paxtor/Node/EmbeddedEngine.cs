@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Files;
 using Paxtor.Foundation.Loop;
+using Paxtor.Loop;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
@@ -25,7 +26,7 @@ internal sealed partial class EmbeddedEngine(
     VoterStorage? storage,
     NodeFailure failure,
     ILoggerFactory loggers
-) : IQuorumVoterEvents, IAsyncDisposable
+) : StoreEngine, IVoterReader, IQuorumVoterEvents
 {
     private readonly ILogger logger = loggers.CreateLogger("Paxtor.Quorum");
     private readonly ILogger auditLog = loggers.CreateLogger("Paxtor.Audit");
@@ -33,26 +34,22 @@ internal sealed partial class EmbeddedEngine(
     private LogThread? worker;
     private INetwork? network;
     private QuorumStore? store;
-    private bool disposed;
+    private NodeReporter? reporter;
+    private string ownEndpoint = "";
+
+    public override string Name => "embedded";
+
+    public override string Setting => "Paxtor:Quorum";
+
+    internal override bool IsExternal => false;
 
     /// <summary>The voter. Null on a node that does not vote.</summary>
     public QuorumVoter? Voter { get; private set; }
-
-    /// <summary>Receives the frames of the quorum.</summary>
-    public QuorumFrameRouter? Frames { get; private set; }
 
     /// <summary>
     /// The bytes that are left on the disk for the voter. Null when there is no limit, or it is not known. Thread-safe.
     /// </summary>
     public long? FreeDiskBytes => storage?.FreeBytes is { } free and < long.MaxValue ? free : null;
-
-    /// <summary>
-    /// The endpoint at which other nodes reach this one; empty if there is none. Set it before the voter starts.
-    /// </summary>
-    public string Endpoint { get; set; } = "";
-
-    /// <summary>Called on the loop when the status of a voter changes.</summary>
-    public Action? OnChanged { get; set; }
 
     /// <summary>
     /// Makes the engine. On a voter it opens the data directory and recovers its content, and blocks for as long as
@@ -66,7 +63,7 @@ internal sealed partial class EmbeddedEngine(
         try
         {
             IDisk disk = settings.DataDirectory is { } directory
-                ? PhysicalDisk.OpenDirectory(directory, settings.DirectIO)
+                ? PhysicalDisk.OpenDirectory(directory, settings.Options.DirectIO)
                 : new MemoryDisk();
             StorageOptions options = settings.DataDirectory is null
                 ? new StorageOptions { SegmentBytes = 32 << 20 }
@@ -126,7 +123,7 @@ internal sealed partial class EmbeddedEngine(
     {
         if (settings.Voters.Count != 1 || identity.State != FormationState.Empty)
             return;
-        if ((settings.MayFound && !identity.OnlyJoins) || settings.Voters[0].Name != settings.Name)
+        if ((settings.Options.Found && !identity.OnlyJoins) || settings.Voters[0].Name != settings.Name)
             return;
         throw new PaxtorConfigurationException(
             $"Paxtor:Quorum is '{PaxtorOptions.SingleQuorum}' and Paxtor:DataDirectory '{settings.DataDirectory}' is "
@@ -139,6 +136,9 @@ internal sealed partial class EmbeddedEngine(
                 )
         );
     }
+
+    public override ICoordinationStore CreateStore(StoreEngineContext context) =>
+        CreateStore(context.Loop, context.Node!.Network);
 
     /// <summary>
     /// Makes the client of the quorum, which is the node's store, and the voter if the node votes. The voter does
@@ -158,14 +158,35 @@ internal sealed partial class EmbeddedEngine(
             clientLog
         )
         {
-            OnVoterChanged = () => OnChanged?.Invoke(),
+            OnVoterChanged = () => reporter?.Publish(),
         };
-        Frames = new QuorumFrameRouter(Voter, store);
         return store;
     }
 
-    /// <summary>Reads the state of this node.</summary>
-    public NodeState ReadState()
+    internal override INetworkHandler Attach(NodeRuntime node)
+    {
+        reporter = node.Reporter;
+        if (Voter is { } voter)
+        {
+            node.Shutdown.Add(StopPhase.Loop, voter.Stop);
+            node.Shutdown.AddLeave("leaving the quorum", async () =>
+            {
+                TaskCompletionSource left = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                await node.Loop.RunOnLoopAsync(() => voter.Leave(() => left.TrySetResult())).ConfigureAwait(false);
+                await left.Task.ConfigureAwait(false);
+            });
+        }
+
+        return new QuorumFrameRouter(Voter, store!);
+    }
+
+    internal override void Start(string endpoint)
+    {
+        ownEndpoint = endpoint;
+        Voter?.Start();
+    }
+
+    internal override NodeState ReadState(NodeRuntime node)
     {
         LocalVoterStatus? status = Voter?.Status;
         bool isClient = Voter is not { Raft: not null } && !store!.IsListed; // with or without an empty directory
@@ -179,6 +200,9 @@ internal sealed partial class EmbeddedEngine(
         {
             MeetsOnlyAnotherCluster = store.MeetsOnlyAnotherCluster,
             IsSplit = store.IsSplit,
+            Voter = ReadLocalVoter(),
+            SpareVoters = Voter?.SpareVoters is >= 0 and var spare ? spare : null,
+            DownVoters = Voter?.DownVoters,
         };
     }
 
@@ -193,28 +217,25 @@ internal sealed partial class EmbeddedEngine(
         // The lease was granted after the node's start, and a voter applies everything in order.
         || (voter.Status.HasQuorum && session is { } lease && voter.Machine.FindLease(lease) is not null);
 
-    /// <summary>Whether no other node votes, or is about to. On the loop.</summary>
-    public bool IsAlone =>
+    internal override bool IsAlone =>
         Voter?.Raft is { Configuration: { Voters: [var only], Learners: [] } } raft && only == raft.Id;
 
-    /// <summary>Identifies the voter's data directory. 0 on a node that has none.</summary>
-    public ulong DirectoryId => storage?.Key.Id ?? 0;
+    internal override ulong DirectoryId => storage?.Key.Id ?? 0;
 
-    /// <summary>See <see cref="QuorumStore.Keeps"/>. On the loop.</summary>
-    public bool Keeps(string name) => store!.Keeps(name);
+    internal override bool Keeps(string name) => store!.Keeps(name);
 
-    /// <summary>Returns two other voters, which revoke this node's lease if it crashes. On the loop.</summary>
-    public (string Name, string Endpoint)[] ChooseReceivers() => store!.ChooseTwo();
+    internal override IReadOnlyList<(string Name, string Endpoint)> ChooseReceivers(NodeRuntime node) =>
+        store!.ChooseTwo();
 
     /// <summary>
     /// Reads the last status that each voter sent, in the order of the latest list of voters. Then come the voters in
     /// the settings that work in another cluster.
     /// </summary>
-    public PaxtorVoterStatus[] ReadVoters() =>
-        [
+    public Task<IReadOnlyList<PaxtorVoterStatus>> ReadVotersAsync() =>
+        Task.FromResult<IReadOnlyList<PaxtorVoterStatus>>([
             .. store!
                 .Voters.ToArray()
-                .Where(voter => voter.IsListed || IsConfiguredRival(voter))
+                .Where(voter => voter.IsListed || IsConfiguredButForeign(voter))
                 .Select(voter =>
                     StatusOf(voter) with
                     {
@@ -224,10 +245,10 @@ internal sealed partial class EmbeddedEngine(
                             : null,
                     }
                 ),
-        ];
+        ]);
 
     /// <summary>Reads the status of this node's voter. Returns null when the node does not vote.</summary>
-    public PaxtorVoterStatus? ReadLocalVoter()
+    private PaxtorVoterStatus? ReadLocalVoter()
     {
         foreach (VoterLink voter in store!.Voters)
         {
@@ -239,24 +260,21 @@ internal sealed partial class EmbeddedEngine(
     }
 
     /// <inheritdoc cref="LogThread.BeginStop"/>
-    public void BeginStop() => worker?.BeginStop();
+    internal override void BeginStop() => worker?.BeginStop();
 
     void IQuorumVoterEvents.OnFatal(Exception error) => failure.Report(error);
 
-    void IQuorumVoterEvents.OnRemoved() => OnChanged?.Invoke();
+    void IQuorumVoterEvents.OnRemoved() => reporter?.Publish();
 
-    void IQuorumVoterEvents.OnStatusChanged(LocalVoterStatus status) => OnChanged?.Invoke();
+    void IQuorumVoterEvents.OnStatusChanged(LocalVoterStatus status) => reporter?.Publish();
 
     /// <summary>
     /// Ends the log thread and closes the directory. The voter must have stopped. Waits until all queued entries are on
     /// disk, but at most for <see cref="PaxtorOptions.StopTimeout"/>, because a disk that hangs may never answer. In
     /// that case the directory stays in use until the disk answers.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    internal override async ValueTask CloseAsync()
     {
-        if (disposed)
-            return;
-        disposed = true;
         if (storage is null)
             return;
         Task closing = Task.Factory.StartNew(
@@ -267,11 +285,11 @@ internal sealed partial class EmbeddedEngine(
         );
         try
         {
-            await closing.WaitAsync(settings.StopTimeout).ConfigureAwait(false);
+            await closing.WaitAsync(settings.Options.StopTimeout).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
-            LogDiskHangs(logger, settings.DataDirectory ?? "memory", settings.StopTimeout);
+            LogDiskHangs(logger, settings.DataDirectory ?? "memory", settings.Options.StopTimeout);
         }
     }
 
@@ -309,18 +327,18 @@ internal sealed partial class EmbeddedEngine(
         {
             Name = settings.Name,
             Voters = settings.Voters,
-            HeartbeatInterval = settings.Heartbeat,
-            ElectionTimeout = settings.ElectionTimeout,
-            StallAllowance = settings.StallAllowance,
-            SnapshotEntries = settings.SnapshotEntries,
+            HeartbeatInterval = settings.Options.Heartbeat,
+            ElectionTimeout = settings.Options.ElectionTimeout,
+            StallAllowance = settings.Options.StallAllowance,
+            SnapshotEntries = settings.Options.SnapshotEntries,
             Limits = limits,
             Access = new StoreAccess(limits),
             AuditLog = auditLog,
             Key = opened.Key,
-            Endpoint = () => Endpoint,
+            Endpoint = () => ownEndpoint,
             Zone = settings.Zone,
-            MayFound = settings.MayFound,
-            EndsWithItsVoter = settings.EndsWithItsVoter,
+            MayFound = settings.Options.Found,
+            EndsWithItsVoter = settings.Options.EndsWithItsVoter,
         };
         options.Validate();
         return new QuorumVoter(
@@ -335,7 +353,7 @@ internal sealed partial class EmbeddedEngine(
         );
     }
 
-    private bool IsConfiguredRival(VoterLink voter) =>
+    private bool IsConfiguredButForeign(VoterLink voter) =>
         voter is { IsForeign: true, Status.Leader.Length: > 0 } && settings.Voters.Any(v => v.Name == voter.Name);
 
     private PaxtorVoterStatus StatusOf(VoterLink voter)

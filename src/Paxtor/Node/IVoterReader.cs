@@ -1,10 +1,10 @@
 namespace Paxtor.Node;
 
-/// <summary>Reads the state of the servers of a store, such as the members of etcd. A store may implement it.</summary>
+/// <summary>Reads the state of the servers that vote, such as the members of etcd. For a store or an engine.</summary>
 internal interface IVoterReader
 {
     /// <summary>
-    /// Reads the servers that vote. Needs no quorum. Call it on the loop. The task completes on another thread.
+    /// Reads the servers that vote. Needs no quorum. Call it on the loop. The task may complete on another thread.
     /// </summary>
     Task<IReadOnlyList<PaxtorVoterStatus>> ReadVotersAsync();
 }

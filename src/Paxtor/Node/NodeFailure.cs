@@ -9,25 +9,13 @@ namespace Paxtor.Node;
 /// Ends a node that cannot go on. It logs the reason once, and then calls <see cref="PaxtorOptions.OnFatal"/> or ends
 /// the program.
 /// </summary>
-internal sealed partial class NodeFailure
+/// <param name="node">The name of the node.</param>
+/// <param name="onFatal">See <see cref="PaxtorOptions.OnFatal"/>.</param>
+/// <param name="patience">How long the end may wait for the log, and again for the standard error.</param>
+/// <param name="logger">The log.</param>
+internal sealed partial class NodeFailure(string node, Action<Exception>? onFatal, TimeSpan patience, ILogger logger)
 {
-    private readonly string node;
-    private readonly Action<Exception>? onFatal;
-    private readonly TimeSpan patience;
-    private readonly ILogger logger;
     private Exception? error;
-
-    /// <param name="node">The name of the node.</param>
-    /// <param name="onFatal">See <see cref="PaxtorOptions.OnFatal"/>.</param>
-    /// <param name="patience">How long the end may wait for the log, and again for the standard error.</param>
-    /// <param name="logger">The log.</param>
-    public NodeFailure(string node, Action<Exception>? onFatal, TimeSpan patience, ILogger logger)
-    {
-        this.node = node;
-        this.onFatal = onFatal;
-        this.patience = patience;
-        this.logger = logger;
-    }
 
     /// <summary>The failure that ended the node, or null. Thread-safe.</summary>
     public Exception? Error => Volatile.Read(ref error);

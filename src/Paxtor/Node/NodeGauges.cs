@@ -45,38 +45,39 @@ internal static class NodeGauges
         );
         Meter.Gauge(
             "paxtor.session.witnessed",
-            static () => Measure<int>(static n => n.IsWitnessed ? 1 : 0),
+            static () => Measure<int>(static n => n.Witness?.IsActive == true ? 1 : 0),
             "{node}",
             "1 while a crash witness would notify other nodes immediately if this process crashed, otherwise 0."
         );
         Meter.Gauge(
             "paxtor.node.starved",
-            static () => Measure<int>(static n => n.Starvation.IsStarved ? 1 : 0),
+            static () => Measure<int>(static n => n.Services.Starvation.IsStarved ? 1 : 0),
             "{node}",
             "1 while the thread pool is starved, so that the node leaves new work to others, otherwise 0."
         );
         Meter.Gauge(
             "paxtor.quorum.spare",
-            static () => Measure(static n => n.SpareVoters),
+            static () => Measure(static n => n.Reporter.State.SpareVoters),
             "{node}",
             "Voters that can still fail without losing the quorum. Reported only by the leader of a cluster with "
                 + "several voters."
         );
         Meter.Gauge(
             "paxtor.quorum.voters.down",
-            static () => Measure(static n => n.DownVoters),
+            static () => Measure(static n => n.Reporter.State.DownVoters),
             "{node}",
             "Voters that do not answer the leader. Reported only by the leader of a cluster with several voters."
         );
         Meter.Gauge(
             "paxtor.certificate.remaining",
-            static () => Measure(static n => (n.CertificateExpires - TimeProvider.System.GetUtcNow())?.TotalDays),
+            static () =>
+                Measure(static n => (n.Settings.Security.Expires - TimeProvider.System.GetUtcNow())?.TotalDays),
             "d",
             "Days until the node's certificate expires. Not reported by nodes that use a secret."
         );
         Meter.Gauge(
             "paxtor.quorum.disk.free",
-            static () => Measure(static n => n.FreeDiskBytes),
+            static () => Measure(static n => (n.Engine as EmbeddedEngine)?.FreeDiskBytes),
             "By",
             "Disk space available to the voter's data directory."
         );
@@ -94,7 +95,7 @@ internal static class NodeGauges
         string unit,
         string description,
         Func<PaxtorNodeStatus, PaxtorVoterStatus?, long?> read
-    ) => Meter.Gauge(name, () => Measure(n => read(n.Status, n.VoterStatus)), unit, description);
+    ) => Meter.Gauge(name, () => Measure(n => read(n.Reporter.Status, n.Reporter.State.Voter)), unit, description);
 
     private static IEnumerable<Measurement<T>> Measure<T>(Func<NodeRuntime, T?> read)
         where T : struct =>

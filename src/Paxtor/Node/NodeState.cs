@@ -15,6 +15,15 @@ internal sealed record NodeState(string Role, string Leader, bool HasQuorum, lon
 
     /// <summary>Whether a store that the node has used has an <see cref="IStorePresence.Absence"/>.</summary>
     public bool HasLostStore { get; init; }
+
+    /// <summary>The status of this node's voter. Null when the node does not vote.</summary>
+    public PaxtorVoterStatus? Voter { get; init; }
+
+    /// <summary>See <see cref="QuorumVoter.SpareVoters"/>. Null when this node does not lead.</summary>
+    public int? SpareVoters { get; init; }
+
+    /// <summary>See <see cref="QuorumVoter.DownVoters"/>.</summary>
+    public int? DownVoters { get; init; }
 }
 
 /// <summary>The values of <see cref="PaxtorNodeStatus.Role"/>.</summary>

@@ -3,7 +3,9 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Boundary;
+using Paxtor.Foundation.Text;
 using Paxtor.Locks;
+using Paxtor.Loop;
 using Paxtor.Names;
 using Paxtor.Node;
 using Paxtor.Processes;
@@ -51,7 +53,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     public string Name => settings.Name;
 
     /// <summary>The cluster's locks. Requests wait until the node has started.</summary>
-    public ILocks Locks => Runtime?.Locks ?? deferredLocks;
+    public ILocks Locks => (ILocks?)Runtime?.Services.Locks ?? deferredLocks;
 
     /// <summary>The cluster's processes. Requests wait until the node has started, if they are asynchronous.</summary>
     public IProcesses Processes => Runtime?.Processes.Processes ?? deferredProcesses;
@@ -70,7 +72,7 @@ public sealed class PaxtorNode : IAsyncDisposable
 
     /// <summary>The state of the node in the cluster.</summary>
     public PaxtorNodeStatus Status =>
-        Runtime?.Status
+        Runtime?.Reporter.Status
         ?? new PaxtorNodeStatus(
             Name,
             VoterRoleNames.Starting,
@@ -96,12 +98,12 @@ public sealed class PaxtorNode : IAsyncDisposable
         (deferredLocks, deferredProcesses, deferredNames);
 
     /// <summary>The problem with the free space on the voter's disk, or null.</summary>
-    internal string? DiskProblem => Runtime?.DiskProblem;
+    internal string? DiskProblem => Secrets.Redact((Runtime?.Engine as EmbeddedEngine)?.Voter?.DiskProblem);
 
-    internal StarvationMonitor? Starvation => Runtime?.Starvation;
+    internal StarvationMonitor? Starvation => Runtime?.Services.Starvation;
 
     /// <summary>Whether other nodes will learn at once if this process ends without notice. Thread-safe.</summary>
-    internal bool IsWitnessed => Runtime?.IsWitnessed == true;
+    internal bool IsWitnessed => Runtime?.Witness?.IsActive == true;
 
     /// <summary>The problem with the node's credentials, present or soon, or null.</summary>
     internal string? SecurityProblem => settings.Credentials.ProblemAt(TimeProvider.System.GetUtcNow());
@@ -116,7 +118,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     internal string Cluster => settings.Cluster;
 
     /// <summary>See <see cref="PaxtorOptions.Strict"/>.</summary>
-    internal bool IsStrict => settings.IsStrict;
+    internal bool IsStrict => settings.Options.Strict;
 
     /// <summary>The nodes that have a session. Empty before the start.</summary>
     internal IReadOnlyCollection<Member> Members => Runtime?.Names.Members.All ?? [];
@@ -126,7 +128,10 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// vote. False before the start.
     /// </summary>
     internal Task<bool> IsVoterReadyAsync(CancellationToken cancellationToken) =>
-        Runtime is { } running ? running.IsVoterReadyAsync(cancellationToken) : Task.FromResult(false);
+        Runtime is var node && node?.Engine is EmbeddedEngine { Voter: not null } engine
+            ? node.OnStoreAsync<bool>(_ => new(engine.IsVoterReady(node.Services.Sessions.Valid?.Lease)))
+                .WaitAsync(cancellationToken)
+            : Task.FromResult(node is not null);
 
     internal Predecessors? Predecessors => Runtime?.Predecessors;
 
@@ -137,23 +142,24 @@ public sealed class PaxtorNode : IAsyncDisposable
     internal NameService NameService => Runtime!.Names;
 
     /// <summary>The locks of a running node, for code on its loop. Null before the start.</summary>
-    internal LockService? LockService => Runtime?.LockService;
+    internal LockService? LockService => Runtime?.Services.LockService;
 
     /// <summary>The processes of a running node, for tests.</summary>
     internal ProcessRuntime ProcessRuntime => Runtime!.Processes;
 
     /// <summary>The endpoint on which a running node listens. Null when it does not listen.</summary>
-    internal System.Net.IPEndPoint? LocalEndPoint => Runtime!.LocalEndPoint;
+    internal System.Net.IPEndPoint? LocalEndPoint => Runtime!.Network.LocalEndPoint;
 
     /// <summary>Waits until this running node knows another node as a member.</summary>
     internal Task WhenMemberAsync(string name, CancellationToken cancellationToken) =>
-        Runtime!.WhenMemberAsync(name, cancellationToken);
+        Runtime!.Reporter.WhenMemberAsync(name, cancellationToken);
 
     /// <summary>
     /// Closes the connection of this running node to a node that has ended. Its successor with the same name can then
     /// connect at once.
     /// </summary>
-    internal Task DisconnectAsync(string name) => Runtime!.DisconnectAsync(name);
+    internal Task DisconnectAsync(string name) =>
+        Started.Loop.RunOnLoopAsync(() => ((TcpNetwork)Started.Network).Close(name));
 
     /// <summary>
     /// Returns the last status that each voter has sent, in the order of the settings. It is at most about half a
@@ -163,8 +169,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// </summary>
     /// <param name="cancellationToken">Ends the call.</param>
     public Task<IReadOnlyList<PaxtorVoterStatus>> GetVotersAsync(CancellationToken cancellationToken = default) =>
-        Runtime is { } running
-            ? running.GetVotersAsync(cancellationToken)
+        Runtime is { } node && (node.Engine as IVoterReader ?? node.Store as IVoterReader) is { } voters
+            ? node.OnStoreAsync<IReadOnlyList<PaxtorVoterStatus>>(_ => new(voters.ReadVotersAsync()))
+                .WaitAsync(cancellationToken)
             : Task.FromResult<IReadOnlyList<PaxtorVoterStatus>>([]);
 
     /// <summary>
@@ -175,7 +182,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     /// <exception cref="InvalidOperationException">The node has not started.</exception>
     public IAsyncEnumerable<LockQueue> ListLocksAsync(CancellationToken cancellationToken = default) =>
-        Started.ListLocksAsync(cancellationToken);
+        Started.Services.Locks.ListAsync(cancellationToken);
 
     /// <summary>
     /// Writes a backup of the running cluster. It contains everything that does not belong to a session, from one
@@ -196,7 +203,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// </exception>
     /// <exception cref="IOException">The file exists or cannot be written.</exception>
     public Task<long> BackupAsync(string file, CancellationToken cancellationToken = default) =>
-        Started.BackupAsync(file, cancellationToken);
+        StoreBackup.WriteAsync(Started, file, cancellationToken);
 
     /// <summary>The failure that ended the node.</summary>
     internal NodeFailure? Failure => Runtime?.Failure;
@@ -205,10 +212,12 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// Whether the node has lost its session, and only voters of another cluster have a quorum. It must be started
     /// again to use them, because revisions and tokens would not fit.
     /// </summary>
-    internal bool IsStranded => Runtime is { IsStranded: true };
+    internal bool IsStranded =>
+        Runtime is { Reporter.State.MeetsOnlyAnotherCluster: true, Services.Sessions.Valid: null };
 
     /// <summary>The problem, if the database or the tables that the node has used are gone.</summary>
-    internal string? LostStore => Runtime?.LostStore;
+    internal string? LostStore =>
+        Runtime?.Reporter.State is { HasLostStore: true } state ? Secrets.Redact(state.Problem) : null;
 
     private NodeRuntime? Runtime => Volatile.Read(ref runtime);
 
@@ -274,7 +283,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         try
         {
             if (Runtime is { } running)
-                await running.DisposeAsync().ConfigureAwait(false);
+                await running.Shutdown.LeaveAsync().ConfigureAwait(false);
         }
         finally
         {
@@ -307,7 +316,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     }
 
     /// <summary>Ends the node as a crash would. For tests.</summary>
-    internal Task KillAsync() => Runtime!.KillAsync();
+    internal Task KillAsync() => Runtime!.Shutdown.KillAsync();
 
     /// <summary>Runs code with the store, on the loop. Turns errors of the store into public ones.</summary>
     internal async Task<T> OnStoreAsync<T>(Func<ICoordinationStore, ValueTask<T>> action)
@@ -344,11 +353,10 @@ public sealed class PaxtorNode : IAsyncDisposable
     {
         try
         {
-            NodeRuntime started = await NodeStart
-                .RunAsync(settings, loggers, services, cancellationToken)
-                .ConfigureAwait(false);
+            NodeRuntime started = new(settings, loggers);
+            await started.StartAsync(services, cancellationToken).ConfigureAwait(false);
             Volatile.Write(ref runtime, started);
-            deferredLocks.Begin(started.Locks);
+            deferredLocks.Begin(started.Services.Locks);
             deferredProcesses.Begin(started.Processes);
             deferredNames.Begin(started.Names);
         }

@@ -3,13 +3,15 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Node;
+using Paxtor.Store;
 using Paxtor.Transport;
 
 namespace Paxtor;
 
 /// <summary>
-/// An engine other than the embedded quorum: an existing store, which the nodes use as clients. A package provides it,
-/// such as <c>Paxtor.PostgreSql</c> by <c>UsePostgreSql</c>, or <c>Paxtor.Etcd</c> by <c>UseEtcd</c>.
+/// The engine that provides a cluster's store. The default is the embedded quorum. A package adds an existing store,
+/// which the nodes use as clients: <c>Paxtor.PostgreSql</c> by <c>UsePostgreSql</c>, or <c>Paxtor.Etcd</c> by
+/// <c>UseEtcd</c>.
 /// </summary>
 public abstract class StoreEngine
 {
@@ -69,6 +71,54 @@ public abstract class StoreEngine
     /// <param name="loop">The loop of the node.</param>
     /// <exception cref="PaxtorConfigurationException">The node cannot take part.</exception>
     internal virtual INodeNetwork? CreateNetwork(string name, long incarnation, SerialLoop loop) => null;
+
+    /// <summary>Whether the store runs outside the nodes. The defaults below suit such a store.</summary>
+    internal virtual bool IsExternal => true;
+
+    /// <summary>Whether this node votes, and no other node does or is about to. On the loop.</summary>
+    internal virtual bool IsAlone => false;
+
+    /// <summary>Identifies the voter's data directory. 0 on a node that has none.</summary>
+    internal virtual ulong DirectoryId => 0;
+
+    /// <summary>Whether the store uses the connection to a node, so that it must stay open. On the loop.</summary>
+    internal virtual bool Keeps(string name) => false;
+
+    /// <summary>Called on the loop before the network starts. Returns the handler of the store's own frames.</summary>
+    internal virtual INetworkHandler? Attach(NodeRuntime node)
+    {
+        node.Reporter.PollStore();
+        return null;
+    }
+
+    /// <summary>Called on the loop with the endpoint at which others reach the node; empty if they cannot.</summary>
+    internal virtual void Start(string endpoint) { }
+
+    /// <summary>Called when the node is disposed, before it leaves.</summary>
+    internal virtual void BeginStop() { }
+
+    /// <summary>Called when the node has closed its store and its network.</summary>
+    internal virtual ValueTask CloseAsync() => default;
+
+    /// <summary>Reads the state of a node. On the loop.</summary>
+    internal virtual NodeState ReadState(NodeRuntime node)
+    {
+        IStoreStatus? status = node.Store as IStoreStatus;
+        string problem = status?.Problem is { Length: > 0 } own ? own : node.Services.Sessions.Denial?.Message ?? "";
+        return new NodeState(VoterRoleNames.Client, "", node.Store.HasQuorum, status?.KnownRevision ?? 0, problem)
+        {
+            HasLostStore = status is { KnownRevision: > 0 } and IStorePresence { Absence: not null },
+        };
+    }
+
+    /// <summary>Returns up to two nodes that revoke this node's lease if it crashes. On the loop.</summary>
+    internal virtual IReadOnlyList<(string Name, string Endpoint)> ChooseReceivers(NodeRuntime node) =>
+        [
+            .. node
+                .Services.Members!.All.Where(m => m.Name != node.Settings.Name && m.Public.Endpoint is not null)
+                .Take(2)
+                .Select(static m => (m.Name, m.Public.Endpoint!)),
+        ];
 }
 
 /// <summary>The parts of a node that an engine needs.</summary>
@@ -83,6 +133,6 @@ public sealed record StoreEngineContext(
     ILoggerFactory LoggerFactory
 )
 {
-    /// <summary>The node, for test clusters.</summary>
+    /// <summary>The node, for the embedded engine and test clusters.</summary>
     internal NodeRuntime? Node { get; init; }
 }

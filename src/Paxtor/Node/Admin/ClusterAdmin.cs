@@ -47,7 +47,8 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
     public Task<bool> ReleaseLockAsync(LockKey key, long token, CancellationToken cancellationToken = default)
     {
         key.ThrowIfDefault();
-        return node.OnStoreAsync(_ => runtime().Commands.ReleaseLockAsync(key, token)).WaitAsync(cancellationToken);
+        return node.OnStoreAsync(_ => runtime().Services.Commands!.ReleaseLockAsync(key, token))
+            .WaitAsync(cancellationToken);
     }
 
     /// <summary>
@@ -65,14 +66,14 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
     /// Some names stay, because no other node takes them. Or the node runs an older version.
     /// </exception>
     public Task<int> MoveNamesAsync(string name, CancellationToken cancellationToken = default) =>
-        node.OnStoreAsync(_ => runtime().Commands.MoveNamesAsync(name)).WaitAsync(cancellationToken);
+        node.OnStoreAsync(_ => runtime().Services.Commands!.MoveNamesAsync(name)).WaitAsync(cancellationToken);
 
     /// <summary>Lets a node take names again after <see cref="MoveNamesAsync"/>.</summary>
     /// <inheritdoc cref="MoveNamesAsync"/>
     public Task TakeNamesAsync(string name, CancellationToken cancellationToken = default) =>
         node.OnStoreAsync(async _ =>
             {
-                await runtime().Commands.TakeNamesAsync(name).ConfigureAwait(false);
+                await runtime().Services.Commands!.TakeNamesAsync(name).ConfigureAwait(false);
                 return true;
             })
             .WaitAsync(cancellationToken);
@@ -101,11 +102,11 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
     /// <summary>Reads what has happened in the cluster, and when silent sessions end.</summary>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     public Task<ClusterReport> GetReportAsync(CancellationToken cancellationToken) =>
-        node.OnStoreAsync(store => reporter.ReadAsync(store, runtime().History)).WaitAsync(cancellationToken);
+        node.OnStoreAsync(store => reporter.ReadAsync(store, runtime().Reporter.History)).WaitAsync(cancellationToken);
 
     /// <summary>Asks all nodes for their locks, calls and commits of the last minutes.</summary>
     public Task<ClusterActivity> GetActivityAsync(CancellationToken cancellationToken) =>
-        node.OnStoreAsync(_ => runtime().Activity.ReadAsync(dials: node.Engine is not null))
+        node.OnStoreAsync(_ => runtime().Services.Activity!.ReadAsync(dials: node.Engine is not null))
             .WaitAsync(cancellationToken);
 
     /// <summary>Writes an entry of <see cref="OperatorAudit"/> to the audit log and the events.</summary>
@@ -114,7 +115,8 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
     /// <exception cref="QuorumUnavailableException">There is no quorum. Do not make the change.</exception>
     /// <exception cref="AccessDeniedException">The node's credential only allows reading.</exception>
     public Task RecordAsync(string change, CancellationToken cancellationToken) =>
-        node.OnStoreAsync(store => reporter.RecordAsync(store, runtime().History, change)).WaitAsync(cancellationToken);
+        node.OnStoreAsync(store => reporter.RecordAsync(store, runtime().Reporter.History, change))
+            .WaitAsync(cancellationToken);
 
     /// <summary>The scheduled jobs. Their changes record themselves, for the user of <c>As</c>.</summary>
     public ScheduledJobs Jobs { get; } = new(node);

@@ -1,15 +1,12 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Sessions;
-using Paxtor.Store;
 
 namespace Paxtor.Node;
 
 /// <summary>Finds the nodes that use a cluster.</summary>
 internal static class ClusterUsers
 {
-    private const int PageKeys = 500;
-
     /// <summary>
     /// Returns the nodes that must stop before a move to another engine. Voters must run for it, so they count only if
     /// they host actors or use a lock, which <c>paxtor node</c> never does.
@@ -32,8 +29,8 @@ internal static class ClusterUsers
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     public static async Task<NodeSession[]> ReadSessionsAsync(PaxtorNode node, CancellationToken cancellationToken)
     {
-        List<KeyValue> keys = await ReadAsync(node, WellKnownKeys.Sessions, cancellationToken).ConfigureAwait(false);
-        List<KeyValue> entries = await ReadAsync(node, WellKnownKeys.Locks, cancellationToken).ConfigureAwait(false);
+        (List<KeyValue> keys, _) = await ScanAsync(WellKnownKeys.Sessions).ConfigureAwait(false);
+        (List<KeyValue> entries, _) = await ScanAsync(WellKnownKeys.Locks).ConfigureAwait(false);
         Dictionary<LeaseId, int> locks = entries.CountBy(static e => e.Lease).ToDictionary();
         return keys.Where(static key => !key.Lease.IsNone)
             .Select(key => new NodeSession(key.Lease, Decode(key), locks.GetValueOrDefault(key.Lease)))
@@ -42,6 +39,9 @@ internal static class ClusterUsers
             .OrderBy(static s => s.Record?.Node, StringComparer.Ordinal)
             .ThenBy(static s => s.Record?.Incarnation)
             .ToArray();
+
+        Task<(List<KeyValue>, long)> ScanAsync(StoreKey prefix) =>
+            node.OnStoreAsync(store => store.ScanAsync(KeyRange.Prefix(prefix))).WaitAsync(cancellationToken);
     }
 
     private static SessionRecord Decode(KeyValue session)
@@ -54,25 +54,6 @@ internal static class ClusterUsers
         {
             throw new ForeignValueException(session.Key.ToString(), e);
         }
-    }
-
-    private static async Task<List<KeyValue>> ReadAsync(
-        PaxtorNode node,
-        StoreKey prefix,
-        CancellationToken cancellationToken
-    )
-    {
-        List<KeyValue> items = [];
-        for (KeyRange? rest = KeyRange.Prefix(prefix); rest is { } range; )
-        {
-            StorePage page = await node.OnStoreAsync(store => StorePage.ReadAsync(store, range, PageKeys))
-                .WaitAsync(cancellationToken)
-                .ConfigureAwait(false);
-            items.AddRange(page.Items);
-            rest = page.Rest;
-        }
-
-        return items;
     }
 }
 

@@ -1,7 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Sessions;
-using Paxtor.Store;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;
@@ -23,8 +22,6 @@ internal sealed record CredentialUse(
     IReadOnlyList<string> CertificatesOf
 )
 {
-    private const int PageKeys = 1_000;
-
     /// <summary>Reads it for each credential that this node or another accepts. On the loop.</summary>
     /// <param name="store">The store.</param>
     /// <param name="self">The name of this node, which does not count.</param>
@@ -36,15 +33,8 @@ internal sealed record CredentialUse(
         TransportSecurity security
     )
     {
-        List<SessionRecord> sessions = [];
-        KeyRange? rest = KeyRange.Prefix(SessionRecord.Prefix);
-        while (rest is { } next)
-        {
-            StorePage page = await StorePage.ReadAsync(store, next, PageKeys).ConfigureAwait(false);
-            sessions.AddRange(page.Items.Select(Decode).OfType<SessionRecord>().Where(s => s.Node != self));
-            rest = page.Rest;
-        }
-
+        (List<KeyValue> items, _) = await store.ScanAsync(KeyRange.Prefix(SessionRecord.Prefix)).ConfigureAwait(false);
+        SessionRecord[] sessions = [.. items.Select(Decode).OfType<SessionRecord>().Where(s => s.Node != self)];
         return Of([.. security.Accepted], sessions);
     }
 

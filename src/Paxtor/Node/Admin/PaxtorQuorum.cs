@@ -292,7 +292,7 @@ public sealed class PaxtorQuorum
     }
 
     private MembershipCommand Sign(MembershipCommand command, NodeRuntime node) =>
-        (Signer ?? node.MemberSigner)?.Sign(command)
+        (Signer ?? (node.Engine as EmbeddedEngine)?.Voter?.Signer)?.Sign(command)
         ?? throw new AccessDeniedException(
             "Only a voter can change the voters. Call this on a voter, or run 'paxtor quorum' there."
         );

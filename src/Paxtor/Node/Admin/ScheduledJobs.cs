@@ -133,22 +133,17 @@ internal sealed class ScheduledJobs : IScheduledJobs
     )
     {
         Dictionary<StoreKey, JobRecord?> records = [];
-        int limit = PageKeys;
-        for (KeyRange? rest = KeyRange.Prefix(JobKeys.Records); rest is { } range; )
+        KeyRange all = KeyRange.Prefix(JobKeys.Records);
+        foreach (KeyValue item in (await store.ScanAsync(all, limit: PageKeys).ConfigureAwait(false)).Items)
         {
-            StorePage page = await StorePage.ReadAsync(store, range, limit).ConfigureAwait(false);
-            (rest, limit) = (page.Rest, page.Limit);
-            foreach (KeyValue item in page.Items)
+            try
             {
-                try
-                {
-                    records[item.Key] = JobRecordFormat.Decode(item);
-                }
-                catch (ForeignValueException e)
-                {
-                    records[item.Key] = null;
-                    skipped.PassedOver(item.Key, e.InnerException!.Message);
-                }
+                records[item.Key] = JobRecordFormat.Decode(item);
+            }
+            catch (ForeignValueException e)
+            {
+                records[item.Key] = null;
+                skipped.PassedOver(item.Key, e.InnerException!.Message);
             }
         }
 

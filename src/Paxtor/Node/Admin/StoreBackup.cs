@@ -1,5 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.State;
 using Paxtor.Store;
@@ -12,7 +13,6 @@ namespace Paxtor.Node;
 /// </summary>
 internal static class StoreBackup
 {
-    private const int PageKeys = 1_000;
     private const int TriesMax = 20;
 
     /// <summary>All keys but those of states and reminders.</summary>
@@ -22,6 +22,26 @@ internal static class StoreBackup
         KeyRange.Between(KeyRange.Prefix(StateKeys.All).End, StateKeys.Wakes),
         KeyRange.From(KeyRange.Prefix(StateKeys.Wakes).End),
     ];
+
+    /// <summary>See <see cref="PaxtorNode.BackupAsync"/>.</summary>
+    public static async Task<long> WriteAsync(NodeRuntime node, string file, CancellationToken cancellationToken)
+    {
+        if (node.Engine is { IsExternal: true } engine)
+            throw new InvalidOperationException(
+                $"This node uses the engine {engine.Name}. Create the backup with the tools of {engine.Name}."
+            );
+        DateTimeOffset takenAt = node.Loop.Time.GetUtcNow();
+        try
+        {
+            StoreSnapshot state = await node.OnStoreAsync(ReadAsync).WaitAsync(cancellationToken).ConfigureAwait(false);
+            BackupFile.Write(file, takenAt, state.Revision, state.Encode());
+            return state.Revision;
+        }
+        catch (NoQuorumException e)
+        {
+            throw StoreErrors.ToPublic(e, "There is no quorum to read the cluster's state.");
+        }
+    }
 
     /// <summary>Reads the state, on the loop.</summary>
     /// <remarks>
@@ -37,7 +57,8 @@ internal static class StoreBackup
     public static async ValueTask<StoreSnapshot> ReadAsync(ICoordinationStore store)
     {
         List<KeyValue> keys = await ReadOthersAsync(store).ConfigureAwait(false);
-        (long revision, List<KeyValue> states) = await ReadOnceAsync(store, KeyRange.Prefix(StateKeys.All))
+        (List<KeyValue> states, long revision) = await store
+            .ScanAsync(KeyRange.Prefix(StateKeys.All), HasNoLease)
             .ConfigureAwait(false);
         keys.AddRange(states);
         keys.AddRange(states.Select(WakeOf).OfType<KeyValue>());
@@ -51,7 +72,7 @@ internal static class StoreBackup
         {
             List<KeyValue> second = [];
             foreach (KeyRange range in Others)
-                second.AddRange((await ReadOnceAsync(store, range).ConfigureAwait(false)).Keys);
+                second.AddRange((await store.ScanAsync(range, HasNoLease).ConfigureAwait(false)).Items);
             if (
                 first
                     ?.Select(static k => (k.Key, k.ModRevision))
@@ -67,21 +88,7 @@ internal static class StoreBackup
         );
     }
 
-    private static async ValueTask<(long Revision, List<KeyValue> Keys)> ReadOnceAsync(
-        ICoordinationStore store,
-        KeyRange range
-    )
-    {
-        List<KeyValue> keys = [];
-        StorePage page = await StorePage.ReadAsync(store, range, PageKeys).ConfigureAwait(false);
-        while (true)
-        {
-            keys.AddRange(page.Items.Where(static k => k.Lease.IsNone));
-            if (page.Rest is not { } rest)
-                return (page.Revision, keys);
-            page = await StorePage.ReadAsync(store, rest, page.Limit).ConfigureAwait(false);
-        }
-    }
+    private static bool HasNoLease(KeyValue item) => item.Lease.IsNone;
 
     /// <summary>Returns the key that wakes a name for the earliest reminder in its record; null for none.</summary>
     private static KeyValue? WakeOf(KeyValue record)

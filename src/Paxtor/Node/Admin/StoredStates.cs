@@ -160,15 +160,10 @@ internal sealed class StoredStates(PaxtorNode node)
         catch (WireFormatException)
         {
             // These keys are sorted by a time that the record no longer tells.
-            for (KeyRange? rest = KeyRange.Prefix(StateKeys.Wakes); rest is { } range; )
-            {
-                StorePage page = await StorePage.ReadAsync(store, range, PageKeys).ConfigureAwait(false);
-                if (page.Items.FirstOrDefault(i => StateKeys.ReadWake(i.Key) == name) is { } wake)
-                    return wake.Key;
-                rest = page.Rest;
-            }
-
-            return null;
+            (List<KeyValue> wakes, _) = await store
+                .ScanAsync(KeyRange.Prefix(StateKeys.Wakes), i => StateKeys.ReadWake(i.Key) == name)
+                .ConfigureAwait(false);
+            return wakes.FirstOrDefault()?.Key;
         }
     }
 

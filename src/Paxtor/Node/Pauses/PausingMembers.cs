@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
 using Paxtor.Processes;
 using Paxtor.Sessions;
 using Paxtor.Transport;
@@ -48,6 +49,34 @@ internal sealed partial class PausingMembers(
     private int looksToHold;
 
     public CallClock Calls { get; } = new(loop.Time);
+
+    /// <summary>
+    /// Returns the clock of this node if it survives pauses. Its session counts by that clock and its lease by real
+    /// time, so within one time to live the clock may leave out no more than the lease is longer.
+    /// </summary>
+    public static PausingClock? StartClock(NodeSettings settings, ILogger logger)
+    {
+        if (settings.Pauses is not { Reason: { } reason, Allowance: var allowance })
+            return null;
+        if (allowance > TimeSpan.Zero)
+        {
+            LogSurvivesPauses(
+                logger,
+                settings.Name,
+                reason,
+                $" If its machine fails, other nodes wait {allowance.TotalMinutes:0} minutes for them."
+            );
+            // etcd may grant a longer time to live than was asked for.
+            TimeSpan window = settings.Session.TimeToLive + settings.Session.Grace + TimeSpan.FromMinutes(2);
+            // The session's margin covers the drift of clocks within a time to live, but not within hours.
+            return new PausingClock(BootTimeProvider.Instance, allowance * 0.999, window).Start();
+        }
+
+        LogSurvivesPauses(logger, settings.Name, reason, "");
+        PausingClock clock = PausingClock.StartUnlimited();
+        clock.SkipsPauses = false; // until its voter is known to be alone
+        return clock;
+    }
 
     /// <summary>Whether this object keeps a connection to a node. Then other code must not close it.</summary>
     public bool Keeps(string name) => kept.ContainsKey(name);
@@ -139,6 +168,14 @@ internal sealed partial class PausingMembers(
             undialable.Add(endpoint); // a call to that node fails with the same exception
         }
     }
+
+    [LoggerMessage(
+        EventId = 232,
+        Level = LogLevel.Information,
+        Message = "The node {Node} survives breakpoints, because {Reason}: during a pause, calls do not time out, and "
+            + "it keeps its locks and actors.{Price} Paxtor:SurvivePauses=false turns this off."
+    )]
+    private static partial void LogSurvivesPauses(ILogger logger, string node, string reason, string price);
 
     [LoggerMessage(
         EventId = 233,

@@ -12,6 +12,11 @@ namespace Paxtor.Node;
 /// <summary>The checked settings of a node, with all defaults.</summary>
 internal sealed class NodeSettings
 {
+    /// <summary>A copy of the options, for the values that need no cleaning and have no property here.</summary>
+    public required PaxtorOptions Options { get; init; }
+
+    public required SessionOptions Session { get; init; }
+
     public required string Name { get; init; }
 
     public required string Cluster { get; init; }
@@ -35,14 +40,6 @@ internal sealed class NodeSettings
     /// <summary>Whether this node votes, or can become a voter.</summary>
     public required bool IsVoter { get; init; }
 
-    /// <summary>See <see cref="PaxtorOptions.Found"/>.</summary>
-    public required bool MayFound { get; init; }
-
-    public required bool DirectIO { get; init; }
-
-    /// <summary>See <see cref="PaxtorOptions.EndsWithItsVoter"/>.</summary>
-    public bool EndsWithItsVoter { get; init; }
-
     /// <summary>See <see cref="PaxtorOptions.Zone"/>. Empty if there is none.</summary>
     public required string Zone { get; init; }
 
@@ -54,48 +51,14 @@ internal sealed class NodeSettings
     /// <summary>The credentials that the node uses at this moment.</summary>
     public TransportSecurity Security => Credentials.Now;
 
-    public required TimeSpan SessionTimeToLive { get; init; }
-
-    public required TimeSpan SessionRenewal { get; init; }
-
-    public required TimeSpan SessionMargin { get; init; }
-
-    public TimeSpan SessionGrace { get; init; }
-
-    public required bool SessionWitness { get; init; }
-
-    public required TimeSpan SessionCrashDelay { get; init; }
-
     public PauseSetting Pauses { get; init; } = PauseSetting.Off;
 
-    public required TimeSpan Heartbeat { get; init; }
-
-    public required TimeSpan ElectionTimeout { get; init; }
-
-    public required int SnapshotEntries { get; init; }
-
-    public bool LacksTls13 { get; init; }
-
     public required TimeSpan RequestTimeout { get; init; }
-
-    public TimeSpan StallAllowance { get; init; }
-
-    public required TimeSpan StopTimeout { get; init; }
-
-    public required LockServiceOptions Locks { get; init; }
 
     /// <summary>The process classes that can be started here.</summary>
     public required ProcessDeclarations Declarations { get; init; }
 
     public required bool CopiesLocalMessages { get; init; }
-
-    public required Action<Exception>? OnFatal { get; init; }
-
-    /// <summary>See <see cref="PaxtorOptions.Strict"/>.</summary>
-    public bool IsStrict { get; init; }
-
-    /// <summary>The name that was given to <c>AddPaxtor</c>. Empty for the default cluster.</summary>
-    public string ServiceKey { get; init; } = "";
 
     /// <summary>Whether the node is the whole cluster of a test host.</summary>
     public bool IsSoleVoterOfTest { get; init; }
@@ -192,8 +155,10 @@ internal sealed class NodeSettings
             );
         }
 
+        PauseSetting pauses = PauseSetting.Read(options, isSingle: named is null, credentials.Now.Access.Role);
         return new NodeSettings
         {
+            Options = options.Copy(),
             Name = name,
             Cluster = cluster,
             Listen = listens,
@@ -202,32 +167,22 @@ internal sealed class NodeSettings
             Origin = origin,
             Engine = options.Engine,
             IsVoter = votes,
-            MayFound = options.Found,
-            DirectIO = options.DirectIO,
             Zone = SettingText.Clean(options.Zone) ?? "",
-            EndsWithItsVoter = options.EndsWithItsVoter,
             DataDirectory = used,
             Credentials = credentials,
-            SessionTimeToLive = options.SessionTimeToLive,
-            SessionRenewal = TimingSetting.Renewal(options),
-            SessionMargin = options.SessionMargin,
-            SessionGrace = grace,
-            SessionWitness = options.SessionWitness,
-            SessionCrashDelay = options.SessionCrashDelay,
-            Pauses = PauseSetting.Read(options, isSingle: named is null, credentials.Now.Access.Role),
-            Heartbeat = options.Heartbeat,
-            ElectionTimeout = options.ElectionTimeout,
-            SnapshotEntries = options.SnapshotEntries,
-            LacksTls13 = options.LacksTls13,
+            Session = new SessionOptions
+            {
+                TimeToLive = options.SessionTimeToLive,
+                RenewalInterval = TimingSetting.Renewal(options),
+                Margin = options.SessionMargin,
+                Grace = grace,
+                CrashDelay = options.SessionCrashDelay,
+                PauseAllowance = pauses.Allowance,
+            },
+            Pauses = pauses,
             RequestTimeout = new TimeSpan(Math.Max(options.RequestTimeout.Ticks, options.StallAllowance.Ticks)),
-            StallAllowance = options.StallAllowance,
-            StopTimeout = options.StopTimeout,
-            Locks = options.Locks,
             Declarations = ReadProcesses(options),
             CopiesLocalMessages = options.Processes.CopyLocalMessages,
-            OnFatal = options.OnFatal,
-            IsStrict = options.Strict,
-            ServiceKey = options.Read.Name,
             IsSoleVoterOfTest = named is null && options.Host == HostKind.Test,
             Warnings = warnings,
         };

@@ -291,4 +291,7 @@ public sealed class PaxtorOptions
         Name = Listen = FreePort = Advertise = DataDirectory = Secret = SecretFile = null;
         CertificateFile = CertificateKeyFile = AuthorityFile = RevocationFile = null;
     }
+
+    /// <summary>Returns a shallow copy, since a node reads its options only once.</summary>
+    internal PaxtorOptions Copy() => (PaxtorOptions)MemberwiseClone();
 }

@@ -56,7 +56,7 @@ public sealed class LimitsPageTests
             ("voters", QuorumSetting.MaxVoters),
             ("node name", NodeName.MaxNameChars),
             ("peers per node", tcp.MaxPeers),
-            ("peers per voter", NodeStart.MaxPeersOfVoter),
+            ("peers per voter", NodeRuntime.MaxPeersOfVoter),
             ("concurrent handshakes", tcp.MaxPendingHandshakes),
             ("send queue", tcp.MaxQueueBytes),
         ];

@@ -27,7 +27,10 @@ public sealed class ConnectionStringTests
         );
         Assert.Equal(["v1@127.0.0.1", "v2@127.0.0.1", "v3@old"], settings.Voters.Select(static v => v.Name));
         Assert.Equal((Key, "shop"), (settings.Origin.Source, settings.Cluster));
-        Assert.Equal((TimeSpan.FromSeconds(5), 99), (settings.Locks.SlowWait, settings.Locks.MaxKeyBytes));
+        Assert.Equal(
+            (TimeSpan.FromSeconds(5), 99),
+            (settings.Options.Locks.SlowWait, settings.Options.Locks.MaxKeyBytes)
+        );
         Assert.Empty(settings.Warnings);
         Assert.Null(settings.Listen);
     }

@@ -62,7 +62,10 @@ public sealed class PaddedSettingsTests : IDisposable
                 read.DataDirectory
             )
         );
-        Assert.Equal((false, 20, 77), (read.MayFound, read.SessionTimeToLive.Seconds, read.Locks.MaxRequests));
+        Assert.Equal(
+            (false, 20, 77),
+            (read.Options.Found, read.Session.TimeToLive.Seconds, read.Options.Locks.MaxRequests)
+        );
     }
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class HungDiskTests
         });
         await disk.Hung.WaitAsync(Wait.Limit);
 
-        await engine.DisposeAsync().AsTask().WaitAsync(Wait.Limit);
+        await engine.CloseAsync().AsTask().WaitAsync(Wait.Limit);
         Assert.Contains(log.Lines, static line => line.Contains("has not responded", StringComparison.Ordinal));
         Assert.False(disk.Closed.IsCompleted);
 

@@ -14,8 +14,8 @@ public sealed class NodeSettingsTests
         Assert.True(settings.IsVoter);
         Assert.Equal("127.0.0.1:4702", settings.Listen);
         Assert.Equal(["n1@127.0.0.1", "n2@127.0.0.1", "n3@127.0.0.1"], settings.Voters.Select(static v => v.Name));
-        Assert.Equal(TimeSpan.FromSeconds(10), settings.SessionTimeToLive);
-        Assert.Equal(TimeSpan.FromSeconds(10) / 3, settings.SessionRenewal);
+        Assert.Equal(TimeSpan.FromSeconds(10), settings.Session.TimeToLive);
+        Assert.Equal(TimeSpan.FromSeconds(10) / 3, settings.Session.RenewalInterval);
         Assert.Empty(settings.Warnings);
     }
 
@@ -46,7 +46,7 @@ public sealed class NodeSettingsTests
         );
         Assert.Equal(
             (true, "/data", "b", false),
-            (settings.IsVoter, settings.DataDirectory, settings.Zone, settings.MayFound)
+            (settings.IsVoter, settings.DataDirectory, settings.Zone, settings.Options.Found)
         );
         Assert.Equal(3, settings.Voters.Count);
         Assert.Empty(settings.Warnings);

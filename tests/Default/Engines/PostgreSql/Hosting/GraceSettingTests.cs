@@ -28,7 +28,7 @@ public sealed class GraceSettingTests
             builder.Services.AddClusterSingleton<Idle>("k", o =>
                 o.OnLost = owner == "fenced" ? OnLost.Fence : o.OnLost
             );
-        Assert.Equal(seconds, builder.Settings().SessionGrace.TotalSeconds);
+        Assert.Equal(seconds, builder.Settings().Session.Grace.TotalSeconds);
     }
 
     [Theory]

@@ -246,7 +246,7 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
     {
         TestLog log = new();
         NodeSettings settings = NodeSettings.Read(new PaxtorOptions().UsePostgreSql(Text));
-        FirstQuorum.Report(settings, ServerHealth.Hold(20), log.CreateLogger(""));
+        NodeWarnings.ReportWaiting(settings, ServerHealth.Hold(20), log.CreateLogger(""));
         Assert.True(log.Has("paxtor sessions resume"));
         Assert.False(log.Has("Start PostgreSQL"));
     }

@@ -342,7 +342,7 @@ public sealed class StuckNodeTests
     private static List<StartNameReply> AskForTheActorsOf(SimulatedNode owner, SimulatedNode asked)
     {
         List<StartNameReply> replies = [];
-        foreach (HostedName name in owner.NameService!.Host.All)
+        foreach (Activation name in owner.NameService!.Host.All)
             asked.Loop!.RunNow(() => LoopTasks.Run(asked.Loop, AskAsync(name.Request with { })));
         return replies;
 

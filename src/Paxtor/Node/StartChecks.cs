@@ -1,0 +1,85 @@
+using Microsoft.Extensions.Logging;
+using Paxtor.Processes;
+using Paxtor.Transport;
+
+namespace Paxtor.Node;
+
+/// <summary>
+/// The checks at the start of a node, before it opens anything. Each logs a warning, or throws to refuse the start.
+/// A rule for the value of one setting belongs in <see cref="NodeSettings.Read"/>, which also validates options.
+/// </summary>
+internal static partial class StartChecks
+{
+    /// <exception cref="PaxtorConfigurationException">The node must not start.</exception>
+    public static void Run(NodeSettings settings, IServiceProvider? services, ILogger logger)
+    {
+        LogOrigin(logger, settings);
+        foreach (string warning in settings.Warnings)
+            LogWarning(logger, warning);
+        CheckServices(settings, services, logger);
+    }
+
+    /// <summary>Leaves the virtual actors whose constructors need a missing service to other nodes.</summary>
+    /// <exception cref="PaxtorConfigurationException">There are some, and the settings are strict.</exception>
+    private static void CheckServices(NodeSettings settings, IServiceProvider? services, ILogger logger)
+    {
+        const string Client =
+            "A node that only calls an actor needs AddProcessClient or AddClient instead of its class.";
+        List<string> errors = [];
+        foreach (
+            ProcessDeclaration declared in settings.Declarations.All.OrderBy(static d => d.Name, StringComparer.Ordinal)
+        )
+        {
+            // Such a node may never host the class.
+            bool mayOnlyCall =
+                declared.Names.Placement is not null || settings.Security.Access.Role == AccessRole.Viewer;
+            string[] missing = [.. ConstructorServices.OfActor(declared.Info, services)];
+            if (missing is [])
+                continue;
+            declared.LacksServices = true;
+            if (settings.Options.Strict && !mayOnlyCall)
+                errors.AddRange(missing);
+            else
+                LogWarning(
+                    logger,
+                    $"{string.Join(' ', missing)} Until then, the actor cannot run on this node. {Client}"
+                );
+        }
+
+        if (errors.Count > 0)
+            throw new PaxtorConfigurationException(string.Join(Environment.NewLine, [.. errors, Client]));
+    }
+
+    private static void LogOrigin(ILogger logger, NodeSettings settings)
+    {
+        string listed = string.Join(", ", SettingText.Split(settings.Origin.Entries));
+        if (settings.Engine is { } engine)
+            LogEngine(
+                logger,
+                settings.Name,
+                listed.Length > 0 ? $"{engine.Name} at {listed}" : engine.Name,
+                settings.Origin.Source
+            );
+        else if (listed.Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase))
+            LogVoters(logger, settings.Name, $"{PaxtorOptions.SingleQuorum} (only itself)", settings.Origin.Source);
+        else
+            LogVoters(logger, settings.Name, listed, settings.Origin.Source);
+    }
+
+    [LoggerMessage(
+        EventId = 230,
+        Level = LogLevel.Information,
+        Message = "The node {Node} is starting with the voters {Voters}, from {Source}."
+    )]
+    private static partial void LogVoters(ILogger logger, string node, string voters, string source);
+
+    [LoggerMessage(
+        EventId = 231,
+        Level = LogLevel.Information,
+        Message = "The node {Node} is starting with the engine {Engine}, from {Source}."
+    )]
+    private static partial void LogEngine(ILogger logger, string node, string engine, string source);
+
+    [LoggerMessage(EventId = 200, Level = LogLevel.Warning, Message = "{Warning}")]
+    private static partial void LogWarning(ILogger logger, string warning);
+}
