@@ -94,11 +94,11 @@ internal sealed class EtcdSettings
     /// running nodes would be left behind.
     /// </summary>
     private static string? ReadPrefix(EtcdOptions options) =>
-        options.Prefix is { Length: > 0 } prefix && !options.ExactPrefix && SettingText.Clean(prefix) != prefix
+        options.Prefix is { Length: > 0 } prefix && !options.ExactPrefix && TypedText.Unpad(prefix) != prefix
             ? throw new PaxtorConfigurationException(
                 $"Paxtor:Etcd:Prefix is '{SettingText.Show(prefix)}', with whitespace, quotes or invisible characters "
                     + "around it, so this node would share no locks with nodes that use "
-                    + $"'{SettingText.Clean(prefix)}'. Remove them. If the cluster already stores its keys under "
+                    + $"'{TypedText.Unpad(prefix)}'. Remove them. If the cluster already stores its keys under "
                     + "exactly this prefix, set Paxtor:Etcd:ExactPrefix=true (paxtor: PAXTOR_ETCD_EXACT_PREFIX=true)."
             )
             : options.Prefix;
@@ -112,7 +112,7 @@ internal sealed class EtcdSettings
             throw new PaxtorConfigurationException(
                 "Paxtor:Etcd:Password and Paxtor:Etcd:PasswordFile are both set. Remove one of them."
             );
-        if (SettingText.Clean(options.UserName) is not { } name)
+        if (TypedText.Unpad(options.UserName) is not { } name)
         {
             return (password ?? file) is not null
                 ? throw new PaxtorConfigurationException(

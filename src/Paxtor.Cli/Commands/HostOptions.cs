@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 using Paxtor.Pool.Workers;
 using Paxtor.Transport;
@@ -84,7 +85,7 @@ internal sealed class HostOptions
         options.Hosts = Read(parsed).Hosts;
         RemoteShell remote = ShellOf(parsed);
         (options.RemoteShell, options.RemoteShellArguments) = (remote.Program, remote.Arguments);
-        if (SettingText.Clean(parsed.GetValue(master)) is not { } given)
+        if (TypedText.Unpad(parsed.GetValue(master)) is not { } given)
             return;
         options.Host = HostsParser.WithoutBrackets(given);
         if (!NodeName.IsValid("x@" + options.Host) || !HostsParser.IsNameOrAddress(options.Host))
@@ -170,7 +171,7 @@ internal sealed class HostOptions
     /// <summary>Reads a host, or host:count.</summary>
     private static PoolHost HostOf(string given)
     {
-        string text = SettingText.Clean(given) ?? given;
+        string text = TypedText.Unpad(given) ?? given;
         (string name, string? suffix) = HostsParser.SplitAtColon(text);
         PoolHost host = new(name.Trim('[', ']'));
         if (suffix is not null)

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Paxtor.Cli.Running;
-using Paxtor.Node;
+using Paxtor.Foundation.Text;
 using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
@@ -260,7 +260,7 @@ internal sealed class LockWords
         if (word is not ['-', 'n', .. var joined])
             return false;
         string? name = joined is "" ? words.ElementAtOrDefault(at) : joined[(joined[0] is '=' or ':' ? 1 : 0)..];
-        if (name is null || (SettingText.Clean(name) is { } clean && !NodeName.IsValid(clean)))
+        if (name is null || (TypedText.Unpad(name) is { } clean && !NodeName.IsValid(clean)))
             return false;
         if (joined is "")
         {

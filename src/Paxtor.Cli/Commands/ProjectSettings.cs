@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Microsoft.Extensions.Configuration;
+using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;
 using Paxtor.PostgreSql;
@@ -76,7 +77,7 @@ internal static class ProjectSettings
             Set("QUORUM", voters);
         else if (hasRun || (running?.Node ?? voters ?? section["Listen"]) is not null)
             Set("QUORUM", SingleVoter(section, running));
-        return engine == "quorum" ? SettingText.Clean(running?.Secret) : null;
+        return engine == "quorum" ? TypedText.Unpad(running?.Secret) : null;
 
         OptionResult? Option(string word) =>
             parsed
@@ -85,7 +86,7 @@ internal static class ProjectSettings
 
         bool Has(params string[] words) => words.Any(w => Option(w) is not null || Variables.Read(w) is not null);
 
-        string? List(string key) => SettingText.Clean(string.Join(',', LayeredList.Read(section, key)?.Entries ?? []));
+        string? List(string key) => TypedText.Unpad(string.Join(',', LayeredList.Read(section, key)?.Entries ?? []));
 
         // ETCD_CERTIFICATE_KEY is Etcd:CertificateKeyFile.
         void Copy(string prefix, params string[] variables)
@@ -114,7 +115,7 @@ internal static class ProjectSettings
     private static DevelopmentPort? FindRunning(IConfiguration section, string? cluster, List<string> sources)
     {
         const string Folder = DevelopmentDefaults.Folder;
-        string usual = SettingText.Clean(section["DataDirectory"]) ?? Path.Join(Folder, "data");
+        string usual = TypedText.Unpad(section["DataDirectory"]) ?? Path.Join(Folder, "data");
         string[] all = Directory.Exists(Folder) ? Directory.GetDirectories(Folder, "*", new EnumerationOptions()) : [];
         foreach (string directory in all.Prepend(usual))
         {
@@ -131,8 +132,8 @@ internal static class ProjectSettings
     private static string SingleVoter(IConfiguration section, DevelopmentPort? running)
     {
         string? name = running?.Node
-            ?? SettingText.Clean(section["Name"])
-            ?? IdentityStore.FindNodeName(SettingText.Clean(section["DataDirectory"]) ?? "");
+            ?? TypedText.Unpad(section["Name"])
+            ?? IdentityStore.FindNodeName(TypedText.Unpad(section["DataDirectory"]) ?? "");
         if (name is null || (running?.Endpoint ?? EndpointSetting.ReadListen(section["Listen"])) is not { } listen)
             throw new PaxtorConfigurationException(
                 "The application is not running: start it, or pass --engine or --cluster if its code selects them. "

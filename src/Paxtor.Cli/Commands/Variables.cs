@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
@@ -13,7 +14,7 @@ internal static class Variables
 
     /// <summary>Returns a variable as it is, or null if it is blank. The node removes its padding.</summary>
     public static string? Read(string name) =>
-        ReadExact(name) is { } value && SettingText.Clean(value) is not null ? value : null;
+        ReadExact(name) is { } value && TypedText.Unpad(value) is not null ? value : null;
 
     /// <summary>Returns a variable in which blanks count, or null if it is empty.</summary>
     /// <remarks>The first name in an environment file may begin with the file's byte order mark.</remarks>
@@ -24,7 +25,7 @@ internal static class Variables
             : Defaults.GetValueOrDefault(name);
 
     /// <summary>Returns a variable without its padding, or null if it is blank.</summary>
-    public static string? ReadClean(string name) => SettingText.Clean(ReadExact(name));
+    public static string? ReadClean(string name) => TypedText.Unpad(ReadExact(name));
 
     /// <summary>Returns a switch, or null if it is blank.</summary>
     /// <exception cref="PaxtorConfigurationException">It is neither true nor false.</exception>

@@ -2,8 +2,8 @@ using System.Data.Common;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Npgsql;
+using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
-using Paxtor.Node;
 
 namespace Paxtor.PostgreSql;
 
@@ -50,7 +50,7 @@ internal static partial class ConnectionText
     /// Whether a text is meant for PostgreSQL. <c>Server=</c> does not count: SQL Server and MySQL have it too.
     /// </summary>
     public static bool IsOfPostgreSql(string? text) =>
-        SettingText.Clean(text) is { } clean && (ConnectionUrl.IsUrl(clean) || HostKeyword().IsMatch(clean));
+        TypedText.Unpad(text) is { } clean && (ConnectionUrl.IsUrl(clean) || HostKeyword().IsMatch(clean));
 
     /// <summary>Whether a text is the name of a connection string rather than one itself.</summary>
     public static bool IsName(string text) => Name().IsMatch(text);
@@ -64,7 +64,7 @@ internal static partial class ConnectionText
             throw new PaxtorConfigurationException(
                 $"{setting} has {text.Length} characters; the limit is {MaxLength}."
             );
-        string clean = SettingText.Clean(text)
+        string clean = TypedText.Unpad(text)
             ?? throw new PaxtorConfigurationException($"{setting} is empty. Write it like {Example}.");
         NpgsqlConnectionStringBuilder keywords = [];
         string previous = "";

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Npgsql;
+using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;
 
@@ -25,7 +26,7 @@ internal sealed class DatabaseChoice(IConfiguration? configuration, string node,
     /// <exception cref="PaxtorConfigurationException">It is missing or wrong.</exception>
     public Database Read(string? text)
     {
-        if (SettingText.Clean(text) is not { } clean)
+        if (TypedText.Unpad(text) is not { } clean)
             throw new PaxtorConfigurationException(
                 "The code passes a null or empty connection string for PostgreSQL. Check the setting that it comes "
                     + $"from. It looks like {ConnectionText.Example}."
@@ -44,14 +45,14 @@ internal sealed class DatabaseChoice(IConfiguration? configuration, string node,
     /// <exception cref="PaxtorConfigurationException">A source is wrong, or two disagree.</exception>
     public Database? Choose(Database? code, string? text)
     {
-        Database? inSection = SettingText.Clean(text) is { } clean
+        Database? inSection = TypedText.Unpad(text) is { } clean
             ? ReadNamed(clean) ?? Database.Of(clean, SectionKey)
             : null;
         string? own = configuration?[NodeKey];
         // An application may have a database of its own with the name of its cluster.
         bool isForPaxtor =
             node.Length == 0 || (code is null && (inSection is null || ConnectionText.IsOfPostgreSql(own)));
-        Database? inStrings = isForPaxtor && SettingText.Clean(own) is not null ? Database.Of(own, NodeKey) : null;
+        Database? inStrings = isForPaxtor && TypedText.Unpad(own) is not null ? Database.Of(own, NodeKey) : null;
         if ((code ?? inStrings ?? inSection) is not { } chosen)
         {
             // Probably a variable that the deployment has left empty. Another database must not stand in.

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Npgsql;
+using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;
 
@@ -35,7 +36,7 @@ internal sealed class EngineSources(SettingsRead node)
     /// <exception cref="PaxtorConfigurationException">It holds an unknown setting or a wrong value.</exception>
     public static PostgreSqlEngineOptions Bind(IConfigurationSection section)
     {
-        if (SettingText.Clean(section.Value) is not null)
+        if (TypedText.Unpad(section.Value) is not null)
             throw new PaxtorConfigurationException(
                 $"{section.Path} is a section, and takes no value. Set {section.Path}:ConnectionString."
             );
@@ -103,7 +104,7 @@ internal sealed class EngineSources(SettingsRead node)
     /// <summary>An empty name is no request for the default: it may be a variable that other nodes have.</summary>
     private string CheckSchema(string? text)
     {
-        string schema = SettingText.Clean(text) ?? "";
+        string schema = TypedText.Unpad(text) ?? "";
         return PostgreSqlEngineScript.RefuseSchema(schema) is { } refusal
             ? throw new PaxtorConfigurationException($"{Path}:Schema {refusal}")
             : schema;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -22,7 +23,7 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
         if (options.Read.Section is { } own && ConfigurationLayer.RootOf(own) is { } root)
         {
             string? strict = root[$"{PaxtorOptions.SectionName}:{nameof(options.Strict)}"];
-            if (bool.TryParse(SettingText.Clean(strict), out bool isStrict))
+            if (bool.TryParse(TypedText.Unpad(strict), out bool isStrict))
                 options.Strict = isStrict;
             FindByteOrderMarks(root, own.Path, options.Read);
         }
@@ -67,7 +68,7 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
             string key = marked[1..];
             bool isVital =
                 Array.Exists(vital, v => key.StartsWith(v, StringComparison.OrdinalIgnoreCase))
-                && SettingText.Clean(value) != SettingText.Clean(root[key]);
+                && TypedText.Unpad(value) != TypedText.Unpad(root[key]);
             (isVital ? read.Problems : read.Tolerated).Add(
                 $"The name of {key} begins with a byte order mark, so .NET ignores it. Save the environment file as "
                     + "UTF-8 without BOM."

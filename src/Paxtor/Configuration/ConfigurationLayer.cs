@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Memory;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -23,7 +24,7 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
 
     /// <summary>The text, or null if there is none or it is blank.</summary>
     public string? Text =>
-        Array.Find(Values, static v => v.Key == TextKey && SettingText.Clean(v.Value) is not null).Value;
+        Array.Find(Values, static v => v.Key == TextKey && TypedText.Unpad(v.Value) is not null).Value;
 
     /// <summary>The items, with those that are blank.</summary>
     public (string Key, string? Value)[] Items => Array.FindAll(Values, static v => v.Key != TextKey);

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -35,7 +36,7 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         string key = KeyOf(name);
         if (configuration is not IConfigurationSection section || ConfigurationLayer.RootOf(section) is not { } root)
             return configuration;
-        string text = SettingText.Clean(root[key]) ?? "";
+        string text = TypedText.Unpad(root[key]) ?? "";
         // The application may have a database with the name of its cluster.
         if (!Voters().IsMatch(text) && !Keys().Matches(text).Any(static m => SelectsEngine(m.Groups["key"].Value)))
         {
@@ -161,7 +162,7 @@ internal sealed partial class ConnectionString : ConfigurationProvider
         if (!isEtcd && !hasVoters)
             throw new PaxtorConfigurationException($"{source} has no voters. Write it like {Example}.");
         // Aspire turns it on for every project, which could otherwise not turn it off.
-        if (SettingText.Clean(section[nameof(PaxtorOptions.SurvivePauses)]) is not null)
+        if (TypedText.Unpad(section[nameof(PaxtorOptions.SurvivePauses)]) is not null)
             settings.Remove(nameof(PaxtorOptions.SurvivePauses));
         Set(ConfigurationPath.Combine(section.Path, Quorum), "");
         foreach ((string name, string value) in settings)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -34,7 +35,7 @@ internal sealed partial class DevelopmentDefaults(string name, IHostEnvironment?
         if (
             IsSingle(options)
             && options.Durability == DurabilityMode.Disk
-            && SettingText.Clean(options.DataDirectory) is null
+            && TypedText.Unpad(options.DataDirectory) is null
         )
             options.DataDirectory = Path.Combine(environment.ContentRootPath, Folder, name.Length > 0 ? name : "data");
     }

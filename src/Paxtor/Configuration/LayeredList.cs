@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -23,7 +24,7 @@ internal sealed class LayeredList(string setting)
     /// <summary>Why the value is ambiguous. A later layer that sets the whole value settles it.</summary>
     private string? error;
 
-    private string[] Entries => [.. items.Values.Where(static v => SettingText.Clean(v) is not null).OfType<string>()];
+    private string[] Entries => [.. items.Values.Where(static v => TypedText.Unpad(v) is not null).OfType<string>()];
 
     /// <summary>Returns the value with its source, or null if no provider sets it.</summary>
     /// <exception cref="PaxtorConfigurationException">It is not clear which value is meant.</exception>
@@ -49,7 +50,7 @@ internal sealed class LayeredList(string setting)
         string[] all = SettingText.Split(merged.GetChildren().Select(static item => item.Value));
         if (
             result is null
-            || SettingText.Clean(merged.Value) is not null
+            || TypedText.Unpad(merged.Value) is not null
             || all.Length <= SettingText.Split(result.Entries).Length
         )
             return result;
@@ -71,7 +72,7 @@ internal sealed class LayeredList(string setting)
         Enumerable
             .Range(0, list.Length)
             .All(i => Array.Exists(list, item => item.Key == i.ToString(CultureInfo.InvariantCulture)))
-        && Array.Exists(list, static item => SettingText.Clean(item.Value) is not null);
+        && Array.Exists(list, static item => TypedText.Unpad(item.Value) is not null);
 
     private void Apply(ConfigurationLayer layer)
     {

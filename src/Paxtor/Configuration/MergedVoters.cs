@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -16,12 +17,12 @@ internal static class MergedVoters
             || !QuorumSetting.ListsVoters(merged.Entries)
         )
             return;
-        string? name = SettingText.Clean(options.Name);
+        string? name = TypedText.Unpad(options.Name);
         string[] voters = SettingText.Split(options.Quorum);
         bool mustBeListed =
             options.Durability == DurabilityMode.Disk
-            && SettingText.Clean(options.DataDirectory) is not null
-            && SettingText.Clean(options.Listen) is null;
+            && TypedText.Unpad(options.DataDirectory) is not null
+            && TypedText.Unpad(options.Listen) is null;
         bool isNeeded =
             voters is [] ? options.IsDevelopment != true
             : voters.Any(IsThisNode) ? voters is [_]

@@ -55,7 +55,7 @@ internal sealed class PaxtorOptionsValidator(string name, string section, IReadO
         [
             .. sections,
             options.Engine?.Setting,
-            read.Rival?.Setting,
+            read.OtherEngine?.Setting,
             read.Connection is null ? null : $"{section}:{ConnectionString.Etcd}",
         ];
         // The engine's own section can be misspelt too.

@@ -80,7 +80,7 @@ internal sealed class SettingBinder(IEnumerable<string>? nodes = null)
         }
         else if (type != typeof(string) && !type.IsValueType)
         {
-            if (SettingText.Clean(setting.Value) is not null)
+            if (TypedText.Unpad(setting.Value) is not null)
                 Ignored.Add(
                     $"{setting.Path} is a section, and takes no value. Set its settings, as {setting.Path}:NAME."
                 );
@@ -105,7 +105,7 @@ internal sealed class SettingBinder(IEnumerable<string>? nodes = null)
 
     private void SetValue(IConfigurationSection setting, object options, PropertyInfo property, Type type)
     {
-        string? text = SettingText.Clean(setting.Value);
+        string? text = TypedText.Unpad(setting.Value);
         if (type == typeof(string))
         {
             // Texts keep their padding until they are checked, as those from code do.

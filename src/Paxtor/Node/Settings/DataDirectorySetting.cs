@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Text;
 using Paxtor.Quorum.Storage;
 
 namespace Paxtor.Node;
@@ -16,7 +17,7 @@ internal static class DataDirectorySetting
     /// <exception cref="PaxtorConfigurationException">It is not clear which directory has the node's data.</exception>
     public static string? Read(string setting, string? text, List<string>? warnings = null)
     {
-        if (text is null || SettingText.Clean(text) is not { } clean)
+        if (text is null || TypedText.Unpad(text) is not { } clean)
             return null;
         if (text != clean && HoldsData(text) && !AreSame(text, clean))
         {
@@ -74,6 +75,6 @@ internal static class DataDirectorySetting
         Directory.Exists(directory)
             ? Directory
                 .EnumerateDirectories(directory, "*", new EnumerationOptions { AttributesToSkip = FileAttributes.None })
-                .Where(child => SettingText.Clean(Path.GetFileName(child)) == cleanName)
+                .Where(child => TypedText.Unpad(Path.GetFileName(child)) == cleanName)
             : [];
 }

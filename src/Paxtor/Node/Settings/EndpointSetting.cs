@@ -14,7 +14,7 @@ internal static class EndpointSetting
     /// <summary>Removes the brackets around an IPv4 address.</summary>
     public static string? ReadListen(string? setting)
     {
-        string? text = SettingText.Clean(setting) is { } given ? TypedText.Clean(given) : null;
+        string? text = TypedText.Unpad(setting) is { } given ? TypedText.Clean(given) : null;
         return Split(text) is (['[', .. var host, ']'], var port) && Is(AddressFamily.InterNetwork, host)
             ? host + port
             : text;

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor.Node;
 
 /// <summary>
@@ -16,9 +18,9 @@ internal static class EngineSetting
         if (earlier is null || (earlier.Name == engine?.Name && !earlier.IsExclusive))
             options.Engine = engine;
         else if (earlier.IsExclusive)
-            options.Read.Rival = engine ?? options.Read.Rival;
+            options.Read.OtherEngine = engine ?? options.Read.OtherEngine;
         else
-            (options.Engine, options.Read.Rival) = (engine, engine?.IsExclusive == true ? earlier : null);
+            (options.Engine, options.Read.OtherEngine) = (engine, engine?.IsExclusive == true ? earlier : null);
     }
 
     /// <summary>Returns why the node's connection string is ignored. An exclusive engine reads it itself.</summary>
@@ -32,19 +34,19 @@ internal static class EngineSetting
     {
         if (engine.IsExclusive && options.Read.Connection is { } connection)
             throw new PaxtorConfigurationException(
-                $"{connection} selects {options.Read.Rival?.Name ?? "the embedded quorum"}, but the code selects "
+                $"{connection} selects {options.Read.OtherEngine?.Name ?? "the embedded quorum"}, but the code selects "
                     + $"{engine.Name}. Nodes on different engines share no locks, so remove one of the two."
             );
-        if (engine.IsExclusive && options.Read.Rival is { } rival)
+        if (engine.IsExclusive && options.Read.OtherEngine is { } other)
         {
-            string what = rival.Name == engine.Name ? $"{engine.Name} twice" : $"both {rival.Name} and {engine.Name}";
+            string what = other.Name == engine.Name ? $"{engine.Name} twice" : $"both {other.Name} and {engine.Name}";
             throw new PaxtorConfigurationException(
                 $"The code selects {what}, but a node has one engine. Remove one of the two calls."
             );
         }
 
         bool hasVoters = SettingText.Split(options.Quorum).Length > 0;
-        if (hasVoters || SettingText.Clean(options.DataDirectory) is not null)
+        if (hasVoters || TypedText.Unpad(options.DataDirectory) is not null)
         {
             string source = SettingOrigin.Of(options.Quorum, options.QuorumOrigin).Source;
             throw new PaxtorConfigurationException(

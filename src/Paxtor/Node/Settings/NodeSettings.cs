@@ -2,6 +2,7 @@ using System.Net;
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
+using Paxtor.Foundation.Text;
 using Paxtor.Processes;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;
@@ -81,7 +82,7 @@ internal sealed class NodeSettings
         List<string> tolerated = [];
         TimingSetting.Check(options, warnings, tolerated);
         ProcessSetting.Check(options);
-        string cluster = SettingText.Clean(options.Cluster) ?? "";
+        string cluster = TypedText.Unpad(options.Cluster) ?? "";
         if (!NodeName.IsValidCluster(cluster))
             throw new PaxtorConfigurationException(
                 $"Paxtor:Cluster is '{SettingText.Show(cluster)}': expected 1 to {NodeName.MaxNameChars} ASCII "
@@ -89,7 +90,7 @@ internal sealed class NodeSettings
             );
         string? listen = EndpointSetting.ReadListen(options.Listen);
         string? advertise = EndpointSetting.ReadAdvertise(options.Advertise, listen);
-        string? directory = SettingText.Clean(options.DataDirectory);
+        string? directory = TypedText.Unpad(options.DataDirectory);
         if (options.Durability is not (DurabilityMode.Disk or DurabilityMode.Memory))
             throw new PaxtorConfigurationException(
                 $"Paxtor:Durability has the invalid value {(int)options.Durability}: expected Disk or Memory."
@@ -167,7 +168,7 @@ internal sealed class NodeSettings
             Origin = origin,
             Engine = options.Engine,
             IsVoter = votes,
-            Zone = SettingText.Clean(options.Zone) ?? "",
+            Zone = TypedText.Unpad(options.Zone) ?? "",
             DataDirectory = used,
             Credentials = credentials,
             Session = new SessionOptions
@@ -339,7 +340,7 @@ internal sealed class NodeSettings
     {
         // The data belongs to a node name. The names of the program and the machine can change: a test host runs the
         // same application, and a new container uses the same volume.
-        if (SettingText.Clean(setting) is not { } name)
+        if (TypedText.Unpad(setting) is not { } name)
             return
                 directory is not null
                 && IdentityStore.FindNodeName(directory) is { } recorded

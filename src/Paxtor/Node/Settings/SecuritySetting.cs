@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Paxtor.Foundation.Text;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;
@@ -22,7 +23,7 @@ internal sealed class SecuritySetting
     /// <exception cref="PaxtorConfigurationException">The settings contradict each other.</exception>
     public SecuritySetting(PaxtorOptions options)
     {
-        secret = SettingText.Clean(options.Secret);
+        secret = TypedText.Unpad(options.Secret);
         secretFile = SettingText.CleanPath(options.SecretFile);
         certificateFile = SettingText.CleanPath(options.CertificateFile);
         certificateKeyFile = SettingText.CleanPath(options.CertificateKeyFile);

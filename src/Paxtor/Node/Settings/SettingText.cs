@@ -9,20 +9,17 @@ namespace Paxtor.Node;
 /// </summary>
 internal static class SettingText
 {
-    /// <summary>Returns the value without its padding, or null if nothing else is left.</summary>
-    public static string? Clean(string? text) => TypedText.Unpad(text);
-
     /// <summary>Returns the addresses of a list, whose entries may hold several between commas or lines.</summary>
     public static string[] Split(IEnumerable<string?> entries) =>
         [
             .. entries
-                .SelectMany(static e => Clean(e)?.Split(',', '\n') ?? [])
+                .SelectMany(static e => TypedText.Unpad(e)?.Split(',', '\n') ?? [])
                 .Select(TypedText.Clean)
                 .Where(static item => item.Length > 0),
         ];
 
     /// <summary>Returns a path without its padding, unless a file or directory really has the padded name.</summary>
-    public static string? CleanPath(string? text) => Path.Exists(text) ? text : Clean(text);
+    public static string? CleanPath(string? text) => Path.Exists(text) ? text : TypedText.Unpad(text);
 
     /// <summary>Returns a value for a message, with its invisible characters written as escapes.</summary>
     public static string Show(string text) =>

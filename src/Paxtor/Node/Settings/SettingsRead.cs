@@ -12,7 +12,7 @@ internal sealed class SettingsRead
     public IConfigurationSection? Section { get; set; }
 
     /// <summary>An engine that was selected as well as an exclusive one, or null.</summary>
-    public StoreEngine? Rival { get; set; }
+    public StoreEngine? OtherEngine { get; set; }
 
     /// <summary>The errors, each with its remedy.</summary>
     public List<string> Problems { get; } = [];
