@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Voter;
@@ -18,7 +19,7 @@ namespace Paxtor.Quorum.Client;
 /// </remarks>
 internal sealed class QuorumCallDispatcher(EventLoop loop, VoterSet voters, QuorumStoreOptions options)
 {
-    private readonly CallPool pool = new(loop, options.MaxInFlight);
+    private readonly ObjectPool<StoreCall> pool = new(options.MaxInFlight);
     private readonly SlotTable<StoreCall> inFlight = new(options.MaxInFlight, loop.Random);
 
     /// <summary>The unanswered calls. All have the same time-out, so they are ordered by deadline.</summary>
@@ -48,7 +49,8 @@ internal sealed class QuorumCallDispatcher(EventLoop loop, VoterSet voters, Quor
     )
     {
         long now = loop.Time.GetTimestamp();
-        StoreCall call = pool.Rent();
+        loop.AssertCurrent();
+        StoreCall call = pool.Rent() ?? new(loop, pool);
         call.Begin(kind, transaction, lease, timeToLive, now + timeoutTicks);
         call.Exchange = exchange;
         if (refusal is not null)

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using System.Threading.Tasks.Sources;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Wire;
@@ -25,7 +26,7 @@ internal enum CallKind
 /// A call of the store: its request, its result, and the continuation of its caller. The object is pooled, and is
 /// reused after its result was taken. A second use of its task throws.
 /// </summary>
-internal sealed class StoreCall(EventLoop loop, CallPool pool)
+internal sealed class StoreCall(EventLoop loop, ObjectPool<StoreCall> pool)
     : LoopItem,
         IValueTaskSource<TransactionResult>,
         IValueTaskSource<TimeSpan>,
@@ -192,6 +193,7 @@ internal sealed class StoreCall(EventLoop loop, CallPool pool)
         transactionResult = null;
         Transaction = null;
         Exchange = null;
+        loop.AssertCurrent();
         pool.Return(this);
         if (thrown is not null)
             ExceptionDispatchInfo.Throw(thrown);
@@ -233,23 +235,4 @@ internal sealed class ReportExchange(in ReportQuestion question) : LeaderExchang
     public VoterReport? Answer { get; private set; }
 
     public override void Read(ReadOnlySpan<byte> answer) => Answer = VoterReport.Read(answer);
-}
-
-/// <summary>The pool of call objects.</summary>
-internal sealed class CallPool(EventLoop loop, int capacity)
-{
-    private readonly Stack<StoreCall> idle = new();
-
-    public StoreCall Rent()
-    {
-        loop.AssertCurrent();
-        return idle.TryPop(out StoreCall? call) ? call : new StoreCall(loop, this);
-    }
-
-    public void Return(StoreCall call)
-    {
-        loop.AssertCurrent();
-        if (idle.Count < capacity)
-            idle.Push(call);
-    }
 }

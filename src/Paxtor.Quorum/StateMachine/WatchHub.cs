@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Paxtor.Coordination;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.StateMachine;
@@ -28,8 +29,7 @@ internal sealed partial class WatchHub
     /// <summary>The groups with changes that were not delivered yet.</summary>
     private readonly List<WatchGroup> touched = [];
 
-    /// <summary>The pool of batches.</summary>
-    private readonly Stack<WatchBatch> spareBatches = [];
+    private readonly ObjectPool<WatchBatch> spareBatches = new(int.MaxValue);
 
     /// <summary>The watches that were closed during an enumeration of their groups.</summary>
     private readonly List<StoreWatcher> closedMeanwhile = [];
@@ -132,7 +132,7 @@ internal sealed partial class WatchHub
         foreach (WatchGroup group in groups)
             NotifyProgress(group, batch, minimumLag);
         EndWalk();
-        spareBatches.Push(batch);
+        spareBatches.Return(batch);
     }
 
     private static void NotifyProgress(WatchGroup group, WatchBatch batch, long minimumLag)
@@ -188,8 +188,7 @@ internal sealed partial class WatchHub
 
     private WatchBatch TakeBatch(long upTo)
     {
-        if (!spareBatches.TryPop(out WatchBatch? batch))
-            batch = new WatchBatch();
+        WatchBatch batch = spareBatches.Rent() ?? new WatchBatch();
         batch.Reset(upTo);
         return batch;
     }
@@ -235,7 +234,7 @@ internal sealed partial class WatchHub
 
             batch.Extend(revision);
             Deliver(group, batch);
-            spareBatches.Push(batch);
+            spareBatches.Return(batch);
             group.Pending = null;
         }
 
@@ -265,7 +264,7 @@ internal sealed partial class WatchHub
         revision = newRevision;
         foreach (WatchGroup group in touched)
         {
-            spareBatches.Push(group.Pending!);
+            spareBatches.Return(group.Pending!);
             group.Pending = null; // the new history has these changes
         }
 
@@ -360,7 +359,7 @@ internal sealed partial class WatchHub
         }
 
         if (batch is not null)
-            spareBatches.Push(batch);
+            spareBatches.Return(batch);
     }
 
     /// <summary>

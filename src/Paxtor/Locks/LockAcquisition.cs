@@ -24,6 +24,10 @@ internal abstract class LockAcquisition : SessionResource
     /// </summary>
     public static readonly TimeSpan RecordedWait = TimeSpan.FromSeconds(1);
 
+    private const int MaxPooledRequests = 16;
+
+    private static readonly List<LockRequest> NoRequests = [];
+
     private readonly LockService service;
     private readonly LockKey key;
     private readonly LockOwnerState? owner;
@@ -62,7 +66,7 @@ internal abstract class LockAcquisition : SessionResource
         this.owner = owner;
         Pid = pid;
         this.key = key;
-        requests = service.RequestLists.Rent();
+        requests = service.RequestLists.Rent() ?? new(1);
         AskedAt = Loop.Time.GetTimestamp();
     }
 
@@ -738,7 +742,10 @@ internal abstract class LockAcquisition : SessionResource
         foreach (LockRequest request in requests)
             Give(request);
         calls?.Dispose();
-        requests = service.RequestLists.Return(requests);
+        requests.Clear();
+        if (requests.Capacity <= MaxPooledRequests)
+            service.RequestLists.Return(requests);
+        requests = NoRequests;
         Ticket?.Granted();
         LeaveTries();
         if (Loop.Time.GetElapsedTime(enteredAt) >= RecordedWait)

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 
@@ -117,7 +118,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
         // While a listener blocks this caller, the lock is still held, and the handle says so.
         Activity? span = Spans.HasListeners ? Trace = LockSpan.Begin(this) : null;
         MarkDisposed();
-        Release release = Spares<Release>.Take() ?? new Release();
+        Release release = ObjectPool<Release>.RentShared() ?? new Release();
         release.Hold = this;
         acquisition.Loop.Post(release);
         // A lost lock needs no release. So the caller does not wait for the loop, which may have stopped.
@@ -144,11 +145,9 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
     }
 
     /// <summary>Takes a release to the loop.</summary>
-    private sealed class Release : LoopItem, ISpare<Release>
+    private sealed class Release : LoopItem
     {
         public LockHold? Hold { get; set; }
-
-        public (Release? Below, int Count) Place { get; set; }
 
         internal override bool IsPaced => true;
 
@@ -156,7 +155,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
         {
             LockHold hold = Hold!;
             Hold = null;
-            Spares<Release>.Give(this);
+            ObjectPool<Release>.ReturnShared(this);
             hold.Finish();
         }
     }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.Sessions;
@@ -119,7 +120,8 @@ internal sealed class LockService
 
     public RecentQueueKeys QueueKeys { get; } = new();
 
-    public RequestLists RequestLists { get; } = new();
+    /// <summary>The lists in which acquisitions keep their requests until they own the lock.</summary>
+    public ObjectPool<List<LockRequest>> RequestLists { get; } = new(512);
 
     /// <summary>Guards the making and the cancelling of <see cref="LockHandle.Lost"/>.</summary>
     public Lock LostGate { get; } = new();

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
+using Paxtor.Foundation.ObjectPools;
 
 namespace Paxtor.Loop;
 
@@ -59,7 +60,7 @@ internal struct LoopMethodBuilder<T>
     {
         if (method is null)
         {
-            LoopMethod<T, TMachine> rented = Spares<LoopMethod<T, TMachine>>.Take() ?? new();
+            LoopMethod<T, TMachine> rented = ObjectPool<LoopMethod<T, TMachine>>.RentShared() ?? new();
             method = rented; // first, since this builder is a part of the machine
             rented.Machine = machine;
         }
@@ -136,18 +137,16 @@ internal abstract class LoopMethod<T> : IValueTaskSource<T>, IValueTaskSource
 }
 
 /// <summary>A <see cref="LoopMethod{T}"/> with the variables of its method.</summary>
-internal sealed class LoopMethod<T, TMachine> : LoopMethod<T>, ISpare<LoopMethod<T, TMachine>>
+internal sealed class LoopMethod<T, TMachine> : LoopMethod<T>
     where TMachine : IAsyncStateMachine
 {
     internal TMachine? Machine;
-
-    public (LoopMethod<T, TMachine>? Below, int Count) Place { get; set; }
 
     protected override void MoveNext() => Machine!.MoveNext();
 
     protected override void Recycle()
     {
         Machine = default;
-        Spares<LoopMethod<T, TMachine>>.Give(this);
+        ObjectPool<LoopMethod<T, TMachine>>.ReturnShared(this);
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 
 namespace Paxtor.Loop;
 
@@ -14,7 +15,7 @@ internal static class LoopTasks
     public static void Run(EventLoop loop, ValueTask recipe)
     {
         if (!recipe.IsCompletedSuccessfully)
-            (Spares<Observer>.Take() ?? new Observer()).Watch(loop, recipe);
+            (ObjectPool<Observer>.RentShared() ?? new Observer()).Watch(loop, recipe);
     }
 
     /// <summary>
@@ -59,15 +60,13 @@ internal static class LoopTasks
     }
 
     /// <summary>Takes the outcome of a task that no one awaits.</summary>
-    private sealed class Observer : ISpare<Observer>
+    private sealed class Observer
     {
         private readonly Action onEnded;
         private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter awaiter;
         private EventLoop? loop;
 
         public Observer() => onEnded = OnEnded;
-
-        public (Observer? Below, int Count) Place { get; set; }
 
         public void Watch(EventLoop on, ValueTask recipe)
         {
@@ -94,7 +93,7 @@ internal static class LoopTasks
             }
 
             (loop, awaiter) = (null, default);
-            Spares<Observer>.Give(this);
+            ObjectPool<Observer>.ReturnShared(this);
         }
     }
 }

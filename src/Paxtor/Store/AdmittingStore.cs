@@ -2,6 +2,7 @@ using System.Threading.Tasks.Sources;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 
 namespace Paxtor.Store;
 
@@ -35,7 +36,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
     private readonly ICoordinationStore engine;
     private readonly ILogger log;
     private readonly Queue<Call> queue = new();
-    private readonly Stack<Call> idle = new();
+    private readonly ObjectPool<Call> idle = new(MaxWindow);
     private double window = InitialWindow;
     private int inFlight;
     private int queuedAbove;
@@ -84,7 +85,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
     public ValueTask<TransactionResult> CommitAsync(Transaction transaction)
     {
         Loop.AssertCurrent();
-        Call call = idle.TryPop(out Call? used) ? used : new Call(this);
+        Call call = idle.Rent() ?? new Call(this);
         if (queue.Count > 0 || inFlight >= Window)
         {
             call.Queued = transaction;
@@ -224,8 +225,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
             ValueTask<TransactionResult> taken = outcome;
             outcome = default;
             completion.Reset();
-            if (store.idle.Count < MaxWindow)
-                store.idle.Push(this);
+            store.idle.Return(this);
             return taken;
         }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
 
@@ -8,7 +9,7 @@ namespace Paxtor.Quorum.Voter;
 internal sealed class PendingReads(Responder responder)
 {
     private readonly Queue<ReadIndexRound> queue = new();
-    private readonly Stack<ReadIndexRound> pool = new();
+    private readonly ObjectPool<ReadIndexRound> pool = new(16);
 
     /// <summary>The number of rounds.</summary>
     public int Count => queue.Count;
@@ -16,15 +17,15 @@ internal sealed class PendingReads(Responder responder)
     /// <summary>The size of their requests in bytes.</summary>
     public long Bytes { get; private set; }
 
-    public ReadIndexRound Rent() => pool.TryPop(out ReadIndexRound? round) ? round : new ReadIndexRound();
+    public ReadIndexRound Rent() => pool.Rent() ?? new ReadIndexRound();
 
     public void Return(ReadIndexRound round)
     {
         // A large buffer is not reused, so that its memory is freed.
         bool large = round.Bytes > 1 << 16;
         round.Clear();
-        if (pool.Count < 16 && !large)
-            pool.Push(round);
+        if (!large)
+            pool.Return(round);
     }
 
     public void Add(ReadIndexRound round)

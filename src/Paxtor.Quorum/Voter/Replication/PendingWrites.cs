@@ -1,3 +1,4 @@
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
@@ -15,20 +16,19 @@ namespace Paxtor.Quorum.Voter;
 internal sealed class PendingWrites(Responder responder)
 {
     private readonly Queue<WriteBatch> queue = new();
-    private readonly Stack<WriteBatch> pool = new();
+    private readonly ObjectPool<WriteBatch> pool = new(64);
 
     /// <summary>The number of batches.</summary>
     public int Count => queue.Count;
 
     /// <summary>Returns an empty batch from the pool.</summary>
-    public WriteBatch Rent() => pool.TryPop(out WriteBatch? batch) ? batch : new WriteBatch();
+    public WriteBatch Rent() => pool.Rent() ?? new WriteBatch();
 
     /// <summary>Returns a batch to the pool.</summary>
     public void Return(WriteBatch batch)
     {
         batch.Clear();
-        if (pool.Count < 64)
-            pool.Push(batch);
+        pool.Return(batch);
     }
 
     /// <summary>Adds a batch that was proposed.</summary>

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.ObjectPools;
+
 namespace Paxtor.Locks;
 
 /// <summary>
@@ -16,14 +18,12 @@ internal sealed class LockQueueSlots
 {
     private const int SeriesShift = 32;
 
-    private const int IdleMax = 256;
-
     private readonly Dictionary<LockKey, Queue> queues = [];
 
     /// <summary>
     /// Empty queues that are used again, because a lock without other waiters needs one only for a short time.
     /// </summary>
-    private readonly Stack<Queue> idle = new();
+    private readonly ObjectPool<Queue> idle = new(256);
     private long series;
 
     /// <summary>The number of queues with a slot in use, for tests.</summary>
@@ -37,7 +37,7 @@ internal sealed class LockQueueSlots
     public long Take(LockKey key, ExclusiveAcquisition? acquisition = null)
     {
         if (!queues.TryGetValue(key, out Queue? queue))
-            queues.Add(key, queue = idle.TryPop(out Queue? used) ? used : new Queue());
+            queues.Add(key, queue = idle.Rent() ?? new Queue());
         if (queue.Series != series)
         {
             queue.Series = series;
@@ -71,8 +71,7 @@ internal sealed class LockQueueSlots
         {
             queues.Remove(key);
             queue.Series = -1;
-            if (idle.Count < IdleMax)
-                idle.Push(queue);
+            idle.Return(queue);
         }
         else if (slot >> SeriesShift == queue.Series && queue.Series == series)
             (queue.Free ??= new Stack<int>()).Push((int)(slot & uint.MaxValue));

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Foundation.Wire;
 using Paxtor.Sessions;
 
@@ -16,9 +17,9 @@ internal sealed class QueueTransactions(ICoordinationStore engine)
     private const int IdleMax = 512;
 
     private readonly bool reuses = engine is IKeepsNoTransaction;
-    private readonly Stack<Transaction> enters = new();
-    private readonly Stack<Transaction> removals = new();
-    private readonly Stack<LoopCompletion<bool>> completions = new();
+    private readonly ObjectPool<Transaction> enters = new(IdleMax);
+    private readonly ObjectPool<Transaction> removals = new(IdleMax);
+    private readonly ObjectPool<LoopCompletion<bool>> completions = new(IdleMax);
     private readonly ProtoWriter scratch = new(128);
 
     /// <summary>Reads the first or the last entry of a queue.</summary>
@@ -37,7 +38,7 @@ internal sealed class QueueTransactions(ICoordinationStore engine)
         Activity? trace
     )
     {
-        if (!enters.TryPop(out Transaction? enter) || !ReferenceEquals(enter.Else, session.ReadKey))
+        if (enters.Rent() is not { } enter || !ReferenceEquals(enter.Else, session.ReadKey))
             enter = new Transaction(new Compare[2], new Operation[2], session.ReadKey);
         enter.Compares[0] = session.Fence.Compare;
         enter.Compares[1] = Compare.CreateIs(entry, 0);
@@ -62,7 +63,7 @@ internal sealed class QueueTransactions(ICoordinationStore engine)
         LoopCompletion<bool>? ordered
     )
     {
-        if (readsFirst || !removals.TryPop(out Transaction? removal))
+        if (readsFirst || removals.Rent() is not { } removal)
             removal = new Transaction([], new Operation[readsFirst ? 2 : 1], []);
         removal.Then[0] = Operation.Delete(entry);
         if (readsFirst)
@@ -71,24 +72,23 @@ internal sealed class QueueTransactions(ICoordinationStore engine)
     }
 
     /// <summary>Returns a completion for <see cref="Transaction.Ordered"/>.</summary>
-    public LoopCompletion<bool> RentOrdered() =>
-        completions.TryPop(out LoopCompletion<bool>? idle) ? idle : new LoopCompletion<bool>(engine.Loop);
+    public LoopCompletion<bool> RentOrdered() => completions.Rent() ?? new LoopCompletion<bool>(engine.Loop);
 
     /// <summary>Takes back a completion whose transactions have all ended.</summary>
     public void Return(LoopCompletion<bool> ordered)
     {
-        if (reuses && completions.Count < IdleMax && ordered.TryReset())
-            completions.Push(ordered);
+        if (reuses && ordered.TryReset())
+            completions.Return(ordered);
     }
 
     /// <summary>Takes back a transaction of this class that has its result.</summary>
     public void Return(Transaction transaction)
     {
-        Stack<Transaction>? idle =
+        ObjectPool<Transaction>? idle =
             transaction.Compares.Length > 0 ? enters
             : transaction.Then.Length == 1 ? removals
             : null;
-        if (reuses && idle?.Count < IdleMax)
-            idle.Push(transaction.Reuse(trace: null, ordered: null, lazyUnderPrefix: default));
+        if (reuses)
+            idle?.Return(transaction.Reuse(trace: null, ordered: null, lazyUnderPrefix: default));
     }
 }

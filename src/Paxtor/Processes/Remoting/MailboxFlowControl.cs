@@ -1,5 +1,4 @@
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
 
@@ -68,11 +67,6 @@ internal sealed class MailboxFlowControl
             timer.Arm(PollInterval);
     }
 
-    private static void Notify(NodeLink link, long epoch, FlowControlFrame process, ProcessFrameKind kind)
-    {
-        ProtoWriter writer = FrameWriter.Take();
-        process.Write(writer, kind);
-        link.SendOnConnection(writer.Written, epoch);
-        FrameWriter.Return(writer);
-    }
+    private static void Notify(NodeLink link, long epoch, FlowControlFrame process, ProcessFrameKind kind) =>
+        link.SendOnConnection((process, kind), static (w, s) => s.process.Write(w, s.kind), epoch);
 }

@@ -7,7 +7,7 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// Sends frames from the processes of this node to those of one other node. Any thread puts frames in, in order. The
-/// loop sends them, many at once. The link connects when there is something to send.
+/// loop sends them, many at once. Its <see cref="LinkDialer"/> connects when there is something to send.
 /// </summary>
 /// <remarks>
 /// <para>The thread that puts the first frame into an empty buffer posts one item to the loop. Frames that arrive until
@@ -17,24 +17,34 @@ namespace Paxtor.Processes;
 /// calls.</para>
 /// </remarks>
 [DebuggerDisplay("{Name} {state}")]
-internal sealed partial class NodeLink : LoopItem
+internal sealed class NodeLink : LoopItem
 {
     private readonly Lock gate = new();
     private readonly Remoting remoting;
-    private readonly ConnectItem connectItem;
 
     // Under the lock.
+    private readonly SendBuffer buffer = new();
+
+    /// <summary>The frames that wait for a connection or for room. Empty unless it is connecting or ready.</summary>
     private readonly Queue<WaitingFrame> waiting = new();
-    private FrameBuffer gathering = new();
-    private LinkState state;
+
+    /// <summary>The one-way messages that wait for room, by the mailbox that is full.</summary>
+    private readonly HeldBackFrames busy = new();
+
+    /// <summary>The sum of the lengths of the frames in <see cref="waiting"/> and <see cref="busy"/>.</summary>
     private long waitingBytes;
-    private long appended;
+
+    /// <summary>Only the loop changes it, except from idle to connecting.</summary>
+    private volatile LinkState state;
     private int maxFrameBytes;
+
+    /// <summary>Whether the network is full. Then no item is posted, and <see cref="OnWritable"/> continues.</summary>
     private bool blocked;
 
     /// <summary>Whether this item is in the loop's queue. Only its run sets this to false.</summary>
     private bool isQueued;
-    private bool connectPosted;
+
+    /// <summary>Positive exactly while the link is ready.</summary>
     private long epoch;
     private long incarnation;
 
@@ -43,31 +53,18 @@ internal sealed partial class NodeLink : LoopItem
     /// </summary>
     private long lastEnded;
     private string? refusal;
-    private LoopTimer? timer;
-    private PeerId? peer;
-    private PeerId? opened;
-
-    /// <summary>The member that is being connected to. Null if the node was no member at that time.</summary>
-    private Member? target;
-    private string? lastFailure;
 
     /// <summary>
     /// The bytes of the frames that arrived since the other side's hello. Each counts with its length field.
     /// </summary>
     private long received;
-    private FrameBuffer leaving = new();
-    private long leavingEnd;
-    private long handed;
-
-    /// <summary>The one-way messages that wait for room, by the mailbox that is full. Under the lock.</summary>
-    private readonly HeldBackFrames busy = new();
 
     public NodeLink(Remoting remoting, string name)
     {
         this.remoting = remoting;
         Name = name;
         state = remoting.IsClosed ? LinkState.Closed : LinkState.Idle;
-        connectItem = new ConnectItem(this);
+        Dialer = new LinkDialer(remoting, this);
     }
 
     private enum LinkState
@@ -93,6 +90,11 @@ internal sealed partial class NodeLink : LoopItem
 
     /// <summary>The other node.</summary>
     public string Name { get; }
+
+    public LinkDialer Dialer { get; }
+
+    /// <summary>The connection, even before the other side's hello. Null for none. On the loop.</summary>
+    public PeerId? Peer { get; set; }
 
     /// <summary>
     /// The number of the current connection, counted since this node started. 0 for none. Thread-safe.
@@ -127,18 +129,11 @@ internal sealed partial class NodeLink : LoopItem
         IFrameSender? sender
     )
     {
-        bool flush,
-            connect;
+        LoopWork work;
         SendOutcome outcome;
         lock (gate)
-        {
-            outcome = Put(frame, urgency, targetIncarnation, sender, out flush, out connect);
-        }
-
-        if (flush)
-            remoting.Loop.Post(this);
-        if (connect)
-            remoting.Loop.Post(connectItem);
+            outcome = Put(frame, urgency, targetIncarnation, sender, out work);
+        Post(work);
         return outcome;
     }
 
@@ -150,18 +145,17 @@ internal sealed partial class NodeLink : LoopItem
     /// <param name="targetIncarnation">The incarnation of the other node that the frame is for. 0 for any.</param>
     public SendOutcome TrySend(ReadOnlySpan<byte> frame, long targetIncarnation)
     {
-        bool flush;
+        LoopWork work;
         lock (gate)
         {
             if (state is LinkState.Idle or LinkState.Connecting)
                 return SendOutcome.Full;
-            SendOutcome outcome = Put(frame, FrameUrgency.NowOrNever, targetIncarnation, null, out flush, out _);
+            SendOutcome outcome = Put(frame, FrameUrgency.NowOrNever, targetIncarnation, null, out work);
             if (outcome != SendOutcome.Sent)
                 return outcome;
         }
 
-        if (flush)
-            remoting.Loop.Post(this);
+        Post(work);
         return SendOutcome.Sent;
     }
 
@@ -169,18 +163,25 @@ internal sealed partial class NodeLink : LoopItem
     /// <returns>False when that connection is lost.</returns>
     public bool SendOnConnection(ReadOnlySpan<byte> frame, long onEpoch)
     {
-        bool flush = false,
-            connect = false;
+        LoopWork work;
         lock (gate)
         {
             if (epoch != onEpoch || state != LinkState.Ready)
                 return false;
-            Put(frame, FrameUrgency.Must, 0, null, out flush, out connect);
+            Put(frame, FrameUrgency.Must, 0, null, out work);
         }
 
-        if (flush)
-            remoting.Loop.Post(this);
+        Post(work);
         return true;
+    }
+
+    /// <summary>Writes a control frame, and sends it unless that connection is lost. Thread-safe.</summary>
+    public void SendOnConnection<T>(T content, Action<ProtoWriter, T> write, long onEpoch)
+    {
+        ProtoWriter writer = FrameWriter.Take();
+        write(writer, content);
+        SendOnConnection(writer.Written, onEpoch);
+        FrameWriter.Return(writer);
     }
 
     /// <summary>Whether there is a connection, even if processes cannot use it. Thread-safe.</summary>
@@ -191,7 +192,7 @@ internal sealed partial class NodeLink : LoopItem
     {
         if (Refusal is null)
             TrySend(frame, 0);
-        else if (peer is { } to && remoting.Network.TrySend(to, frame))
+        else if (Peer is { } to && remoting.Network.TrySend(to, frame))
             remoting.NeedFlush();
     }
 
@@ -200,11 +201,10 @@ internal sealed partial class NodeLink : LoopItem
         FrameUrgency urgency,
         long targetIncarnation,
         IFrameSender? sender,
-        out bool flush,
-        out bool connect
+        out LoopWork work
     )
     {
-        flush = connect = false;
+        work = default;
         if (targetIncarnation != 0 && targetIncarnation <= lastEnded)
             return SendOutcome.StaleIncarnation;
         switch (state)
@@ -213,11 +213,10 @@ internal sealed partial class NodeLink : LoopItem
                 return targetIncarnation < incarnation ? SendOutcome.StaleIncarnation : SendOutcome.FutureIncarnation;
             case LinkState.Ready when frame.Length > maxFrameBytes:
                 return SendOutcome.TooLarge;
-            case LinkState.Ready when waiting.Count == 0 && gathering.Length < remoting.Options.MaxGatheredBytes:
+            case LinkState.Ready when waiting.Count == 0 && buffer.GatheredBytes < remoting.Options.MaxGatheredBytes:
                 Add(frame, sender);
-                // While there is no room, no item is posted. OnWritable continues.
-                flush = !isQueued && !blocked;
-                isQueued |= flush;
+                work.Flush = !isQueued && !blocked;
+                isQueued |= work.Flush;
                 return SendOutcome.Sent;
             case LinkState.Ready when urgency == FrameUrgency.NowOrNever:
                 return SendOutcome.Full;
@@ -238,8 +237,7 @@ internal sealed partial class NodeLink : LoopItem
         if (state == LinkState.Idle)
         {
             state = LinkState.Connecting;
-            connect = !connectPosted;
-            connectPosted = true;
+            work.Connect = true;
         }
 
         return SendOutcome.Waits;
@@ -247,15 +245,21 @@ internal sealed partial class NodeLink : LoopItem
 
     private void Add(ReadOnlySpan<byte> frame, IFrameSender? sender)
     {
-        gathering.Add(frame);
-        appended += sizeof(int) + frame.Length;
-        sender?.OnSent(epoch, appended);
+        Invariants.Assert(state == LinkState.Ready && epoch > 0);
+        long end = buffer.Add(frame);
+        sender?.OnSent(epoch, end);
     }
 
-    private sealed class ConnectItem(NodeLink link) : LoopItem
+    /// <summary>Outside the lock, since waking the loop can be slow.</summary>
+    private void Post(LoopWork work)
     {
-        public override void Run() => link.Connect();
+        if (work.Flush)
+            remoting.Loop.Post(this);
+        if (work.Connect)
+            remoting.Loop.Post(static d => d.Connect(), Dialer);
     }
+
+    private record struct LoopWork(bool Flush, bool Connect);
 
     // Making and losing the connection. On the loop.
 
@@ -272,11 +276,6 @@ internal sealed partial class NodeLink : LoopItem
     /// </summary>
     public bool HasSignalled { get; set; }
 
-    /// <summary>
-    /// Whether this node owns the present connection: it opened the connection for its processes, and may close it.
-    /// </summary>
-    public bool OwnsConnection => opened is not null && Epoch != 0;
-
     /// <summary>The version of the other node's frames. Valid while <see cref="Epoch"/> is not 0.</summary>
     public uint Version { get; set; }
 
@@ -286,15 +285,12 @@ internal sealed partial class NodeLink : LoopItem
     /// <summary>Counts a frame that arrived on the connection after the hello.</summary>
     public void OnReceived(int frameBytes) => received += sizeof(int) + frameBytes;
 
-    /// <summary>Called when there is a connection. The other side has not sent its hello yet.</summary>
-    public void OnConnected(PeerId connected) => peer = connected;
-
     /// <summary>Called when the other side has sent its hello. Frames can be sent now.</summary>
     public void OnHello(PeerInfo info, uint version)
     {
         Version = version;
-        StopConnecting();
-        lastFailure = null;
+        Dialer.Stop();
+        Dialer.LastFailure = null;
         received = 0;
         IsUsed = true;
         HasSignalled = false;
@@ -307,7 +303,6 @@ internal sealed partial class NodeLink : LoopItem
             incarnation = (long)info.Incarnation;
             maxFrameBytes = info.MaxFrameBytes;
             Access = info.Access;
-            appended = handed = 0;
             Volatile.Write(ref epoch, remoting.NextEpoch());
             MoveWaiting(unsent);
         }
@@ -319,7 +314,7 @@ internal sealed partial class NodeLink : LoopItem
     /// <summary>Fails all frames, because the two nodes cannot work together.</summary>
     public void Refuse(string reason)
     {
-        StopConnecting();
+        Dialer.Stop();
         WaitingFrame[] left;
         lock (gate)
         {
@@ -335,9 +330,9 @@ internal sealed partial class NodeLink : LoopItem
 
     public void OnDisconnected()
     {
-        peer = null;
-        if (Lose(LinkState.Idle, handed))
-            CloseIfOwned();
+        Peer = null;
+        if (Lose(LinkState.Idle, buffer.Sent))
+            Dialer.CloseIfOwned();
     }
 
     /// <summary>
@@ -348,7 +343,7 @@ internal sealed partial class NodeLink : LoopItem
     {
         lock (gate)
             lastEnded = incarnation;
-        Lose(LinkState.Leaving, Math.Min(read, handed));
+        Lose(LinkState.Leaving, Math.Min(read, buffer.Sent));
     }
 
     /// <summary>Ends the use of the current connection: fails what was sent on it, and what waits for room.</summary>
@@ -357,62 +352,31 @@ internal sealed partial class NodeLink : LoopItem
     /// <returns>False when no frames could be sent on the connection.</returns>
     private bool Lose(LinkState next, long read)
     {
-        LinkState before;
-        long lostEpoch,
-            lostIncarnation;
-        WaitingFrame[] left = [];
-        lock (gate)
-        {
-            before = state;
-            lostEpoch = epoch;
-            lostIncarnation = incarnation;
-            if (state is LinkState.Ready or LinkState.Refused or LinkState.Leaving)
-            {
-                state = next;
-                left = [.. leaving.CopyOneWay(), .. gathering.CopyOneWay(), .. TakeWaiting()];
-                Volatile.Write(ref epoch, 0);
-                Volatile.Write(ref refusal, null);
-                gathering.Release();
-                blocked = false;
-            }
-        }
-
         // Frames that wait for a connection go on waiting. A connection that broke before the hello is only a failed
         // attempt.
-        if (before is not (LinkState.Ready or LinkState.Refused or LinkState.Leaving))
+        if (state is not (LinkState.Ready or LinkState.Refused or LinkState.Leaving))
             return false;
-        leaving.Release();
-        if (before == LinkState.Ready)
-            remoting.OnLost(this, lostEpoch, read, lostIncarnation);
-        Fail(left, new NodeUnreachableException($"The connection to {Name} was lost before this was sent."));
+        EndConnection(next, read, $"The connection to {Name} was lost before this was sent.");
         return true;
     }
 
-    /// <summary>Called when an attempt to dial has failed.</summary>
-    public void OnDialFailed(string reason)
+    private void EndConnection(LinkState next, long read, string reason)
     {
-        lastFailure = reason;
-        if (IsConnecting)
-            Abandon($"{Name} is unreachable: {reason}.");
-    }
+        long lostEpoch = epoch;
+        WaitingFrame[] left;
+        lock (gate)
+        {
+            state = next;
+            left = [.. buffer.Reset(), .. TakeWaiting()];
+            Volatile.Write(ref epoch, 0);
+            Volatile.Write(ref refusal, null);
+            blocked = false;
+        }
 
-    /// <summary>
-    /// Called when the list of members has changed. Connects only while the node is a member. Each attempt has its own
-    /// time-out, and other nodes may join and leave all the time.
-    /// </summary>
-    public void OnMembersChanged()
-    {
-        if (!IsConnecting)
-            return;
-        Member? member = remoting.Members.Find(Name);
-        if (member is null && target is { HasLeft: true })
-            Abandon($"{Name} is unreachable: its session has ended.");
-        else if (member is not null && !ReferenceEquals(member, target) && peer is null && opened is null)
-            Connect();
+        if (lostEpoch != 0)
+            remoting.OnLost(this, lostEpoch, read, incarnation);
+        Fail(left, new NodeUnreachableException(reason));
     }
-
-    /// <summary>Closes a connection that is not needed.</summary>
-    public void CloseIdle() => CloseIfOwned();
 
     /// <summary>Closes the link, because this node stops.</summary>
     /// <param name="inOrder">
@@ -420,7 +384,7 @@ internal sealed partial class NodeLink : LoopItem
     /// </param>
     public void Close(bool inOrder)
     {
-        if (inOrder && peer is { } to && Refusal is null)
+        if (inOrder && Peer is { } to && Refusal is null)
         {
             ProtoWriter writer = FrameWriter.Take();
             new ClosingFrame(Epoch == 0 ? 0 : received).Write(writer);
@@ -431,126 +395,16 @@ internal sealed partial class NodeLink : LoopItem
             Flush();
         }
 
-        remoting.Connecting.Remove(this);
-        timer?.Dispose();
-        WaitingFrame[] left;
-        long lostEpoch;
-        lock (gate)
-        {
-            lostEpoch = epoch;
-            state = LinkState.Closed;
-            Volatile.Write(ref epoch, 0);
-            left = [.. leaving.CopyOneWay(), .. gathering.CopyOneWay(), .. TakeWaiting()];
-            leaving.Release();
-            gathering.Release();
-        }
-
-        if (lostEpoch != 0)
-            remoting.OnLost(this, lostEpoch, handed, incarnation);
-        Fail(left, new NodeUnreachableException("This node is stopping."));
+        Dialer.Stop();
+        EndConnection(LinkState.Closed, buffer.Sent, "This node is stopping.");
     }
 
-    private bool IsConnecting
+    public bool IsConnecting => state == LinkState.Connecting;
+
+    /// <summary>Fails the frames that wait for a connection.</summary>
+    public void Abandon(string reason)
     {
-        get
-        {
-            lock (gate)
-                return state == LinkState.Connecting;
-        }
-    }
-
-    /// <summary>Begins to connect, or fails the waiting frames with a reason.</summary>
-    private void Connect()
-    {
-        lock (gate)
-        {
-            connectPosted = false;
-            if (state != LinkState.Connecting)
-                return;
-        }
-
-        if (remoting.IsClosed)
-        {
-            Close(inOrder: false);
-            return;
-        }
-
-        if (remoting.Access.Role == AccessRole.Viewer)
-        {
-            Abandon(KeyAccess.ViewerOnlyReads(remoting.Network.LocalName));
-            return;
-        }
-
-        remoting.Connecting.Add(this);
-        timer ??= remoting.Loop.CreateTimer(static s => ((NodeLink)s!).OnTimeout(), this);
-        TimeSpan timeout = remoting.Options.ConnectTimeout;
-        target = remoting.Members.Find(Name);
-        if (peer is null && opened is null && !remoting.IsKeptByQuorum(Name))
-        {
-            if (target?.Endpoint is { } endpoint)
-            {
-                if (!TryOpen(endpoint))
-                    return;
-            }
-            else if (target is not null)
-            {
-                Abandon(
-                    $"{Name} is unreachable, because it is not listening and has not connected to this node: set "
-                        + $"Paxtor:Listen on {(remoting.Listens ? Name : "one of the two nodes")}."
-                );
-                return;
-            }
-            else if (remoting.Members.IsLoaded)
-            {
-                timeout = remoting.Options.UnknownNodeTimeout;
-            }
-        }
-        else if (peer is null && target is not null)
-        {
-            // The node may have started again. Then the next attempt would come late.
-            remoting.Network.DialNow(Name);
-        }
-
-        timer.Arm(timeout);
-    }
-
-    private bool TryOpen(string endpoint)
-    {
-        try
-        {
-            opened = remoting.Network.Open(Name, endpoint);
-            return true;
-        }
-        catch (TransportException e)
-        {
-            Abandon($"Cannot connect to {Name}: {e.Message}");
-            return false;
-        }
-    }
-
-    private void OnTimeout()
-    {
-        if (!IsConnecting)
-            return;
-        string why =
-            peer is not null ? "it is connected, but sends nothing; it is paused, or uses another database or etcd"
-            : remoting.IsKeptByQuorum(Name) || opened is not null
-                ? $"no connection within {remoting.Options.ConnectTimeout.TotalSeconds} s{(lastFailure is null ? "" : $" ({lastFailure})")}"
-            : remoting.Members.IsLoaded ? "no node with this name has a session"
-            : "the nodes of the cluster are not known yet";
-        string advice = EndpointAdvice.For(peer is null && opened is not null ? target?.Endpoint : null);
-        Abandon($"{Name} is unreachable: {why}.{advice}");
-    }
-
-    private void StopConnecting()
-    {
-        timer?.Cancel();
-        remoting.Connecting.Remove(this);
-    }
-
-    private void Abandon(string reason)
-    {
-        StopConnecting();
+        Dialer.Stop();
         WaitingFrame[] left;
         lock (gate)
         {
@@ -560,17 +414,8 @@ internal sealed partial class NodeLink : LoopItem
             left = TakeWaiting();
         }
 
-        CloseIfOwned();
+        Dialer.CloseIfOwned();
         Fail(left, new NodeUnreachableException(reason));
-    }
-
-    private void CloseIfOwned()
-    {
-        if (opened is not { } own)
-            return;
-        opened = null;
-        if (!remoting.IsKeptByQuorum(Name)) // it may vote by now
-            remoting.Network.Close(own);
     }
 
     /// <summary>Notifies the senders. Each gets a copy of the error.</summary>
@@ -620,9 +465,9 @@ internal sealed partial class NodeLink : LoopItem
     {
         List<(IFrameSender Sender, Exception Reason)>? unsent = null;
         IsUsed = true;
-        while (peer is { } to)
+        while (Peer is { } to)
         {
-            if (leaving.Length == 0)
+            if (!buffer.HasBatch)
             {
                 lock (gate)
                 {
@@ -630,22 +475,19 @@ internal sealed partial class NodeLink : LoopItem
                         return;
                     if (waiting.Count > 0)
                         MoveWaiting(unsent ??= []);
-                    (leaving, gathering) = (gathering, leaving);
-                    leavingEnd = appended;
+                    buffer.Swap();
                 }
             }
 
-            if (leaving.Length == 0)
+            if (!buffer.HasBatch)
                 break;
-            if (!remoting.Network.TrySendFrames(to, leaving.Written, leaving.Frames))
+            if (!buffer.TrySend(remoting.Network, to))
             {
                 lock (gate)
                     blocked = true;
                 break;
             }
 
-            handed = leavingEnd;
-            leaving.Clear();
             remoting.NeedFlush();
         }
 
@@ -657,7 +499,7 @@ internal sealed partial class NodeLink : LoopItem
     /// <summary>Moves waiting frames into the buffer while there is room. Under the lock.</summary>
     private void MoveWaiting(List<(IFrameSender Sender, Exception Reason)> unsent)
     {
-        while (gathering.Length < remoting.Options.MaxGatheredBytes && waiting.TryDequeue(out WaitingFrame frame))
+        while (buffer.GatheredBytes < remoting.Options.MaxGatheredBytes && waiting.TryDequeue(out WaitingFrame frame))
         {
             waitingBytes -= frame.Length;
             Exception? reason = null;
@@ -711,6 +553,7 @@ internal sealed partial class NodeLink : LoopItem
     private WaitingFrame[] TakeWaiting()
     {
         WaitingFrame[] all = [.. waiting, .. busy.TakeAll()];
+        Invariants.Assert(waitingBytes == all.Sum(static f => (long)f.Length));
         waiting.Clear();
         waitingBytes = 0;
         return all;
@@ -722,7 +565,7 @@ internal sealed partial class NodeLink : LoopItem
         bool tooMuch;
         lock (gate)
             tooMuch = state == LinkState.Ready && waitingBytes > 2L * remoting.Options.MaxWaitingBytes;
-        if (tooMuch && peer is { } to)
+        if (tooMuch && Peer is { } to)
             remoting.Drop(to, $"{waitingBytes} bytes are queued for it, and it is not reading them");
     }
 

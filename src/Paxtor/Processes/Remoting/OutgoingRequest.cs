@@ -1,6 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using Paxtor.Foundation.Loop;
-
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -8,7 +5,7 @@ namespace Paxtor.Processes;
 /// come on any thread. Then the loop releases the slot.
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
-internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
+internal abstract class OutgoingRequest<T> : PendingResult<T>, IOutgoingRequest
 {
     private readonly Remoting remoting;
     private RequestId id;
@@ -41,10 +38,7 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
         if (!placed)
         {
             if (!remoting.Requests.TryAdd(this, out id))
-                throw new LimitReachedException(
-                    $"This node has reached its limit of {remoting.Options.MaxRequests} "
-                        + "pending requests to other nodes."
-                );
+                throw remoting.Requests.Full();
             placed = true;
         }
 
@@ -148,28 +142,17 @@ internal abstract class OutgoingRequest<T> : PendingReply<T>, IOutgoingRequest
     /// <summary>Called when the request has succeeded. On the loop.</summary>
     protected abstract void OnOk(in ReplyFrame reply);
 
-    protected override void OnAbandoned() => remoting.Loop.Post(new Abandoned(this));
+    protected override void OnAbandoned() => remoting.Loop.Post(static r => r.CancelRemotely(), this);
 
     protected override void OnNotReusable() => ReleaseSlot();
 
-    public sealed override bool Run(ProcessCell cell) => throw NoMessage();
-
-    [SuppressMessage("Style", "IDE0060", Justification = "It is never called.")]
-    public sealed override void Reject(Pid pid) => throw NoMessage();
-
-    private static InvalidOperationException NoMessage() =>
-        new("A request to another node is in no mailbox of this one.");
-
     /// <summary>Cancels the request at the other node, and releases its slot.</summary>
-    private sealed class Abandoned(OutgoingRequest<T> request) : LoopItem
+    private void CancelRemotely()
     {
-        public override void Run()
-        {
-            long sentOn = request.Epoch;
-            if (request.TryTakeEnd())
-                request.remoting.SendCancel(request.Link, sentOn, request.id);
-            request.ReleaseSlot();
-        }
+        long sentOn = Epoch;
+        if (TryTakeEnd())
+            Link.SendOnConnection(id, static (w, id) => new CancelFrame(id.Index, id.Version).Write(w), sentOn);
+        ReleaseSlot();
     }
 }
 

@@ -12,7 +12,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
     private const int KeptBytes = 1024;
     private static readonly bool IsPlain = LoopDecodableTypes.Is(typeof(T));
 
-    private readonly RequestPool<T> pool;
+    private readonly RequestPools pool;
     private RemoteTarget target = null!;
     private ContractMethod method = null!;
     private byte[]? payload;
@@ -25,7 +25,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
     /// <summary>The timestamp of the start, if a collector measures calls. Otherwise 0.</summary>
     private long begun;
 
-    public RemoteCall(Remoting remoting, RequestPool<T> pool)
+    public RemoteCall(Remoting remoting, RequestPools pool)
         : base(remoting) => this.pool = pool;
 
     protected override Pid Target => target.PidOrNode;
@@ -89,7 +89,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
         {
             try
             {
-                TrySetResult(Read(reply.Payload));
+                TrySetResult(Remoting.ReadResult<T>(reply.Payload));
             }
             catch (Exception e) when (e is WireFormatException or ContractException)
             {
@@ -116,7 +116,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
             return base.TakeResult();
         try
         {
-            return Read(payload.AsSpan(0, payloadLength));
+            return Remoting.ReadResult<T>(payload.AsSpan(0, payloadLength));
         }
 #pragma warning disable CA1031 // The application's serializer may throw anything. The caller gets it.
         catch (Exception e)
@@ -145,21 +145,6 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
             payload = null;
         if (!pool.TryReturn(this))
             ReleaseSlot();
-    }
-
-    private T Read(ReadOnlySpan<byte> bytes)
-    {
-        PayloadReader reader = new(bytes, Remoting.Serializer);
-        T? result = default;
-        while (reader.Next(out int field))
-        {
-            if (field == 1)
-                result = reader.Read<T>();
-            else
-                reader.Skip();
-        }
-
-        return result!;
     }
 }
 

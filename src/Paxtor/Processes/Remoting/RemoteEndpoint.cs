@@ -235,7 +235,7 @@ internal sealed class BlockedSend(
     RemoteTarget target,
     ContractMethod method,
     bool isForwarded = false
-) : PendingReply<Nothing>, IFrameSender
+) : PendingResult<Nothing>, IFrameSender
 {
     public bool IsWanted => IsWaiting;
 
@@ -263,16 +263,9 @@ internal sealed class BlockedSend(
             remoting.Runtime.Lost.NoProcess(method, target.ToString());
     }
 
-    public override bool Run(ProcessCell cell) => throw NoMessage();
-
-    public override void Reject(Pid pid) => throw NoMessage();
-
     protected override Exception TimedOut() =>
         new TimeoutException(
             $"{method} to {target.Whom} could not be sent within {CallErrors.Limit(target.Timeout)}: the connection "
                 + "or the mailbox was full."
         );
-
-    private static InvalidOperationException NoMessage() =>
-        new("A message to another node is in no mailbox of this one.");
 }

@@ -294,15 +294,12 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     public ProcessSpec ReadSpec(string className, byte[] arguments) => declarations.ReadSpec(className, arguments);
 
     /// <summary>Takes an unused call object.</summary>
-    public RemoteCall<T> Rent<T>() => pools.Of<T>().Rent();
+    public RemoteCall<T> Rent<T>() => pools.Rent<T>();
 
-    /// <summary>Cancels a request at another node: its caller no longer waits for the reply.</summary>
-    public void SendCancel(NodeLink link, long epoch, RequestId id)
+    /// <summary>Reads the result of a call, or an item of a stream.</summary>
+    public T ReadResult<T>(ReadOnlySpan<byte> bytes)
     {
-        ProtoWriter writer = FrameWriter.Take();
-        new CancelFrame(id.Index, id.Version).Write(writer);
-        link.SendOnConnection(writer.Written, epoch);
-        FrameWriter.Return(writer);
+        return new PayloadReader(bytes, Serializer).Find<T>(1);
     }
 
     /// <summary>Fails all requests and closes the links. On the loop.</summary>
@@ -407,7 +404,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         if (peer.Index >= byPeer.Length)
             Array.Resize(ref byPeer, Math.Max(peer.Index + 1, byPeer.Length * 2));
         byPeer[peer.Index] = link;
-        link.OnConnected(peer);
+        link.Peer = peer;
         if (Network.InfoOf(peer).Access.Role == AccessRole.Viewer || Access.Role == AccessRole.Viewer)
         {
             link.Refuse(KeyAccess.ViewerOnlyReads(Access.Role == AccessRole.Viewer ? self.Node : link.Name));
@@ -433,7 +430,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     /// <inheritdoc/>
     public void OnDialFailed(PeerId peer, string reason)
     {
-        LinkOf(Network.NameOf(peer))?.OnDialFailed(reason);
+        LinkOf(Network.NameOf(peer))?.Dialer.OnDialFailed(reason);
     }
 
     /// <inheritdoc/>
@@ -585,7 +582,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         if (Connecting.Count == 0)
             return;
         foreach (NodeLink link in Connecting.OrderBy(static l => l.Name, StringComparer.Ordinal).ToArray())
-            link.OnMembersChanged();
+            link.Dialer.OnMembersChanged();
     }
 
     /// <summary>
@@ -597,14 +594,14 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         foreach (NodeLink link in byPeer.OfType<NodeLink>())
         {
             if (
-                link.OwnsConnection
+                link.Dialer.OwnsConnection
                 && !link.IsUsed
                 && !link.HasSignalled
                 && Listens
                 && link.Incoming.Count == 0
                 && Requests.OnEpoch(link.Epoch).Count == 0
             )
-                link.CloseIdle();
+                link.Dialer.CloseIfOwned();
             link.IsUsed = false;
         }
     }
@@ -626,13 +623,14 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     {
         foreach (NodeLink link in byPeer.OfType<NodeLink>())
         {
-            if (link.Epoch == 0 || link.OwnsConnection || Requests.OnEpoch(link.Epoch).Count == 0)
+            if (link.Epoch == 0 || link.Dialer.OwnsConnection || Requests.OnEpoch(link.Epoch).Count == 0)
                 continue;
-            ProtoWriter writer = FrameWriter.Take();
             // A credit for a stream that does not exist. Every version reads it and ignores it.
-            new CreditFrame(index: uint.MaxValue).Write(writer);
-            link.SendOnConnection(writer.Written, link.Epoch);
-            FrameWriter.Return(writer);
+            link.SendOnConnection(
+                new RequestId(uint.MaxValue, 0),
+                static (w, id) => new CreditFrame(id.Index, id.Version, 0).Write(w),
+                link.Epoch
+            );
         }
     }
 

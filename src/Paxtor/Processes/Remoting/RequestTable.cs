@@ -55,6 +55,9 @@ internal sealed class RequestTable(int max)
         }
     }
 
+    public LimitReachedException Full() =>
+        new($"This node has reached its limit of {max} pending requests to other nodes.");
+
     /// <summary>Releases a slot. Its request must not be in use.</summary>
     public void Remove(RequestId id)
     {

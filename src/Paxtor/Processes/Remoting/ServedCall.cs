@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics;
+using Paxtor.Foundation.ObjectPools;
 
 namespace Paxtor.Processes;
 
@@ -9,74 +10,23 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
     where TContract : class
     where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
 {
-    private const int MostSpare = 4096;
-    private readonly bool reuses = !remoting.Sweeper.Scheduler.IsDeterministic && !method.TakesToken;
-
-    /// <summary>
-    /// The messages that were returned, the newest first. The list is only taken as a whole. So no message can be taken
-    /// and returned while another thread changes the list.
-    /// </summary>
-    private ProcessMessage? returned;
-    private int returnedCount;
-
-    /// <summary>The messages to use next. On the loop.</summary>
-    private ProcessMessage? spare;
+    public bool PoolsCalls { get; } = remoting.Runtime.PoolsCalls && !method.TakesToken;
 
     public override ProcessFrameKind Kind => ProcessFrameKind.Call;
 
     public override IServedMessage Make(NodeLink link, in CallFrame frame)
     {
         MessageTrace? trace = MessageTrace.Of(frame);
-        IncomingCall<TContract, TRequest, TResult> call = Take();
-        call.Begin(new ReplyAddress(Remoting, link, link.Epoch, frame.Id), trace);
-        try
-        {
-            if (IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes)
-                call.SetRequest(Read<TRequest>(frame.Payload));
-            else
-                call.SetBytes(frame.Payload);
-        }
-        catch
-        {
-            Return(call);
-            throw;
-        }
-
+        IncomingCall<TContract, TRequest, TResult> call = PoolsCalls
+            ? ObjectPool<IncomingCall<TContract, TRequest, TResult>>.RentShared() ?? new()
+            : new();
+        call.Begin(this, new ReplyAddress(Remoting, link, link.Epoch, frame.Id), trace);
+        if (IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes)
+            call.SetRequest(Read<TRequest>(frame.Payload));
+        else
+            call.SetBytes(frame.Payload);
         if (Method.TakesToken && !link.Incoming.TryAdd(frame.Id, call))
             throw new Foundation.Wire.WireFormatException("a request reuses the number of a pending request");
-        return call;
-    }
-
-    /// <summary>Returns a message for reuse. Thread-safe.</summary>
-    public void Return(IncomingCall<TContract, TRequest, TResult> call)
-    {
-        if (!reuses || Volatile.Read(ref returnedCount) >= MostSpare)
-            return;
-        ProcessMessage? seen = Volatile.Read(ref returned);
-        while (true)
-        {
-            call.Next = seen;
-            ProcessMessage? found = Interlocked.CompareExchange(ref returned, call, seen);
-            if (ReferenceEquals(found, seen))
-                break;
-            seen = found;
-        }
-
-        Interlocked.Increment(ref returnedCount);
-    }
-
-    private IncomingCall<TContract, TRequest, TResult> Take()
-    {
-        if (spare is null && Volatile.Read(ref returned) is not null)
-        {
-            spare = Interlocked.Exchange(ref returned, null);
-            Volatile.Write(ref returnedCount, 0);
-        }
-
-        if (spare is not IncomingCall<TContract, TRequest, TResult> call)
-            return new IncomingCall<TContract, TRequest, TResult>(this);
-        spare = call.Next;
-        call.Next = null;
         return call;
     }
 }
@@ -88,7 +38,7 @@ internal interface IIncomingCall : ICallMessage
 }
 
 /// <summary>A call from another node in a process's mailbox.</summary>
-internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TContract, TRequest, TResult> served)
+internal sealed class IncomingCall<TContract, TRequest, TResult>
     : ProcessMessage,
         IServedMessage,
         IIncomingCall,
@@ -96,6 +46,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     where TContract : class
     where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
 {
+    private ServedCall<TContract, TRequest, TResult>? served;
     private ReplyAddress address;
     private TRequest request;
     private RequestBytes bytes;
@@ -108,7 +59,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
 
     public ProcessMessage Message => this;
 
-    public ContractMethod Method => served.Method;
+    public ContractMethod Method => TRequest.Method;
 
     public MessageTrace? Trace => trace;
 
@@ -117,8 +68,9 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     public override int Size =>
         MessageTrace.SizeWith(MessageSize.OfReceived<TRequest>(isRead ? null : bytes.Capacity), trace);
 
-    public void Begin(in ReplyAddress to, MessageTrace? parent)
+    public void Begin(ServedCall<TContract, TRequest, TResult> by, in ReplyAddress to, MessageTrace? parent)
     {
+        served = by;
         address = to;
         trace = parent;
     }
@@ -135,9 +87,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     {
         if (cell.TakeRefusal(address) is { } cycle)
         {
-            ReplyAddress to = address;
-            End(cell);
-            to.Cycle(cycle);
+            End(cell).Cycle(cycle);
             return true;
         }
 
@@ -149,9 +99,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
 
         if (cell.Target is not TContract target)
         {
-            ReplyAddress to = address;
-            End(cell);
-            to.Contract(CallErrors.NoContract<TContract>(cell));
+            End(cell).Contract(CallErrors.NoContract<TContract>(cell));
             return true;
         }
 
@@ -159,7 +107,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
             return true;
         try
         {
-            trace?.Begin(served.Method, ActivityKind.Server);
+            trace?.Begin(Method, ActivityKind.Server);
             ValueTask<TResult> task = cell.Runtime.Filters is { } filters
                 ? filters.CallAsync<TContract, TRequest, TResult>(cell, target, request, Token(cell))
                 : request.InvokeAsync(target, Token(cell));
@@ -204,19 +152,9 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
         return true;
     }
 
-    public override void Reject(Pid pid)
-    {
-        ReplyAddress to = address;
-        End(null);
-        to.NotFound(DeliveryErrors.NotFound(pid).Message);
-    }
+    public override void Reject(Pid pid) => End(null).NotFound(DeliveryErrors.NotFound(pid).Message);
 
-    public void Refuse(PostResult result, string whom)
-    {
-        ReplyAddress to = address;
-        End(null);
-        to.Refused(result, whom);
-    }
+    public void Refuse(PostResult result, string whom) => End(null).Refused(result, whom);
 
     public void OnCancelled()
     {
@@ -233,7 +171,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
 
     private CancellationToken Token(ProcessCell cell)
     {
-        if (!served.Method.TakesToken)
+        if (!Method.TakesToken)
             return default;
         HandlerToken own = cell.BeginToken(out handlerUse);
         Volatile.Write(ref handler, own);
@@ -248,7 +186,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
     {
         try
         {
-            request = served.Read<TRequest>(bytes.Span);
+            request = served!.Read<TRequest>(bytes.Span);
             bytes.Clear();
             return true;
         }
@@ -256,35 +194,29 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            ReplyAddress to = address;
-            End(cell);
-            to.Contract(ServingErrors.Unreadable(served.Method, e));
+            End(cell).Contract(ServingErrors.Unreadable(Method, e));
             return false;
         }
     }
 
     private void Answer(ProcessCell cell, TResult result)
     {
-        ReplyAddress to = address;
         trace?.End();
-        End(cell);
-        to.Ok(result, served.Method, cell.Pid);
+        End(cell).Ok(result, Method, cell.Pid);
     }
 
     private void Fault(ProcessCell cell, Exception error)
     {
-        ReplyAddress to = address;
         trace?.End(error);
-        End(cell);
-        to.Faulted(error, cell.Pid);
+        End(cell).Faulted(error, cell.Pid);
         if (cell.Kind.ExitsOn(error))
             cell.Fault(error);
     }
 
     /// <summary>
-    /// Returns the message for reuse. The caller has copied the address. The object may be in use again at once.
+    /// Recycles the message, and returns the address for the reply. The object may be in use again at once.
     /// </summary>
-    private void End(ProcessCell? cell)
+    private ReplyAddress End(ProcessCell? cell)
     {
         if (handler is { } own)
         {
@@ -292,13 +224,18 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>(ServedCall<TCon
             cell!.EndToken(own, handlerUse);
         }
 
-        if (served.Method.TakesToken)
+        if (Method.TakesToken)
             address.Link.Incoming.Remove(address.Id);
         bytes.Clear();
         request = default;
         isRead = false;
         trace = null;
-        served.Return(this);
+        if (!served!.PoolsCalls)
+            return address;
+        ReplyAddress to = address;
+        (served, address) = (null, default);
+        ObjectPool<IncomingCall<TContract, TRequest, TResult>>.ReturnShared(this);
+        return to;
     }
 }
 

@@ -82,8 +82,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
     }
 
     /// <summary>
-    /// Stops the checks, and drops all that leads to the node: call objects in the static <see cref="CallPool{TCall}"/>
-    /// still refer to this object.
+    /// Stops the checks, and drops all that leads to the node: pooled call objects still refer to this object.
     /// </summary>
     public void Dispose()
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Paxtor.Foundation.ObjectPools;
 
 namespace Paxtor.Processes;
 
@@ -54,7 +55,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
     )
     {
         LocalCall<TContract, TRequest, TResult> call = runtime.PoolsCalls
-            ? CallPool<LocalCall<TContract, TRequest, TResult>>.Rent()
+            ? ObjectPool<LocalCall<TContract, TRequest, TResult>>.RentShared() ?? new()
             : new();
         call.request = request;
         call.cell = cell;
@@ -63,6 +64,8 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             call.Trace = trace;
         call.Begin(runtime.Sweeper, timeoutStamps, cancellationToken);
         token = call.Token;
+        if (runtime.CopiesMessages && !call.TryCopyRequest(runtime))
+            return call;
         PostResult posted = cell.Post(call);
         if (posted == PostResult.Accepted)
             runtime.Sweeper.Wake();
@@ -176,7 +179,22 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             redirect = null;
             isRedirected = false;
             Trace = null;
-            CallPool<LocalCall<TContract, TRequest, TResult>>.Return(this);
+            ObjectPool<LocalCall<TContract, TRequest, TResult>>.ReturnShared(this);
+        }
+    }
+
+    /// <summary>Replaces the arguments by a copy, or fails the call if they cannot be sent.</summary>
+    private bool TryCopyRequest(ProcessRuntime runtime)
+    {
+        try
+        {
+            request = LocalCopies.Copy(runtime, request);
+            return true;
+        }
+        catch (PaxtorException e)
+        {
+            TrySetException(e);
+            return false;
         }
     }
 

@@ -18,27 +18,19 @@ internal static class LocalCalls
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<TResult>(cancellationToken);
-        if (runtime.CopiesMessages)
-            return LocalCopies.CallAsync<TContract, TRequest, TResult>(
-                runtime,
-                cell,
-                request,
-                timeoutStamps,
-                cancellationToken,
-                redirect
-            );
-        return new(
-            LocalCall<TContract, TRequest, TResult>.Start(
-                runtime,
-                cell,
-                request,
-                timeoutStamps,
-                cancellationToken,
-                redirect,
-                out short token
-            ),
-            token
+        var call = LocalCall<TContract, TRequest, TResult>.Start(
+            runtime,
+            cell,
+            request,
+            timeoutStamps,
+            cancellationToken,
+            redirect,
+            out short token
         );
+        ValueTask<TResult> answer = new(call, token);
+        return runtime.CopiesMessages
+            ? LocalCopies.CopyAnswerAsync(runtime, answer, TRequest.Method, cell.Pid)
+            : answer;
     }
 
     public static ValueTask CallAsync<TContract, TRequest>(
@@ -54,27 +46,16 @@ internal static class LocalCalls
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled(cancellationToken);
-        if (runtime.CopiesMessages)
-            return LocalCopies.CallAsync<TContract, TRequest>(
-                runtime,
-                cell,
-                request,
-                timeoutStamps,
-                cancellationToken,
-                redirect
-            );
-        return new(
-            LocalCall<TContract, TRequest, Nothing>.Start(
-                runtime,
-                cell,
-                request,
-                timeoutStamps,
-                cancellationToken,
-                redirect,
-                out short token
-            ),
-            token
+        var call = LocalCall<TContract, TRequest, Nothing>.Start(
+            runtime,
+            cell,
+            request,
+            timeoutStamps,
+            cancellationToken,
+            redirect,
+            out short token
         );
+        return new ValueTask(call, token);
     }
 
     /// <summary>Fails a call to a missing process. A cancelled token comes first, as for a remote call.</summary>

@@ -25,71 +25,9 @@ internal static class LocalCopies
         return reader.Next(out _) ? reader.Read<T>() : default!;
     }
 
-    public static ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
-        ProcessRuntime runtime,
-        ProcessCell cell,
-        in TRequest request,
-        long timeoutStamps,
-        CancellationToken cancellationToken,
-        CallRedirect? redirect = null
-    )
-        where TContract : class
-        where TRequest : struct, ICallRequest<TRequest, TContract, TResult>
-    {
-        try
-        {
-            TRequest copy = Copy(runtime, request);
-            LocalCall<TContract, TRequest, TResult> call = LocalCall<TContract, TRequest, TResult>.Start(
-                runtime,
-                cell,
-                copy,
-                timeoutStamps,
-                cancellationToken,
-                redirect,
-                out short token
-            );
-            return CopyAnswerAsync(runtime, new ValueTask<TResult>(call, token), TRequest.Method, cell.Pid);
-        }
-        catch (PaxtorException e)
-        {
-            return ValueTask.FromException<TResult>(e);
-        }
-    }
-
-    public static ValueTask CallAsync<TContract, TRequest>(
-        ProcessRuntime runtime,
-        ProcessCell cell,
-        in TRequest request,
-        long timeoutStamps,
-        CancellationToken cancellationToken,
-        CallRedirect? redirect = null
-    )
-        where TContract : class
-        where TRequest : struct, ICallRequest<TRequest, TContract, Nothing>
-    {
-        try
-        {
-            TRequest copy = Copy(runtime, request);
-            LocalCall<TContract, TRequest, Nothing> call = LocalCall<TContract, TRequest, Nothing>.Start(
-                runtime,
-                cell,
-                copy,
-                timeoutStamps,
-                cancellationToken,
-                redirect,
-                out short token
-            );
-            return new ValueTask(call, token);
-        }
-        catch (PaxtorException e)
-        {
-            return ValueTask.FromException(e);
-        }
-    }
-
     // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop. Only tests
     // use this code.
-    private static async ValueTask<TResult> CopyAnswerAsync<TResult>(
+    public static async ValueTask<TResult> CopyAnswerAsync<TResult>(
         ProcessRuntime runtime,
         ValueTask<TResult> answer,
         ContractMethod method,

@@ -1,20 +1,25 @@
 namespace Paxtor.Processes;
 
 /// <summary>
-/// The endpoint of a process of this node by its pid. It looks the process up only once, because a pid is never used
-/// again.
+/// The endpoint of a process of this node, by its local name or, without one, by its pid. A name is looked up at
+/// each use, and a pid only once, because it is never used again.
 /// </summary>
-internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, CallOptions options) : ProcessEndpoint
+internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, string? name, CallOptions options)
+    : ProcessEndpoint
 {
-    private readonly ProcessCell? cell = runtime.Find(pid);
+    private readonly ProcessCell? known = name is null ? runtime.Find(pid) : null;
     private readonly long timeoutStamps = runtime.Sweeper.ToStamps(options.Timeout);
+
+    private ProcessCell? Cell => name is null ? known : runtime.Find(name);
+
+    private string Whom => name is null ? pid.ToString() : $"{name} on {runtime.Node}";
 
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken
     ) =>
-        cell is null
-            ? LocalCalls.FailAsync<TResult>(DeliveryErrors.NotFound(pid), cancellationToken)
+        Cell is not { } cell
+            ? LocalCalls.FailAsync<TResult>(NotFound(), cancellationToken)
             : LocalCalls.CallAsync<TContract, TRequest, TResult>(
                 runtime,
                 cell,
@@ -27,8 +32,8 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, CallOptions
         in TRequest request,
         CancellationToken cancellationToken
     ) =>
-        cell is null
-            ? LocalCalls.FailAsync(DeliveryErrors.NotFound(pid), cancellationToken)
+        Cell is not { } cell
+            ? LocalCalls.FailAsync(NotFound(), cancellationToken)
             : LocalCalls.CallAsync<TContract, TRequest>(runtime, cell, request, timeoutStamps, cancellationToken);
 
     public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
@@ -36,7 +41,7 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, CallOptions
         if (
             !LocalCalls.TrySendAsync<TContract, TRequest>(
                 runtime,
-                cell,
+                Cell,
                 request,
                 byName: false,
                 options.Timeout,
@@ -44,70 +49,14 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, CallOptions
                 out ValueTask sent
             )
         )
-            runtime.Lost.NoProcess(TRequest.Method, pid.ToString());
+            runtime.Lost.NoProcess(TRequest.Method, Whom);
         return sent;
     }
 
     public override void Send<TContract, TRequest>(in TRequest request)
     {
-        if (!LocalCalls.Send<TContract, TRequest>(runtime, cell, request))
-            runtime.Lost.NoProcess(TRequest.Method, pid.ToString());
-    }
-
-    public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) => new LocalStream<TContract, TRequest, TItem>(runtime, pid, request, timeoutStamps, cancellationToken);
-}
-
-/// <summary>The endpoint of the process that has a name on this node. Each use looks the name up.</summary>
-internal sealed class LocalNameEndpoint(ProcessRuntime runtime, string name, CallOptions options) : ProcessEndpoint
-{
-    private readonly long timeoutStamps = runtime.Sweeper.ToStamps(options.Timeout);
-
-    public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) =>
-        runtime.Find(name) is { } cell
-            ? LocalCalls.CallAsync<TContract, TRequest, TResult>(
-                runtime,
-                cell,
-                request,
-                timeoutStamps,
-                cancellationToken
-            )
-            : LocalCalls.FailAsync<TResult>(DeliveryErrors.NoName(name, runtime.Node), cancellationToken);
-
-    public override ValueTask CallAsync<TContract, TRequest>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) =>
-        runtime.Find(name) is { } cell
-            ? LocalCalls.CallAsync<TContract, TRequest>(runtime, cell, request, timeoutStamps, cancellationToken)
-            : LocalCalls.FailAsync(DeliveryErrors.NoName(name, runtime.Node), cancellationToken);
-
-    public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
-    {
-        if (
-            !LocalCalls.TrySendAsync<TContract, TRequest>(
-                runtime,
-                runtime.Find(name),
-                request,
-                byName: false,
-                options.Timeout,
-                cancellationToken,
-                out ValueTask sent
-            )
-        )
-            runtime.Lost.NoProcess(TRequest.Method, $"{name} on {runtime.Node}");
-        return sent;
-    }
-
-    public override void Send<TContract, TRequest>(in TRequest request)
-    {
-        if (!LocalCalls.Send<TContract, TRequest>(runtime, runtime.Find(name), request))
-            runtime.Lost.NoProcess(TRequest.Method, $"{name} on {runtime.Node}");
+        if (!LocalCalls.Send<TContract, TRequest>(runtime, Cell, request))
+            runtime.Lost.NoProcess(TRequest.Method, Whom);
     }
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
@@ -116,39 +65,12 @@ internal sealed class LocalNameEndpoint(ProcessRuntime runtime, string name, Cal
     ) =>
         new LocalStream<TContract, TRequest, TItem>(
             runtime,
-            ProcessRef.Named(name),
+            name is null ? pid : ProcessRef.Named(name),
             request,
             timeoutStamps,
             cancellationToken
         );
-}
 
-/// <summary>The endpoint of a process of another node, on a node without connections. Every use fails.</summary>
-/// <param name="node">The other node.</param>
-internal sealed class UnreachableEndpoint(string node) : ProcessEndpoint
-{
-    public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) => ValueTask.FromException<TResult>(Error());
-
-    public override ValueTask CallAsync<TContract, TRequest>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) => ValueTask.FromException(Error());
-
-    public override ValueTask SendAsync<TContract, TRequest>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) => ValueTask.FromException(Error());
-
-    public override void Send<TContract, TRequest>(in TRequest request) => throw Error();
-
-    public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
-        in TRequest request,
-        CancellationToken cancellationToken
-    ) => throw Error();
-
-    private NodeUnreachableException Error() =>
-        new($"{node} is unreachable: this node has no connections to other nodes.");
+    private ProcessNotFoundException NotFound() =>
+        name is null ? DeliveryErrors.NotFound(pid) : DeliveryErrors.NoName(name, runtime.Node);
 }

@@ -19,40 +19,29 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
     where TContract : class
     where TRequest : struct, IStreamRequest<TRequest, TContract, TItem>
 {
-    public IAsyncEnumerator<TItem> GetAsyncEnumerator(CancellationToken ending = default)
-    {
-        if (!cancellationToken.CanBeCanceled || !ending.CanBeCanceled || ending == cancellationToken)
-            return new Consumer(this, cancellationToken.CanBeCanceled ? cancellationToken : ending, null);
-        CancellationTokenSource both = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, ending);
-        return new Consumer(this, both.Token, both);
-    }
+    public IAsyncEnumerator<TItem> GetAsyncEnumerator(CancellationToken ending = default) =>
+        new Consumer(runtime, process, request, timeoutStamps, cancellationToken, ending);
 
     private sealed class Consumer(
-        LocalStream<TContract, TRequest, TItem> stream,
-        CancellationToken token,
-        CancellationTokenSource? linked
-    ) : StreamConsumer<TItem>(stream.Runtime, stream.TimeoutStamps, token), IAsyncEnumerator<TItem>
+        ProcessRuntime runtime,
+        ProcessRef process,
+        TRequest request,
+        long timeoutStamps,
+        CancellationToken ofCall,
+        CancellationToken ofEnumeration
+    ) : StreamConsumer<TItem>(runtime, timeoutStamps, ofCall, ofEnumeration)
     {
         private Producer? producer;
         private ProcessCell? cell;
 
-        async ValueTask IAsyncDisposable.DisposeAsync()
-        {
-            linked?.Dispose();
-            await DisposeAsync().ConfigureAwait(OwnContext.IsCurrent);
-        }
-
         protected override Exception NoItem(TimeSpan timeout) =>
-            CallErrors.NoItem(TRequest.Method, cell is null ? $"{stream.Process}" : CallErrors.Whom(cell), timeout);
+            CallErrors.NoItem(TRequest.Method, cell is null ? $"{process}" : CallErrors.Whom(cell), timeout);
 
         protected override void Open()
         {
             try
             {
-                producer = new Producer(
-                    this,
-                    Runtime.CopiesMessages ? LocalCopies.Copy(Runtime, stream.Request) : stream.Request
-                )
+                producer = new Producer(this, Runtime.CopiesMessages ? LocalCopies.Copy(Runtime, request) : request)
                 {
                     Trace = MessageTrace.Capture(),
                 };
@@ -63,12 +52,12 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
                 return;
             }
 
-            cell = Runtime.FindLocal(stream.Process);
+            cell = Runtime.FindLocal(process);
             if (cell is null)
                 OnEnd(
-                    stream.Process.Pid is { } pid
+                    process.Pid is { } pid
                         ? DeliveryErrors.NotFound(pid)
-                        : DeliveryErrors.NoName(stream.Process.Name!, Runtime.Node)
+                        : DeliveryErrors.NoName(process.Name!, Runtime.Node)
                 );
             else if (cell.Post(producer) is var posted && posted != PostResult.Accepted)
                 OnEnd(DeliveryErrors.Of(posted, cell));
@@ -87,17 +76,9 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
             ProcessRuntime runtime = Cell!.Runtime;
             int credits = CreditsOf(MessageSize.Of(item));
             Spend(credits);
-            consumer.OnItem(runtime.CopiesMessages ? LocalCopies.CopyValue(runtime, item) : item, credits);
+            consumer.Add(new(runtime.CopiesMessages ? LocalCopies.CopyValue(runtime, item) : item, credits));
         }
 
         protected override void OnEnd(Exception? error) => consumer.OnEnd(error);
     }
-
-    private ProcessRuntime Runtime => runtime;
-
-    private ProcessRef Process => process;
-
-    private TRequest Request => request;
-
-    private long TimeoutStamps => timeoutStamps;
 }

@@ -9,8 +9,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
 
     public string Node => runtime.Node;
 
-    public IReadOnlyList<ClusterMember> Members =>
-        runtime.Remoting?.Members ?? [new ClusterMember(runtime.Node, runtime.Incarnation, null)];
+    public IReadOnlyList<ClusterMember> Members => runtime.Remoting.Members;
 
     public Task<Pid> StartAsync(
         ProcessSpec spec,
@@ -32,11 +31,9 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         ProcessCell? starter = StarterOf(asked);
         if (asked.Node is not { } node || string.Equals(node, runtime.Node, StringComparison.Ordinal))
             return runtime.StartLocal(spec, asked, starter, null, cancellationToken).AsTask();
-        if (runtime.Remoting is not { } remoting)
-            throw Unreachable(node);
         return starter is null
-            ? remoting.StartAsync(node, spec, asked, null, cancellationToken)
-            : StartLinkedAsync(remoting, starter, node, spec, asked, cancellationToken);
+            ? runtime.Remoting.StartAsync(node, spec, asked, null, cancellationToken)
+            : StartLinkedAsync(runtime.Remoting, starter, node, spec, asked, cancellationToken);
     }
 
     public Pid Start(Func<ProcessContext, CancellationToken, Task> body, StartOptions? options = null)
@@ -68,18 +65,14 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
             return ReceivedNameRegistry.Of(process, runtime).WhereIsAsync(process.Key!, cancellationToken);
         if (runtime.RemoteNodeOf(process) is not { } node)
             return new ValueTask<Pid?>(runtime.Find(process.Name!)?.Pid);
-        return runtime.Remoting is { } remoting
-            ? remoting.WhereIsAsync(node, process.Name!, cancellationToken)
-            : ValueTask.FromException<Pid?>(Unreachable(node));
+        return runtime.Remoting.WhereIsAsync(node, process.Name!, cancellationToken);
     }
 
     public ValueTask<bool> IsAliveAsync(Pid pid, CancellationToken cancellationToken = default)
     {
         if (runtime.IsOfThisNode(pid))
             return new ValueTask<bool>(runtime.Find(pid) is { Phase: < ProcessPhase.Exiting });
-        return runtime.Remoting is { } remoting
-            ? remoting.IsAliveAsync(pid, cancellationToken)
-            : ValueTask.FromException<bool>(Unreachable(pid.Node));
+        return runtime.Remoting.IsAliveAsync(pid, cancellationToken);
     }
 
     public void Exit(Pid pid, ExitReason reason)
@@ -163,9 +156,6 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
             is { } pid
             ? await runtime.Signals.WaitForExitAsync(pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             : ExitReason.NoProcess;
-
-    private NodeUnreachableException Unreachable(string node) =>
-        new($"{runtime.Node} cannot reach {node}: it has no connections to other nodes.");
 
     private static class Defaults
     {

@@ -108,8 +108,8 @@ internal sealed partial class ProcessRuntime
     /// <summary>The processes, for code that is not a process.</summary>
     public IProcesses Processes { get; }
 
-    /// <summary>Reaches the other nodes. Null when they cannot be reached.</summary>
-    public IRemoting? Remoting { get; set; }
+    /// <summary>Reaches the other nodes. Set before any process starts.</summary>
+    public IRemoting Remoting { get; set; } = null!;
 
     /// <summary>The names of the cluster. Null when there are none.</summary>
     public IClusterNames? ClusterNames { get; set; }
@@ -506,9 +506,7 @@ internal sealed partial class ProcessRuntime
 
     /// <summary>Makes the endpoint of a process by its pid.</summary>
     public ProcessEndpoint EndpointOf(Pid pid, CallOptions options) =>
-        IsOfThisNode(pid) ? new LocalEndpoint(this, pid, options)
-        : Remoting is { } remoting ? remoting.CreateEndpoint(pid, options)
-        : new UnreachableEndpoint(pid.Node);
+        IsOfThisNode(pid) ? new LocalEndpoint(this, pid, name: null, options) : Remoting.CreateEndpoint(pid, options);
 
     /// <summary>Makes the endpoint of a reference.</summary>
     public ProcessEndpoint EndpointOf(ProcessRef process, CallOptions options)
@@ -527,7 +525,7 @@ internal sealed partial class ProcessRuntime
             return EndpointOf(pid, options);
         string? node = RemoteNodeOf(process);
         return node is null
-            ? new LocalNameEndpoint(this, process.Name!, options)
-            : Remoting?.CreateEndpoint(node, process.Name!, options) ?? new UnreachableEndpoint(node);
+            ? new LocalEndpoint(this, default, process.Name!, options)
+            : Remoting.CreateEndpoint(node, process.Name!, options);
     }
 }

@@ -68,7 +68,7 @@ public sealed partial class LayeringTests
         "Errors",
         "Trimming",
         "Loop",
-        "Pools",
+        "WorkerPools",
         "Keys",
         "Serialization",
         "Store",

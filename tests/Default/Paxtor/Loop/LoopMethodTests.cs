@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.ObjectPools;
 using Paxtor.Loop;
 using Paxtor.Testing;
 
@@ -30,18 +31,18 @@ public sealed class LoopMethodTests
     }
 
     [Fact]
-    public void Spares_UsedByManyThreads_AreNeverGivenOutTwice()
+    public void PooledObjects_UsedByManyThreads_AreNeverGivenOutTwice()
     {
         int reused = 0;
         Parallel.For(0, 400_000, _ =>
         {
-            Thing? thing = Spares<Thing>.Take();
+            Thing? thing = ObjectPool<Thing>.RentShared();
             if (thing is not null)
                 Interlocked.Increment(ref reused);
             thing ??= new Thing();
             Assert.Equal(1, Interlocked.Increment(ref thing.Users));
             Interlocked.Decrement(ref thing.Users);
-            Spares<Thing>.Give(thing);
+            ObjectPool<Thing>.ReturnShared(thing);
         });
         Assert.NotEqual(0, reused);
     }
@@ -73,10 +74,8 @@ public sealed class LoopMethodTests
         return number % 7 == 0 ? throw new InvalidOperationException($"failed {number}") : number;
     }
 
-    private sealed class Thing : ISpare<Thing>
+    private sealed class Thing
     {
         internal int Users;
-
-        public (Thing? Below, int Count) Place { get; set; }
     }
 }
