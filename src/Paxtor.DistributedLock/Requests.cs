@@ -9,7 +9,7 @@ namespace Paxtor.DistributedLock;
 /// <param name="key">The key of the lock.</param>
 /// <param name="mode">The mode of the lock.</param>
 /// <param name="wrap">Makes the handle of a lock that is held.</param>
-internal sealed class Requests<T>(ILocks locks, LockKey key, LockMode mode, Func<LockHandle, T> wrap)
+internal class Requests<T>(ILocks locks, LockKey key, LockMode mode, Func<LockHandle, T> wrap)
     where T : class
 {
     public T Acquire(TimeSpan? timeout, CancellationToken cancellationToken) =>

@@ -146,22 +146,15 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
                 Reason = e.Reason,
                 Number = e.Pid.Number,
             },
-            ProcessNotFoundException e => new ReplyFrame
-            {
-                Id = Id,
-                Status = ReplyStatus.NotFound,
-                Message = e.Message,
-            },
-            LimitReachedException e => new ReplyFrame
-            {
-                Id = Id,
-                Status = ReplyStatus.Limit,
-                Message = e.Message,
-            },
             _ => new ReplyFrame
             {
                 Id = Id,
-                Status = ReplyStatus.Contract,
+                Status = error switch
+                {
+                    ProcessNotFoundException => ReplyStatus.NotFound,
+                    LimitReachedException => ReplyStatus.Limit,
+                    _ => ReplyStatus.Contract,
+                },
                 Message = error.Message,
             },
         };

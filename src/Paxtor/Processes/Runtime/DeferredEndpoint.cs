@@ -33,7 +33,7 @@ internal sealed class DeferredEndpoint(
     ) =>
         Known is { } way
             ? way.CallAsync<TContract, TRequest>(request, cancellationToken)
-            : CallLaterAsync<TContract, TRequest>(request, cancellationToken);
+            : new(CallLaterAsync<TContract, TRequest, Nothing>(request, cancellationToken).AsTask());
 
     public override ValueTask SendAsync<TContract, TRequest>(
         in TRequest request,
@@ -73,13 +73,6 @@ internal sealed class DeferredEndpoint(
         where TRequest : struct, ICallRequest<TRequest, TContract, TResult> =>
         await (await StartedAsync(cancellationToken).ConfigureAwait(false))
             .CallAsync<TContract, TRequest, TResult>(request, cancellationToken)
-            .ConfigureAwait(false);
-
-    private async ValueTask CallLaterAsync<TContract, TRequest>(TRequest request, CancellationToken cancellationToken)
-        where TContract : class
-        where TRequest : struct, ICallRequest<TRequest, TContract, Nothing> =>
-        await (await StartedAsync(cancellationToken).ConfigureAwait(false))
-            .CallAsync<TContract, TRequest>(request, cancellationToken)
             .ConfigureAwait(false);
 
     private async ValueTask SendLaterAsync<TContract, TRequest>(TRequest request, CancellationToken cancellationToken)

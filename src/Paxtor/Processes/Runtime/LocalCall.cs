@@ -58,16 +58,16 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             ? ObjectPool<LocalCall<TContract, TRequest, TResult>>.RentShared() ?? new()
             : new();
         call.request = request;
+        PaxtorException? unsendable = runtime.CopiesMessages ? call.CopyRequest(runtime) : null;
         call.cell = cell;
         call.redirect = redirect;
         if (MessageTrace.Capture() is { } trace)
             call.Trace = trace;
         call.Begin(runtime.Sweeper, timeoutStamps, cancellationToken);
         token = call.Token;
-        if (runtime.CopiesMessages && !call.TryCopyRequest(runtime))
-            return call;
-        PostResult posted = cell.Post(call);
-        if (posted == PostResult.Accepted)
+        if (unsendable is not null)
+            call.TrySetException(unsendable);
+        else if (cell.Post(call) is var posted && posted == PostResult.Accepted)
             runtime.Sweeper.Wake();
         else
             call.TrySetException(DeliveryErrors.Of(posted, cell));
@@ -183,18 +183,17 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         }
     }
 
-    /// <summary>Replaces the arguments by a copy, or fails the call if they cannot be sent.</summary>
-    private bool TryCopyRequest(ProcessRuntime runtime)
+    /// <summary>Replaces the arguments by a copy, or returns why they cannot be sent.</summary>
+    private PaxtorException? CopyRequest(ProcessRuntime runtime)
     {
         try
         {
             request = LocalCopies.Copy(runtime, request);
-            return true;
+            return null;
         }
         catch (PaxtorException e)
         {
-            TrySetException(e);
-            return false;
+            return e;
         }
     }
 

@@ -29,10 +29,7 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
     {
         if (linked is not null)
             RemoteLinks.Add(node, linked);
-        if (runtime.Remoting is { } remoting)
-            remoting.SendSignal(node, signal);
-        else
-            runtime.Scheduler.Queue(new UndeliveredItem(this, node, signal));
+        runtime.Remoting.SendSignal(node, signal);
     }
 
     /// <summary>
@@ -174,17 +171,7 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         lock (gate)
             waiters.Add(reference, waiter);
         ended = waiter.Begin(cancellationToken);
-        SendRemote(
-            node,
-            new ProcessSignal(
-                SignalKind.Monitor,
-                runtime.NodePid,
-                process.Pid ?? default,
-                reference,
-                null,
-                process.Name
-            )
-        );
+        SendRemote(node, waiter.TakeBack with { Kind = SignalKind.Monitor });
         return ended;
     }
 
@@ -254,10 +241,5 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
             TakeWaiter(reference)?.TrySetResult(reason);
         else
             runtime.Find(watcher)?.OnDown(reference, reason);
-    }
-
-    private sealed class UndeliveredItem(RemoteSignals signals, string node, ProcessSignal signal) : IThreadPoolWorkItem
-    {
-        public void Execute() => signals.OnUndelivered(node, signal, ExitReason.NoConnection);
     }
 }

@@ -137,18 +137,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
         Interlocked.MemoryBarrier();
         if (IsCancelled)
             cell.Runtime.Cancel(Source);
-        host.Context.Run(
-            static s =>
-            {
-                (StreamProducer<TContract, TRequest, TItem> self, TContract target) = ((
-                    StreamProducer<TContract, TRequest, TItem>,
-                    TContract
-                ))
-                    s!;
-                self.Begin(target);
-            },
-            (this, target)
-        );
+        host.Context.Run(s => Begin((TContract)s!), target);
         return true;
     }
 
@@ -272,16 +261,11 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
         Trace?.Enter();
         try
         {
-            if (items is not null)
+            disposing = items?.DisposeAsync() ?? default;
+            if (!disposing.IsCompleted)
             {
-                disposing = items.DisposeAsync();
-                if (!disposing.IsCompleted)
-                {
-                    disposing.GetAwaiter().UnsafeOnCompleted(Disposed);
-                    return;
-                }
-
-                disposing.GetAwaiter().GetResult();
+                disposing.GetAwaiter().UnsafeOnCompleted(Disposed);
+                return;
             }
         }
 #pragma warning disable CA1031 // The consumer gets it.
@@ -291,7 +275,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
             error ??= e;
         }
 
-        NotifyEnd();
+        Disposed();
     }
 
     private void Disposed()
@@ -307,11 +291,6 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
             error ??= e;
         }
 
-        NotifyEnd();
-    }
-
-    private void NotifyEnd()
-    {
         ended = true;
         ProcessCell cell = Cell!;
         Trace?.End(IsCancelled ? null : error);
