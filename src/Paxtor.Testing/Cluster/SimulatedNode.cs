@@ -361,7 +361,7 @@ public sealed class SimulatedNode
                 Loggers = cluster.Loggers,
             }
         );
-        locks = new SimulatedLocks(services.Locks);
+        locks = new SimulatedLocks(services.LockService);
         witness = new SimulatedWitness(cluster, Network!, services.Sessions, CrashDelay);
         Network!.Start(
             new NodeFrameRouter(new QuorumFrameRouter(Voter, QuorumStore), services.Remoting, services.CrashNotices)

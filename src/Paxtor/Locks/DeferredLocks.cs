@@ -19,10 +19,7 @@ internal sealed class DeferredLocks(Func<CancellationToken, Task> start) : ILock
         LockKey key,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    ) =>
-        started is { } locks
-            ? locks.LockAsync(key, options, cancellationToken)
-            : LaterAsync((key, options), static (l, a, c) => l.LockAsync(a.key, a.options, c), cancellationToken);
+    ) => ForwardAsync((key, options), static (l, a, c) => l.LockAsync(a.key, a.options, c), cancellationToken);
 
     public Task<LockResult> LockAllAsync(
         IReadOnlyCollection<LockKey> keys,
@@ -41,32 +38,21 @@ internal sealed class DeferredLocks(Func<CancellationToken, Task> start) : ILock
         LockKey key,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default
-    ) =>
-        started is { } locks
-            ? locks.AcquireAsync(key, timeout, cancellationToken)
-            : LaterAsync((key, timeout), static (l, a, c) => l.AcquireAsync(a.key, a.timeout, c), cancellationToken);
+    ) => ForwardAsync((key, timeout), static (l, a, c) => l.AcquireAsync(a.key, a.timeout, c), cancellationToken);
 
     public Task<LockHandle?> TryAcquireAsync(
         LockKey key,
         TimeSpan timeout = default,
         CancellationToken cancellationToken = default
-    ) =>
-        started is { } locks
-            ? locks.TryAcquireAsync(key, timeout, cancellationToken)
-            : LaterAsync((key, timeout), static (l, a, c) => l.TryAcquireAsync(a.key, a.timeout, c), cancellationToken);
+    ) => ForwardAsync((key, timeout), static (l, a, c) => l.TryAcquireAsync(a.key, a.timeout, c), cancellationToken);
 
     public Task<Pid?> WhereIsAsync(LockKey key, CancellationToken cancellationToken = default) =>
-        started is { } locks
-            ? locks.WhereIsAsync(key, cancellationToken)
-            : LaterAsync(key, static (l, k, c) => l.WhereIsAsync(k, c), cancellationToken);
+        ForwardAsync(key, static (l, k, c) => l.WhereIsAsync(k, c), cancellationToken);
 
     public Task<IReadOnlyList<LockQueueEntry>> GetQueueAsync(
         LockKey key,
         CancellationToken cancellationToken = default
-    ) =>
-        started is { } locks
-            ? locks.GetQueueAsync(key, cancellationToken)
-            : LaterAsync(key, static (l, k, c) => l.GetQueueAsync(k, c), cancellationToken);
+    ) => ForwardAsync(key, static (l, k, c) => l.GetQueueAsync(k, c), cancellationToken);
 
     public Task CheckAsync(LockFence fence, CancellationToken cancellationToken) =>
         started is { } locks
@@ -84,6 +70,13 @@ internal sealed class DeferredLocks(Func<CancellationToken, Task> start) : ILock
             );
 
     /// <summary>Takes the arguments, since a closure would be allocated after the start too.</summary>
+    private Task<T> ForwardAsync<TArguments, T>(
+        TArguments arguments,
+        Func<ILocks, TArguments, CancellationToken, Task<T>> ask,
+        CancellationToken cancellationToken
+    ) =>
+        started is { } locks ? ask(locks, arguments, cancellationToken) : LaterAsync(arguments, ask, cancellationToken);
+
     private async Task<T> LaterAsync<TArguments, T>(
         TArguments arguments,
         Func<ILocks, TArguments, CancellationToken, Task<T>> ask,

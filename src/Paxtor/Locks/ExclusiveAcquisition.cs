@@ -4,7 +4,6 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
-using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -17,16 +16,17 @@ namespace Paxtor.Locks;
 /// fence held, so the lease was alive, and no entry stood before. Otherwise a later linearizable read shows it.</para>
 /// <para>If the entry before it belongs to the same session, the acquisition watches nothing and reads nothing more. It
 /// owns the lock as soon as the owner before it has released it on this node: see <see cref="PassOn"/>. If that
-/// acquisition was cancelled, the removal of its entry serves as a read: see <see cref="RemoveAsync"/>.</para>
+/// acquisition was cancelled, the removal of its entry serves as a read: see <see cref="OnRemoved"/>.</para>
 /// <para>An acquisition does not watch its own entry. The store removes the entry with the lease, whose end the watch
 /// of the session's key reports. The entry is also read again before the lock is owned.</para>
 /// </remarks>
-internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
+internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
+    : QueueProtocol(service, owner, pid, key),
+        ILockQueueObserver
 {
-    private readonly KeyRange queue;
+    private readonly KeyRange queue = service.QueueKeys.QueueOf(key);
     private StoreKey entryKey;
     private long slot = -1;
-    private long createRevision;
 
     /// <summary>The entry before this one when the queue was last read.</summary>
     private KeyValue? predecessor;
@@ -48,12 +48,6 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     /// <summary>The acquisition of the same session that waits for the removal of this entry.</summary>
     private ExclusiveAcquisition? successor;
 
-    public ExclusiveAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
-        : base(service, owner, pid, key)
-    {
-        queue = service.QueueKeys.QueueOf(key);
-    }
-
     public override LockMode Mode => LockMode.Exclusive;
 
     public override Compare Fence
@@ -61,13 +55,11 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         get
         {
             isFenceUsed = true;
-            return Compare.CreateIs(entryKey, createRevision);
+            return Compare.CreateIs(entryKey, CreateRevision);
         }
     }
 
     public override StoreKey[] Entries => [entryKey];
-
-    public override long CreateRevision => createRevision;
 
     /// <summary>The entry before this one has changed. Only its removal matters.</summary>
     void IWatchObserver.OnEvents(IReadOnlyList<WatchEvent> events, long revision)
@@ -79,7 +71,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     }
 
     /// <summary>If this entry was the first at some revision, it owns the lock, as if it had read the queue.</summary>
-    void ILockQueueObserver.OnFirstInQueue(long first) => hasTurn |= first == createRevision;
+    void ILockQueueObserver.OnFirstInQueue(long first) => hasTurn |= first == CreateRevision;
 
     /// <summary>The watch has ended, so changes may have been missed. The queue is read again.</summary>
     void IWatchObserver.OnEnded(StoreException reason)
@@ -87,84 +79,6 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         mustCheckQueue = true;
         watchRefused = reason is not CompactedException;
         WakeUp.Set();
-    }
-
-    /// <inheritdoc/>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
-    protected override async ValueTask<Entered?> EnterAsync(Session session)
-    {
-        TakeSlot(session);
-        RetryBackoff backoff = new(Loop.Random);
-        while (IsWanted && !session.IsLost)
-        {
-            bool waits = AnyoneWaits;
-            long used = session.Fence.Value;
-            long askedAt = Loop.Time.GetTimestamp();
-            FencedResult commit;
-            try
-            {
-                Transaction transaction = waits ? EnterLast(session) : EnterIfEmpty(session);
-                commit = session.Fence.Judge(await Service.Store.CommitAsync(transaction).ConfigureAwait(false), used);
-                if (waits)
-                    Service.Transactions.Return(transaction);
-            }
-            catch (InvalidStoreRequestException e)
-            {
-                Refused(e);
-                return null;
-            }
-            catch (StoreException e)
-            {
-                commit = new FencedResult(await session.Fence.JudgeAsync(e, used).ConfigureAwait(false));
-            }
-
-            switch (commit.Outcome)
-            {
-                case FencedOutcome.Committed:
-                    createRevision = commit.Result!.Revision;
-                    if (!waits)
-                        Ticket?.FoundRoom(free: 1, areAll: true);
-                    return Found(waits ? commit.Result.Results[0].First : null, createRevision);
-
-                case FencedOutcome.Refused when waits:
-                    throw new InvalidOperationException(
-                        $"An entry in the queue of {Key} that was never entered exists."
-                    );
-
-                case FencedOutcome.Refused:
-                    OperationResult head = commit.Result!.Results[1];
-                    KeyValue holder = head.First
-                        ?? throw new InvalidOperationException(
-                            $"The queue of {Key} is neither empty nor has an entry."
-                        );
-                    LockRivals rivals = new(holder, [head]);
-                    AnswerBusy(rivals, askedAt);
-                    Ticket?.FoundFull(rivals);
-                    break;
-
-                case FencedOutcome.NoQuorum:
-                    await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
-                    break;
-
-                case FencedOutcome.Settled:
-                    if (await ReadAsync(session, entryKey, long.MaxValue).ConfigureAwait(false) is not { } seen)
-                        return null;
-                    if (seen.Entry is null)
-                        break;
-                    createRevision = seen.Entry.CreateRevision;
-                    if (await ReadAsync(session, entryKey, createRevision - 1).ConfigureAwait(false) is not { } before)
-                        return null;
-                    return Found(before.Predecessor, before.Revision);
-
-                case FencedOutcome.FenceMoved:
-                    break;
-
-                case FencedOutcome.SessionOver:
-                    return null;
-            }
-        }
-
-        return null;
     }
 
     /// <inheritdoc/>
@@ -184,13 +98,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
                 ahead.successor = this;
             hasTurn = ahead is { isPassedOn: true };
             while (IsInLine && !mustCheckQueue && !hasTurn)
-            {
-                if (MustAnswerTries)
-                    await AnswerTriesAsync().ConfigureAwait(false);
-                else
-                    await WakeUp.WaitAsync().ConfigureAwait(false);
-            }
-
+                await WaitForChangeAsync().ConfigureAwait(false);
             watch?.Dispose();
             if (ahead is not null && ReferenceEquals(ahead.successor, this))
                 ahead.successor = null;
@@ -205,14 +113,15 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
             if (!IsWanted)
                 return false;
             BackToContacting();
+            if (await ReadPlaceAsync(session).ConfigureAwait(false) is not { } seen || !IsWanted)
+                return false;
             if (
-                await ReadAsync(session, entryKey, createRevision - 1).ConfigureAwait(false) is not { } seen
-                || !IsWanted
+                seen.Results[0].First is not { } own
+                || own.CreateRevision != CreateRevision
+                || own.Lease != session.Lease
             )
                 return false;
-            if (seen.Entry is null || seen.Entry.CreateRevision != createRevision || seen.Entry.Lease != session.Lease)
-                return false;
-            if (Found(seen.Predecessor, seen.Revision) == Entered.AsOwner)
+            if (Found(seen.Results[1].First, seen.Revision) == Entered.AsOwner)
                 return true;
         }
 
@@ -243,25 +152,23 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         next.WakeUp.Set();
     }
 
-    /// <summary>
-    /// Reads an entry, and the last entry of the queue up to a create revision. Tries again until a quorum answers.
-    /// </summary>
-    /// <returns>Null when the session is over.</returns>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
-    private async ValueTask<QueueView?> ReadAsync(Session session, StoreKey entry, long before)
-    {
-        Transaction transaction = Transaction.Of(
-            Operation.Get(entry),
-            QueueTransactions.ReadEnd(queue, last: true, before)
-        ) with
-        {
-            Trace = Trace,
-        };
-        TransactionResult? result = await StoreRetry
-            .CommitAsync(Service.Store, transaction, session, static s => !s.IsLost, WakeUp)
-            .ConfigureAwait(false);
-        return result is null ? null : new QueueView(result.Results[0].First, result.Results[1].First, result.Revision);
-    }
+    /// <summary>Reads its entry, and the one before it. Returns null when the session is over.</summary>
+    protected override ValueTask<TransactionResult?> ReadPlaceAsync(Session session) =>
+        ReadAsync(
+            session,
+            Operation.Get(entryKey),
+            QueueTransactions.ReadEnd(queue, last: true, CreateRevision == 0 ? long.MaxValue : CreateRevision - 1)
+        );
+
+    protected override Entered OnEntered(OperationResult[] results) => Found(results[0].First, CreateRevision);
+
+    protected override async ValueTask<Entered?> OnRecoveredAsync(Session session) =>
+        await ReadPlaceAsync(session).ConfigureAwait(false) is { } seen
+            ? Found(seen.Results[1].First, seen.Revision)
+            : null;
+
+    protected override KeyValue OnNotEntered(OperationResult[] reads) =>
+        reads[0].First ?? throw new InvalidOperationException($"The queue of {Key} is neither empty nor has an entry.");
 
     /// <summary>Records the entry before this one, or that there is none.</summary>
     private Entered Found(KeyValue? before, long revision)
@@ -279,10 +186,10 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     public override KeyValue[] FindBlockers(OperationResult[] results) =>
         results[0].First is { } first && first.Key != entryKey ? [first] : [];
 
-    private Transaction EnterLast(Session session) =>
+    protected override Transaction EnterLast(Session session) =>
         Service.Transactions.EnterLast(session, queue, entryKey, NewRecord(), Trace);
 
-    private Transaction EnterIfEmpty(Session session) =>
+    protected override Transaction EnterIfFree(Session session) =>
         new(
             [session.Fence.Compare, Compare.NoneIn(queue)],
             [Operation.Put(entryKey, Service.Encode(NewRecord()), session.Lease)],
@@ -292,22 +199,15 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
             Trace = Trace,
         };
 
-    /// <summary>
-    /// The result of <see cref="ReadAsync"/>: the entry, the last entry up to the create revision, and the revision of
-    /// the store.
-    /// </summary>
-    private readonly record struct QueueView(KeyValue? Entry, KeyValue? Predecessor, long Revision);
-
     // The slot of the acquisition, and the removal of its entry, which is reported to the next acquisition of the same
     // session.
 
-    private void TakeSlot(Session session)
+    protected override void TakeSlots(Session session)
     {
         slot = Service.Slots.Take(Key, this);
         entryKey = Service.QueueKeys.EntryIn(Key, queue, session.Lease, slot);
-        createRevision = 0;
         isPassedOn = false;
-        SlotTaken();
+        base.TakeSlots(session);
     }
 
     /// <inheritdoc/>
@@ -315,7 +215,7 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     {
         Service.Slots.Return(Key, slot, mayComeLate);
         slot = -1;
-        SlotReturned();
+        base.ReturnSlots(mayComeLate);
     }
 
     /// <summary>
@@ -331,15 +231,15 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
         LockQueueKeys.SlotIn(before.Key, session.Lease) is { } its
         && Service.Slots.Find(Key, its) is { } acquisition
         && acquisition.entryKey == before.Key
-        && acquisition.createRevision == before.CreateRevision
+        && acquisition.CreateRevision == before.CreateRevision
             ? acquisition
             : null;
 
-    /// <summary>
-    /// Removes the entry from the store, and tries again until that is certain. The delete has no condition. The slot
-    /// is not given again while a copy of the delete may be on its way, so a copy can remove this entry only. (A plain
-    /// delete costs etcd two thirds of a transaction with a condition.)
-    /// </summary>
+    protected override Transaction NewRemoval(LoopCompletion<bool>? ordered, Activity? trace) =>
+        Service.Transactions.Remove(queue, entryKey, readsFirst: successor is not null, trace, ordered);
+
+    protected override void Recycle(Transaction transaction) => Service.Transactions.Return(transaction);
+
     /// <remarks>
     /// <para>If an acquisition of the same session waits for this one, the same transaction reads, after the deletion,
     /// the first entry of the queue. If that entry is the successor's, this is as good as the linearizable read that
@@ -351,50 +251,14 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     /// <para>Counter-example to taking the removal alone for a grant: A owns the lock, B and C wait, and B is
     /// cancelled. The removal of B's entry does not make C the owner.</para>
     /// </remarks>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder))]
-    protected override async ValueTask RemoveAsync(
-        Session session,
-        LoopCompletion<bool>? firstTry,
-        Activity? trace = null
-    )
+    protected override void OnRemoved(TransactionResult? result)
     {
-        RetryBackoff backoff = new(Loop.Random);
-        bool mayComeLate = false;
-        KeyValue? first = null;
-        long begunAt = Loop.Time.GetTimestamp();
-        for (int attempt = 0; !session.IsLost && Withdrawal != Withdrawal.Done; attempt++)
-        {
-            try
-            {
-                bool reads = successor is not null;
-                Transaction transaction = Service.Transactions.Remove(queue, entryKey, reads, trace, firstTry);
-                TransactionResult result = await Service.Store.CommitAsync(transaction).ConfigureAwait(false);
-                Service.Transactions.Return(transaction);
-                if (reads)
-                    first = result.Results[1].First;
-                break;
-            }
-            catch (StoreException e) when (StoreErrors.MayPass(e))
-            {
-                mayComeLate |= e is OutcomeUnknownException;
-                BecomeLeftover();
-                if (attempt == 0 && IsCutOff(e, begunAt))
-                    continue;
-                firstTry?.TrySetResult(false);
-                await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
-            }
-        }
-
-        ReturnSlots(mayComeLate);
-        if (successor is { } next)
-        {
-            next.hasTurn |= first?.CreateRevision == next.createRevision;
-            next.mustCheckQueue = true;
-            next.WakeUp.Set();
-        }
-
-        if (firstTry?.TrySetResult(true) == false)
-            Service.Transactions.Return(firstTry);
+        if (successor is not { } next)
+            return;
+        KeyValue? first = result?.Results is [_, var read] ? read.First : null;
+        next.hasTurn |= first?.CreateRevision == next.CreateRevision;
+        next.mustCheckQueue = true;
+        next.WakeUp.Set();
     }
 
     // Records in the store since when the owner has the lock. An entry contains the time of its request, but the
@@ -407,24 +271,5 @@ internal sealed class ExclusiveAcquisition : LockAcquisition, ILockQueueObserver
     /// acquisition's entry under the same key.
     /// </summary>
     protected override void RecordOwnership(LockQueueRecord owned) =>
-        LoopTasks.Run(Loop, WriteAsync(Session!, Service.Encode(owned)));
-
-    private async ValueTask WriteAsync(Session session, byte[] value)
-    {
-        Transaction transaction = new(
-            [Compare.CreateIs(entryKey, createRevision)],
-            [Operation.Put(entryKey, value, session.Lease)],
-            []
-        );
-        try
-        {
-            await StoreRetry
-                .CommitAsync(Service.Store, transaction, this, static a => a.IsHeld && !a.IsLost)
-                .ConfigureAwait(false);
-        }
-        catch (LeaseNotFoundException)
-        {
-            // The session has ended. Its renewal finds that out, and the owner is notified.
-        }
-    }
+        LoopTasks.Run(Loop, RewriteAsync(owned, Compare.CreateIs, static a => a.IsHeld && !a.IsLost));
 }

@@ -26,19 +26,6 @@ internal readonly record struct LockRivals(KeyValue Blocker, OperationResult[] R
     public static string DescribeReaders(LockAcquisition upgrading, IReadOnlyList<KeyValue> readers, LockCall? call) =>
         $"The upgrade waited for {Name(upgrading, readers)}.{Advice(upgrading, readers, call)}";
 
-    /// <summary>Answers a request that does not wait, or waits no longer.</summary>
-    public void Refuse(LockRequest request)
-    {
-        try
-        {
-            request.Busy(LockQueueRecord.Decode(Blocker).Pid, this);
-        }
-        catch (ForeignValueException e)
-        {
-            request.Fail(e);
-        }
-    }
-
     /// <summary>Names the holders, and says what else is in the queue.</summary>
     /// <param name="refused">The acquisition of the request.</param>
     /// <param name="call">Its caller, if that has other locks.</param>

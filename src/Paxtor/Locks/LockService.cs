@@ -16,13 +16,6 @@ namespace Paxtor.Locks;
 /// </summary>
 internal sealed class LockService
 {
-    /// <summary>
-    /// The longest wait for an answer of a quorum, for requests with <see cref="NoQuorum.Fail"/>,
-    /// <see cref="NoQuorum.Return"/> or a time-out of zero. It is less than the 2 s that <see cref="NoQuorum"/>
-    /// promises.
-    /// </summary>
-    public static readonly TimeSpan DefaultQuorumTimeout = TimeSpan.FromMilliseconds(1750);
-
     private static readonly TimeSpan MaxInspectionInterval = TimeSpan.FromSeconds(15);
 
     /// <summary>A node reads about as many queues at most to find a deadlock. <c>paxtor locks</c> reads all.</summary>
@@ -91,8 +84,8 @@ internal sealed class LockService
 
     public EventLoop Loop { get; }
 
-    /// <summary>See <see cref="DefaultQuorumTimeout"/>. Thread-safe.</summary>
-    public TimeSpan QuorumTimeout => QuorumTimeoutOn(Loop);
+    /// <summary>The longest wait for an answer of a quorum. Thread-safe.</summary>
+    public TimeSpan QuorumTimeout => TimedLockRequest.QuorumTimeoutOn(Loop);
 
     public SessionManager Sessions { get; }
 
@@ -154,8 +147,6 @@ internal sealed class LockService
     /// not removed yet.
     /// </summary>
     public int Acquisitions => acquisitions.Count;
-
-    public static TimeSpan QuorumTimeoutOn(EventLoop loop) => DefaultQuorumTimeout + loop.StallAllowance;
 
     /// <summary>Whether an acquisition is one of <see cref="Acquisitions"/>, for tests.</summary>
     public bool Lists(LockAcquisition acquisition) => acquisition.Listed.List is not null;
@@ -238,16 +229,10 @@ internal sealed class LockService
         if (request.Owner is { } owner && JoinOther(owner, request))
             return;
 
-        // The store watches for a quorum by itself. So a request that does not wait for one need not find out again.
-        if (
-            !Store.HasQuorum
-            && Loop.Time.GetElapsedTime(quorumLostAt) >= QuorumTimeout
-            && Store.Engine is not IStorePresence { Absence: not null } // the caller may just have created it
-            && request.TryEndWithoutQuorum()
-        )
+        if (request.TryEndWithoutQuorum(quorumLostAt))
             return;
 
-        LockAcquisition added = request.IsSimple
+        QueueProtocol added = request.IsSimple
             ? new ExclusiveAcquisition(this, request.Owner, request.Pid, request.Key)
             : new LockSetAcquisition(this, request.Owner, request.Pid, request.Keys.ToArray(), request.Options.Mode);
         added.IsSlowLogged = added.IsStandby = request.Options.IsStandby;

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Loop;
 using Paxtor.Sessions;
-using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -21,50 +19,47 @@ namespace Paxtor.Locks;
 /// entries behind its own. These never wait for it, and not for an owner of the same lock that does. So only one lock
 /// can be acquired with <see cref="LockMode.Upgradeable"/> at once.</para>
 /// </remarks>
-internal sealed partial class LockSetAcquisition : LockAcquisition
+internal sealed class LockSetAcquisition(
+    LockService service,
+    LockOwnerState? owner,
+    Pid pid,
+    LockKey[] keys,
+    LockMode mode
+) : QueueProtocol(service, owner, pid, LockKeySet.NameOf(keys))
 {
     /// <summary>
     /// The number of entries that are read of those which are not shared. If they do not show whether the lock is free,
     /// the request enters the queue to find out.
     /// </summary>
-    private const int ReadEntries = 8;
+    public const int ReadEntries = 8;
 
     /// <summary>As <see cref="ReadEntries"/>, if those were too few for a try that is in the queue.</summary>
     private const int ReadEntriesAgain = 1_000;
 
-    private readonly LockKey[] keys;
-    private readonly LockMode mode;
-    private readonly KeyRange[] queues;
-    private readonly StoreKey[] entries;
-    private readonly long[] slots;
-    private readonly LockQueueView?[] views;
-    private long createRevision;
+    private readonly KeyRange[] queues = Array.ConvertAll(keys, LockQueueKeys.QueueOf);
+    private readonly StoreKey[] entries = new StoreKey[keys.Length];
+    private readonly long[] slots = new long[keys.Length];
+    private readonly LockQueueView?[] views = new LockQueueView?[keys.Length];
     private int readLimit = ReadEntries;
 
     /// <summary>The number of queues in which its turn has not come yet.</summary>
     private int turnsLeft;
 
-    public LockSetAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey[] keys, LockMode mode)
-        : base(service, owner, pid, LockKeySet.NameOf(keys))
-    {
-        this.keys = keys;
-        this.mode = mode;
-        queues = Array.ConvertAll(keys, LockQueueKeys.QueueOf);
-        entries = new StoreKey[keys.Length];
-        slots = new long[keys.Length];
-        views = new LockQueueView?[keys.Length];
-        writes = new LoopAutoResetEvent(service.Loop);
-    }
+    /// <summary>The value with which its entries are put.</summary>
+    private LockQueueRecord record;
+
+    /// <summary>Null until the entries of the held lock must change, which is rare.</summary>
+    private LockUpgrader? upgrader;
 
     public override ReadOnlySpan<LockKey> Keys => keys;
 
-    public override LockMode Mode => isUpgraded ? LockMode.Exclusive : mode;
+    public override LockMode Mode => upgrader is { IsUpgraded: true } ? LockMode.Exclusive : mode;
 
-    public override Compare Fence => Compare.CreateIs(entries[0], createRevision);
+    public override Compare Fence => Compare.CreateIs(entries[0], CreateRevision);
 
     public override StoreKey[] Entries => entries;
 
-    public override long CreateRevision => createRevision;
+    private LockUpgrader Upgrader => upgrader ??= new(this, record);
 
     /// <summary>
     /// Called when the turn of an entry has come. While an upgrade waits, called for each change of the queue, and
@@ -74,7 +69,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     {
         if (!IsPending)
         {
-            writes.Set();
+            upgrader?.Wake();
             return;
         }
 
@@ -84,95 +79,46 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             WakeUp.Set();
     }
 
-    /// <inheritdoc/>
-    protected override async ValueTask<Entered?> EnterAsync(Session session)
+    public override void Upgrade(LockUpgrade request)
+    {
+        if (mode.Kind == LockKind.Upgradeable)
+            Upgrader.Upgrade(request);
+        else
+            base.Upgrade(request);
+    }
+
+    protected override void RecordOwnership(LockQueueRecord owned) => Upgrader.Record(owned);
+
+    protected override void HoldEnded() => upgrader?.Wake();
+
+    protected override void TakeSlots(Session session)
     {
         for (int i = 0; i < keys.Length; i++)
         {
             slots[i] = Service.Slots.Take(keys[i], acquisition: null);
             entries[i] = LockQueueKeys.EntryIn(queues[i], session.Lease, slots[i], mode.IsShared);
-            SlotTaken();
         }
 
         record = NewRecord();
-        byte[] value = Service.Encode(record);
-        RetryBackoff backoff = new(Loop.Random);
-        bool mayBeFree = mode.Limit > 0 && Ticket is { HasPlace: true };
-        while (IsWanted && !session.IsLost)
-        {
-            bool waits = AnyoneWaits || mayBeFree;
-            long askedAt = Loop.Time.GetTimestamp();
-            FencedResult commit;
-            try
-            {
-                Transaction transaction = waits ? EnterLast(session, value) : EnterIfFree(session, value);
-                commit = await session.Fence.CommitAsync(Service.Store, transaction).ConfigureAwait(false);
-            }
-            catch (InvalidStoreRequestException e)
-            {
-                Refused(e);
-                return null;
-            }
+        base.TakeSlots(session);
+    }
 
-            switch (commit.Outcome)
-            {
-                case FencedOutcome.Committed when !waits:
-                    createRevision = modRevision = commit.Result!.Revision;
-                    Ticket?.FoundRoom(FreePlaces([]), areAll: true);
-                    return Entered.AsOwner;
+    protected override Entered OnEntered(OperationResult[] results)
+    {
+        OperationResult[] ahead = results[..(2 * keys.Length)];
+        KeyValue? before = FindBlocking(ahead, out bool isSure).FirstOrDefault();
+        if (before is not null)
+            Ticket?.FoundFull(new LockRivals(before, ahead));
+        else if (IsWanted && isSure && FreePlaces(ahead) == 1)
+            Ticket?.FoundFull(new LockRivals(Ticket.OwnEntry(), keys.Length == 1 ? ahead : []));
+        return before is null && isSure ? Entered.AsOwner : Entered.AsWaiter;
+    }
 
-                case FencedOutcome.Committed:
-                    createRevision = modRevision = commit.Result!.Revision;
-                    OperationResult[] ahead = commit.Result.Results[..(2 * keys.Length)];
-                    KeyValue? before = FindBlocking(ahead, out bool isSure).FirstOrDefault();
-                    if (before is not null)
-                        Ticket?.FoundFull(new LockRivals(before, ahead));
-                    else if (IsWanted && isSure && FreePlaces(ahead) == 1)
-                        Ticket?.FoundFull(new LockRivals(Ticket.OwnEntry(), keys.Length == 1 ? ahead : []));
-                    return before is null && isSure ? Entered.AsOwner : Entered.AsWaiter;
-
-                case FencedOutcome.Refused when waits:
-                    throw new InvalidOperationException(
-                        $"An entry in the queue of {Key} that was never entered exists."
-                    );
-
-                case FencedOutcome.Refused:
-                    OperationResult[] seen = commit.Result!.Results[1..];
-                    if (FindBlocking(seen, out _) is [var first, ..])
-                    {
-                        AnswerBusy(new LockRivals(first, seen), askedAt);
-                        Ticket?.FoundFull(new LockRivals(first, seen));
-                        break;
-                    }
-
-                    mayBeFree = true;
-                    Ticket?.FoundRoom(FreePlaces(seen), areAll: false);
-                    break;
-
-                case FencedOutcome.NoQuorum:
-                    await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
-                    break;
-
-                case FencedOutcome.Settled:
-                    Transaction read = Transaction.Of(Operation.Get(entries[0]));
-                    TransactionResult? result = await StoreRetry
-                        .CommitAsync(Service.Store, read, session, static s => !s.IsLost, WakeUp)
-                        .ConfigureAwait(false);
-                    if (result is null)
-                        return null;
-                    if (result.Results[0].First is not { } own)
-                        break;
-                    createRevision = modRevision = own.CreateRevision;
-                    return Entered.AsWaiter;
-
-                case FencedOutcome.FenceMoved:
-                    break;
-
-                case FencedOutcome.SessionOver:
-                    return null;
-            }
-        }
-
+    protected override KeyValue? OnNotEntered(OperationResult[] reads)
+    {
+        if (FindBlocking(reads, out _) is [var first, ..])
+            return first;
+        Ticket?.FoundRoom(FreePlaces(reads), areAll: false);
         return null;
     }
 
@@ -182,7 +128,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
         BeginToWait();
         // A try that has lost the race for a place needs no view.
         if (MustAnswerTries)
-            await AnswerTriesAsync().ConfigureAwait(false);
+            await WaitForChangeAsync().ConfigureAwait(false);
         if (!IsInLine)
             return false;
         turnsLeft = keys.Length;
@@ -190,15 +136,9 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
             views[i] = Service.Views.Join(keys[i]);
         // The turn can come at once, which leaves the view.
         for (int i = 0; i < keys.Length; i++)
-            views[i]!.Add(createRevision, this);
+            views[i]!.Add(CreateRevision, this);
         while (IsInLine && turnsLeft > 0)
-        {
-            if (MustAnswerTries)
-                await AnswerTriesAsync().ConfigureAwait(false);
-            else
-                await WakeUp.WaitAsync().ConfigureAwait(false);
-        }
-
+            await WaitForChangeAsync().ConfigureAwait(false);
         for (int i = 0; i < keys.Length; i++)
             Leave(i);
         return IsInLine;
@@ -206,70 +146,34 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
 
     /// <inheritdoc/>
     public override Transaction ReadBlockers() =>
-        Transaction.Of([.. keys.SelectMany((_, i) => ReadsOf(i, createRevision))]);
+        Transaction.Of([.. keys.SelectMany((_, i) => ReadsOf(i, CreateRevision))]);
 
     /// <inheritdoc/>
     public override KeyValue[]? FindBlockers(OperationResult[] results)
     {
-        KeyValue[] blockers = FindBlocking(results, out bool isSure, createRevision);
+        KeyValue[] blockers = FindBlocking(results, out bool isSure, CreateRevision);
         if (blockers.Length > 0 || isSure || readLimit == ReadEntriesAgain)
             return blockers;
         readLimit = ReadEntriesAgain;
         return null;
     }
 
-    /// <inheritdoc/>
-    protected override async ValueTask RemoveAsync(
-        Session session,
-        LoopCompletion<bool>? firstTry,
-        Activity? trace = null
-    )
-    {
-        RetryBackoff backoff = new(Loop.Random);
-        bool mayComeLate = false;
-        Transaction removal = Transaction.Of(Array.ConvertAll(entries, static e => Operation.Delete(e))) with
-        {
-            Trace = trace,
-            Ordered = firstTry,
-        };
-        long begunAt = Loop.Time.GetTimestamp();
-        for (int attempt = 0; !session.IsLost && Withdrawal != Withdrawal.Done; attempt++)
-        {
-            try
-            {
-                await Service.Store.CommitAsync(removal).ConfigureAwait(false);
-                break;
-            }
-            catch (StoreException e) when (StoreErrors.MayPass(e))
-            {
-                mayComeLate |= e is OutcomeUnknownException;
-                BecomeLeftover();
-                if (attempt == 0 && IsCutOff(e, begunAt))
-                    continue;
-                firstTry?.TrySetResult(false);
-                await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
-            }
-        }
-
-        ReturnSlots(mayComeLate);
-        firstTry?.TrySetResult(true);
-    }
+    protected override Transaction NewRemoval(LoopCompletion<bool>? ordered, Activity? trace) =>
+        new([], Array.ConvertAll(entries, static e => Operation.Delete(e)), []) { Trace = trace, Ordered = ordered };
 
     /// <inheritdoc/>
     protected override void ReturnSlots(bool mayComeLate)
     {
         for (int i = 0; i < keys.Length; i++)
-        {
             Service.Slots.Return(keys[i], slots[i], mayComeLate);
-            SlotReturned();
-        }
+        base.ReturnSlots(mayComeLate);
     }
 
     /// <summary>Counts how many more owners of this mode fit beside entries that do not exclude it.</summary>
     private long FreePlaces(OperationResult[] reads)
     {
         if (mode.Limit == 0)
-            return mode.IsShared ? long.MaxValue : 1;
+            return Capacity;
         long taken = 0;
         for (int i = 1; i < reads.Length; i += 2)
             taken = Math.Max(taken, reads[i].Count);
@@ -281,12 +185,13 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
         if (views[i] is not { } view)
             return;
         views[i] = null;
-        view.Remove(createRevision);
+        view.Remove(CreateRevision);
         Service.Views.Leave(keys[i], view);
     }
 
-    private Transaction EnterLast(Session session, byte[] value)
+    protected override Transaction EnterLast(Session session)
     {
+        byte[] value = Service.Encode(record);
         List<Compare> compares = [session.Fence.Compare];
         List<Operation> then = [];
         for (int i = 0; i < keys.Length; i++)
@@ -300,11 +205,9 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
         return new Transaction([.. compares], [.. then], session.ReadKey) { Trace = Trace };
     }
 
-    /// <summary>
-    /// Puts the entries only if the queues have no entry that may exclude them. Otherwise reads these entries.
-    /// </summary>
-    private Transaction EnterIfFree(Session session, byte[] value)
+    protected override Transaction EnterIfFree(Session session)
     {
+        byte[] value = Service.Encode(record);
         List<Compare> compares = [session.Fence.Compare];
         List<Operation> orElse = [Operation.Get(session.Key)];
         for (int i = 0; i < keys.Length; i++)
@@ -326,7 +229,7 @@ internal sealed partial class LockSetAcquisition : LockAcquisition
     /// </summary>
     /// <param name="i">The index of the queue.</param>
     /// <param name="own">The create revision of the entry; 0 if it is not in the queue yet.</param>
-    private Operation[] ReadsOf(int i, long own = 0) =>
+    public Operation[] ReadsOf(int i, long own = 0) =>
         [
             Operation.Get(
                 LockQueueKeys.PartOf(queues[i], shared: false),

@@ -6,8 +6,8 @@ using Paxtor.Store;
 namespace Paxtor.Locks;
 
 /// <summary>
-/// The changes of the entries' values while the lock is held. One method makes them all, one after the other: since
-/// when the owner has the lock, and the stages of an upgrade.
+/// Upgrades a held lock. It also records since when the owner has the lock, because all changes of the entries must be
+/// made one after the other. On the loop.
 /// </summary>
 /// <remarks>
 /// <para>An upgrade first tries to become exclusive at once, on condition that there are no shared entries. If there
@@ -19,20 +19,17 @@ namespace Paxtor.Locks;
 /// reader behind it. W is cancelled, and the reader gets the lock. Then the owner becomes exclusive beside it.</para>
 /// <para>Each change compares the revision of the one before. So a late copy changes nothing.</para>
 /// </remarks>
-internal sealed partial class LockSetAcquisition
+internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord record)
 {
-    private readonly LoopAutoResetEvent writes;
-    private LockQueueRecord record;
+    private readonly LoopAutoResetEvent writes = new(held.Loop);
     private UpgradeStage upgrade;
     private LockUpgrade? asked;
 
-    /// <summary>Whether the caller of an upgrade was answered that the lock is exclusive.</summary>
-    private bool isUpgraded;
     private bool isWriting;
     private bool mustRecord;
 
     /// <summary>The revision of the last change of its entries.</summary>
-    private long modRevision;
+    private long modRevision = held.CreateRevision;
 
     /// <summary>
     /// The <see cref="modRevision"/> at which a change was last sent more than once. Until the entries are written
@@ -40,20 +37,20 @@ internal sealed partial class LockSetAcquisition
     /// </summary>
     private long unsettledAt;
 
-    private bool IsOwner => IsHeld && !IsLost && !IsRevoked;
+    /// <summary>Whether the caller of an upgrade was answered that the lock is exclusive. Never reset.</summary>
+    public bool IsUpgraded { get; private set; }
 
-    /// <inheritdoc/>
-    public override void Upgrade(LockUpgrade request)
+    private LockService Service => held.Service;
+
+    private bool IsOwner => held.IsHeld && !held.IsLost && !held.IsRevoked;
+
+    public void Upgrade(LockUpgrade request)
     {
-        if (mode.Kind != LockKind.Upgradeable)
-        {
-            base.Upgrade(request);
-            return;
-        }
-
         if (asked is { IsAnswered: false })
         {
-            request.Fail(new InvalidOperationException($"Another upgrade of the lock {Key} is in progress. Await it."));
+            request.Fail(
+                new InvalidOperationException($"Another upgrade of the lock {held.Key} is in progress. Await it.")
+            );
             return;
         }
 
@@ -63,16 +60,14 @@ internal sealed partial class LockSetAcquisition
         BeginToWrite();
     }
 
-    /// <inheritdoc/>
-    protected override void RecordOwnership(LockQueueRecord owned)
+    public void Record(LockQueueRecord owned)
     {
         record = owned;
         mustRecord = true;
         BeginToWrite();
     }
 
-    /// <inheritdoc/>
-    protected override void HoldEnded() => writes.Set();
+    public void Wake() => writes.Set();
 
     private void FailUpgrade(PermissionDeniedException denial) => asked?.Fail(StoreErrors.ToPublic(denial));
 
@@ -82,7 +77,7 @@ internal sealed partial class LockSetAcquisition
         if (isWriting)
             return;
         isWriting = true;
-        LoopTasks.Run(Loop, WriteAsync());
+        LoopTasks.Run(held.Loop, WriteAsync());
     }
 
     private async ValueTask WriteAsync()
@@ -96,14 +91,14 @@ internal sealed partial class LockSetAcquisition
             }
             else if (asked is not { IsAnswered: false })
             {
-                if (isUpgraded || (upgrade == UpgradeStage.None && unsettledAt != modRevision))
+                if (IsUpgraded || (upgrade == UpgradeStage.None && unsettledAt != modRevision))
                     break;
                 // The wait for the upgrade has ended. Shared owners are let in again.
                 await PutAsync(UpgradeStage.None, condition: null).ConfigureAwait(false);
             }
             else if (upgrade == UpgradeStage.Exclusive)
             {
-                isUpgraded = true;
+                IsUpgraded = true;
                 asked.Succeed();
             }
             else if (upgrade == UpgradeStage.Waiting)
@@ -112,7 +107,9 @@ internal sealed partial class LockSetAcquisition
             }
             else
             {
-                Compare noneShared = Compare.NoneIn(LockQueueKeys.PartOf(queues[0], shared: true));
+                Compare noneShared = Compare.NoneIn(
+                    LockQueueKeys.PartOf(LockQueueKeys.QueueOf(held.Key), shared: true)
+                );
                 if (await PutAsync(UpgradeStage.Exclusive, noneShared).ConfigureAwait(false))
                     continue;
                 if (asked.IsAnswered || (!asked.Blocks && await TryPastSharedAsync(asked).ConfigureAwait(false)))
@@ -124,7 +121,7 @@ internal sealed partial class LockSetAcquisition
 
         isWriting = false;
         if (!IsOwner)
-            asked?.Fail(MakeLost());
+            asked?.Fail(held.MakeLost());
         asked?.Undone();
         asked = null;
     }
@@ -139,7 +136,7 @@ internal sealed partial class LockSetAcquisition
         TransactionResult? result = await StoreRetry
             .CommitAsync(
                 Service.Store,
-                Transaction.Of(ReadsOf(0)),
+                Transaction.Of(held.ReadsOf(0)),
                 request,
                 r => IsOwner && !r.IsAnswered,
                 writes,
@@ -155,7 +152,7 @@ internal sealed partial class LockSetAcquisition
         )
             await PutAsync(UpgradeStage.Exclusive, Compare.CreateIs(writer.Key, writer.CreateRevision))
                 .ConfigureAwait(false);
-        else if (before.Length < ReadEntries)
+        else if (before.Length < LockSetAcquisition.ReadEntries)
             request.TimeOut([reader]);
         else
             return false;
@@ -165,12 +162,12 @@ internal sealed partial class LockSetAcquisition
     /// <summary>Waits for the shared owners that asked before the upgrade, and makes the lock exclusive.</summary>
     private async ValueTask WaitForSharedAsync(LockUpgrade request)
     {
-        LockQueueView view = Service.Views.Join(keys[0]);
-        view.Add(createRevision, this);
-        RetryBackoff backoff = new(Loop.Random);
+        LockQueueView view = Service.Views.Join(held.Key);
+        view.Add(held.CreateRevision, held);
+        RetryBackoff backoff = new(held.Loop.Random);
         while (IsOwner && !request.IsAnswered)
         {
-            if (view.CanUpgrade(createRevision, modRevision, out Compare? guard))
+            if (view.CanUpgrade(held.CreateRevision, modRevision, out Compare? guard))
             {
                 if (await PutAsync(UpgradeStage.Exclusive, guard).ConfigureAwait(false))
                     break;
@@ -187,8 +184,8 @@ internal sealed partial class LockSetAcquisition
             }
         }
 
-        view.Remove(createRevision);
-        Service.Views.Leave(keys[0], view);
+        view.Remove(held.CreateRevision);
+        Service.Views.Leave(held.Key, view);
     }
 
     /// <summary>Writes the entries again.</summary>
@@ -200,13 +197,13 @@ internal sealed partial class LockSetAcquisition
     private async ValueTask<bool> PutAsync(UpgradeStage stage, Compare? condition)
     {
         byte[] value = Service.Encode(record with { Upgrade = stage });
-        List<Compare> compares = [.. entries.Select(e => Compare.ModIs(e, modRevision))];
+        List<Compare> compares = [.. held.Entries.Select(e => Compare.ModIs(e, modRevision))];
         if (condition is { } also)
             compares.Add(also);
         Transaction transaction = new(
             [.. compares],
-            Array.ConvertAll(entries, e => Operation.Put(e, value, Session!.Lease)),
-            [Operation.Get(entries[0])]
+            Array.ConvertAll(held.Entries, e => Operation.Put(e, value, held.Session!.Lease)),
+            [Operation.Get(held.Entries[0])]
         );
         try
         {

@@ -10,31 +10,61 @@ namespace Paxtor.Locks;
 /// The locks of a node, for any thread. It posts requests to the loop, and returns tasks whose continuations do not run
 /// on the loop.
 /// </summary>
-internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
+internal class NodeLocks(LockService service) : ILocks, IFenceChecker
 {
+    private LockOwnerState? explicitOwner;
+
     public Task<LockResult> LockAsync(
         LockKey key,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => LockAsync(null, key, options, cancellationToken);
+    ) => StartAsync(key, several: null, options, static result => result, cancellationToken);
 
     public Task<LockResult> LockAllAsync(
         IReadOnlyCollection<LockKey> keys,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => LockAllAsync(null, keys, options, cancellationToken);
+    )
+    {
+        LockKey[] all = LockKeySet.Of(keys);
+        if (all.Length == 1)
+            return LockAsync(all[0], options, cancellationToken);
+        if (options?.Mode == LockMode.Upgradeable)
+            throw new ArgumentException(
+                "A set of locks cannot be upgradeable: two owners that upgrade could deadlock. Acquire them "
+                    + "exclusively.",
+                nameof(options)
+            );
+        return StartAsync(default, all, options, static result => result, cancellationToken);
+    }
 
     public Task<LockHandle> AcquireAsync(
         LockKey key,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default
-    ) => AcquireAsync(null, key, timeout, cancellationToken);
+    ) =>
+        StartAsync(
+            key,
+            several: null,
+            timeout is null ? null : new() { Timeout = timeout },
+            static r =>
+                r.Handle ?? throw new InvalidOperationException($"A request that waits was answered {r.Status}."),
+            cancellationToken
+        );
 
     public Task<LockHandle?> TryAcquireAsync(
         LockKey key,
         TimeSpan timeout = default,
         CancellationToken cancellationToken = default
-    ) => TryAcquireAsync(null, key, timeout, cancellationToken);
+    ) =>
+        StartAsync(
+            key,
+            several: null,
+            LockOptions.ToTry(timeout),
+            static r => r.Handle,
+            cancellationToken,
+            isTry: true
+        );
 
     public Task<Pid?> WhereIsAsync(LockKey key, CancellationToken cancellationToken = default)
     {
@@ -55,67 +85,11 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
         return ReadAsync(() => FenceCheck.RunAsync(service.Store, fence), fence.Key, cancellationToken);
     }
 
-    public LockOwner CreateOwner() => new NodeLockOwner(this, service, new LockOwnerState(service.NextPid()));
-
-    internal Task<LockResult> LockAsync(
-        LockOwnerState? owner,
-        LockKey key,
-        LockOptions? options,
-        CancellationToken cancellationToken
-    )
+    public LockOwner CreateOwner()
     {
-        LockOptions asked = options ?? LockOptions.Default;
-        service.Check(key, asked);
-        return StartAsync(new LockAsyncRequest(service, owner, PidOf(owner), key, asked), cancellationToken);
-    }
-
-    internal Task<LockResult> LockAllAsync(
-        LockOwnerState? owner,
-        IReadOnlyCollection<LockKey> keys,
-        LockOptions? options,
-        CancellationToken cancellationToken
-    )
-    {
-        LockOptions asked = options ?? LockOptions.Default;
-        LockKey[] all = LockKeySet.Of(keys);
-        if (all.Length == 1)
-            return LockAsync(owner, all[0], options, cancellationToken);
-        if (asked.Mode == LockMode.Upgradeable)
-            throw new ArgumentException(
-                "A set of locks cannot be upgradeable: two owners that upgrade could deadlock. Acquire them "
-                    + "exclusively.",
-                nameof(options)
-            );
-        foreach (LockKey key in all)
-            service.Check(key, asked);
-        return StartAsync(
-            new LockAsyncRequest(service, owner, PidOf(owner), LockKeySet.NameOf(all), asked) { Several = all },
-            cancellationToken
-        );
-    }
-
-    internal Task<LockHandle> AcquireAsync(
-        LockOwnerState? owner,
-        LockKey key,
-        TimeSpan? timeout,
-        CancellationToken cancellationToken
-    )
-    {
-        LockOptions asked = timeout is null ? LockOptions.Default : LockOptions.Default with { Timeout = timeout };
-        service.Check(key, asked);
-        return StartAsync(new AcquireRequest(service, owner, PidOf(owner), key, asked), cancellationToken);
-    }
-
-    internal Task<LockHandle?> TryAcquireAsync(
-        LockOwnerState? owner,
-        LockKey key,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
-    {
-        LockOptions asked = LockOptions.ToTry(timeout);
-        service.Check(key, asked);
-        return StartAsync(new TryAcquireRequest(service, owner, PidOf(owner), key, asked), cancellationToken);
+        NodeLocks owned = NewForOwner();
+        owned.explicitOwner = new LockOwnerState(service.NextPid());
+        return new NodeLockOwner(owned, service, owned.explicitOwner);
     }
 
     /// <summary>Lists all locks that have an owner, page by page.</summary>
@@ -140,16 +114,41 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
         }
     }
 
-    private Pid PidOf(LockOwnerState? owner) => owner?.Pid ?? service.NextPid();
+    protected LockService Service => service;
+
+    /// <summary>Returns the owner of a new request, or null if the request is an owner of its own.</summary>
+    protected virtual LockOwnerState? BeginRequest() => explicitOwner;
+
+    /// <summary>Returns the token that ends the wait for a new read.</summary>
+    protected virtual CancellationToken BeginRead(CancellationToken cancellationToken) => cancellationToken;
+
+    protected virtual NodeLocks NewForOwner() => new(service);
 
     /// <summary>
-    /// Posts a request. There is no async method between the loop and the caller's await, because it would allocate,
-    /// and the simulator could not follow it.
+    /// Posts a request for a key, or for several in its place. There is no async method between the loop and the
+    /// caller's await, because it would allocate, and the simulator could not follow it.
     /// </summary>
-    private Task<T> StartAsync<T>(TaskLockRequest<T> request, CancellationToken cancellationToken)
+    private Task<T> StartAsync<T>(
+        LockKey key,
+        LockKey[]? several,
+        LockOptions? options,
+        Func<LockResult, T> convert,
+        CancellationToken cancellationToken,
+        bool isTry = false
+    )
     {
+        LockOwnerState? owner = BeginRequest();
+        foreach (LockKey each in several ?? new ReadOnlySpan<LockKey>(in key))
+            service.Check(each, options);
+        Pid pid = owner?.Pid ?? service.NextPid();
         if (cancellationToken.IsCancellationRequested)
             return Task.FromCanceled<T>(cancellationToken);
+        LockKey name = several is null ? key : LockKeySet.NameOf(several);
+        TaskLockRequest<T> request = new(service, owner, pid, name, options ?? LockOptions.Default, convert)
+        {
+            Several = several,
+            IsTry = isTry,
+        };
         request.NoteCaller();
         if (Spans.HasListeners)
             LockSpan.Begin(request);
@@ -160,6 +159,7 @@ internal sealed class NodeLocks(LockService service) : ILocks, IFenceChecker
 
     private Task<T> ReadAsync<T>(Func<ValueTask<T>> read, LockKey key, CancellationToken cancellationToken)
     {
+        cancellationToken = BeginRead(cancellationToken);
         Task<T> result = CallerQueue.RelayAsync(
             service.Loop,
             service.Loop.RunOnLoopAsync(() => ReadOnLoopAsync(read, key))
@@ -202,25 +202,25 @@ internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOw
         LockKey key,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => locks.LockAsync(state, key, options, cancellationToken);
+    ) => locks.LockAsync(key, options, cancellationToken);
 
     public override Task<LockHandle> AcquireAsync(
         LockKey key,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default
-    ) => locks.AcquireAsync(state, key, timeout, cancellationToken);
+    ) => locks.AcquireAsync(key, timeout, cancellationToken);
 
     public override Task<LockHandle?> TryAcquireAsync(
         LockKey key,
         TimeSpan timeout = default,
         CancellationToken cancellationToken = default
-    ) => locks.TryAcquireAsync(state, key, timeout, cancellationToken);
+    ) => locks.TryAcquireAsync(key, timeout, cancellationToken);
 
     public override Task<LockResult> LockAllAsync(
         IReadOnlyCollection<LockKey> keys,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => locks.LockAllAsync(state, keys, options, cancellationToken);
+    ) => locks.LockAllAsync(keys, options, cancellationToken);
 
     public override Task<Pid?> WhereIsAsync(LockKey key, CancellationToken cancellationToken = default) =>
         locks.WhereIsAsync(key, cancellationToken);
@@ -248,81 +248,5 @@ internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOw
     {
         await service.CloseOwnerAsync(state).ConfigureAwait(false);
         closed.SetResult();
-    }
-}
-
-/// <summary>A request from any thread. Code that awaits its task never runs on the loop.</summary>
-/// <typeparam name="T">The type of the task's result.</typeparam>
-internal abstract class TaskLockRequest<T>(
-    LockService service,
-    LockOwnerState? owner,
-    Pid pid,
-    LockKey key,
-    LockOptions options
-) : LockRequest(service, owner, pid, key, options)
-{
-    protected TaskCompletionSource<T> Completion { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    public Task<T> Task => Completion.Task;
-
-    protected override void SetException(Exception error)
-    {
-        if (error is OperationCanceledException cancelled)
-            Completion.SetCanceled(cancelled.CancellationToken);
-        else
-            Completion.SetException(error);
-    }
-}
-
-/// <summary>The request behind <see cref="ILocks.LockAsync"/>.</summary>
-internal sealed class LockAsyncRequest(
-    LockService service,
-    LockOwnerState? owner,
-    Pid pid,
-    LockKey key,
-    LockOptions options
-) : TaskLockRequest<LockResult>(service, owner, pid, key, options)
-{
-    protected override void SetResult(LockResult result) => Completion.SetResult(result);
-}
-
-/// <summary>The request behind <see cref="ILocks.AcquireAsync"/>.</summary>
-internal sealed class AcquireRequest(
-    LockService service,
-    LockOwnerState? owner,
-    Pid pid,
-    LockKey key,
-    LockOptions options
-) : TaskLockRequest<LockHandle>(service, owner, pid, key, options)
-{
-    protected override void SetResult(LockResult result) =>
-        Completion.SetResult(
-            result.Handle ?? throw new InvalidOperationException($"A request that waits was answered {result.Status}.")
-        );
-}
-
-/// <summary>
-/// The request behind <see cref="ILocks.TryAcquireAsync"/>. The result is null when another owner holds the lock.
-/// </summary>
-internal sealed class TryAcquireRequest(
-    LockService service,
-    LockOwnerState? owner,
-    Pid pid,
-    LockKey key,
-    LockOptions options
-) : TaskLockRequest<LockHandle?>(service, owner, pid, key, options)
-{
-    protected override bool IsExplained => false;
-
-    protected override void SetResult(LockResult result) => Completion.SetResult(result.Handle);
-
-    protected override void SetException(Exception error)
-    {
-        if (error is not TimeoutException late)
-            base.SetException(error);
-        else if (late.InnerException is QuorumUnavailableException noQuorum)
-            base.SetException(noQuorum);
-        else
-            Completion.SetResult(null);
     }
 }

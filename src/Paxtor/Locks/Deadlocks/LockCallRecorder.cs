@@ -1,7 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
-using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
@@ -12,19 +11,13 @@ namespace Paxtor.Locks;
 internal sealed class LockCallRecorder : IDisposable
 {
     private readonly LockAcquisition acquisition;
-    private readonly LockService service;
-    private readonly List<LockRequest> requests;
     private readonly LoopTimer timer;
 
     /// <param name="acquisition">An acquisition that begins to wait.</param>
-    /// <param name="service">The locks of its node.</param>
-    /// <param name="requests">Its requests, which come and go.</param>
-    public LockCallRecorder(LockAcquisition acquisition, LockService service, List<LockRequest> requests)
+    public LockCallRecorder(LockAcquisition acquisition)
     {
         this.acquisition = acquisition;
-        this.service = service;
-        this.requests = requests;
-        timer = service.Loop.CreateTimer(static r => ((LockCallRecorder)r!).Record(), this);
+        timer = acquisition.Loop.CreateTimer(static r => ((LockCallRecorder)r!).Record(), this);
         timer.Arm(LockAcquisition.RecordedWait);
     }
 
@@ -37,36 +30,17 @@ internal sealed class LockCallRecorder : IDisposable
     {
         if (acquisition.IsWaiting)
         {
-            Call = requests.Select(static r => r.Call).FirstOrDefault(static c => c is not null);
-            LoopTasks.Run(service.Loop, WriteAsync());
+            Call = acquisition.Requests.Select(static r => r.Call).FirstOrDefault(static c => c is not null);
+            // Comparing the last revision changes only what the acquisition has put when it entered. A late copy finds
+            // the entries removed, or with the value of an owner.
+            LoopTasks.Run(
+                acquisition.Loop,
+                acquisition.RewriteAsync(acquisition.NewRecord(), Compare.ModIs, static a => a.IsWaiting && !a.IsLost)
+            );
         }
         else if (acquisition.IsPending)
         {
             timer.Arm(LockAcquisition.RecordedWait);
-        }
-    }
-
-    /// <summary>
-    /// The transaction compares the last revision of the entries, so it changes only what the acquisition has put when
-    /// it entered. A late copy finds the entries removed, or with the value of an owner.
-    /// </summary>
-    private async ValueTask WriteAsync()
-    {
-        byte[] value = service.Encode(acquisition.NewRecord());
-        Transaction transaction = new(
-            Array.ConvertAll(acquisition.Entries, e => Compare.ModIs(e, acquisition.CreateRevision)),
-            Array.ConvertAll(acquisition.Entries, e => Operation.Put(e, value, acquisition.Session!.Lease)),
-            []
-        );
-        try
-        {
-            await StoreRetry
-                .CommitAsync(service.Store, transaction, acquisition, static a => a.IsWaiting && !a.IsLost)
-                .ConfigureAwait(false);
-        }
-        catch (LeaseNotFoundException)
-        {
-            // The session has ended. The requests ask again, and the new entries have the value from the beginning.
         }
     }
 }

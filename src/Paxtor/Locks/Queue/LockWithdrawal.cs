@@ -27,7 +27,7 @@ internal static class LockWithdrawal
     /// waits. If their turn has come in the store, it does neither, and the acquisition goes on to take its turn.
     /// </summary>
     public static async ValueTask<Withdrawal> RunAsync(
-        LockAcquisition acquisition,
+        QueueProtocol acquisition,
         ICoordinationStore store,
         LoopAutoResetEvent wake
     )
@@ -132,7 +132,7 @@ internal static class LockWithdrawal
 }
 
 /// <summary>The outcome of <see cref="LockWithdrawal.RunAsync"/>.</summary>
-internal enum Withdrawal
+internal enum Withdrawal : byte
 {
     /// <summary>The entries are in their queues.</summary>
     None,

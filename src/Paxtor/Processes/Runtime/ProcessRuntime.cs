@@ -51,7 +51,6 @@ internal sealed partial class ProcessRuntime
         this.lockService = lockService;
         this.loggers = loggers;
         this.onBroken = onBroken;
-        Locks = new NodeLocks(lockService);
         Sweeper = new CallTimeoutSweeper(scheduler);
         Cycles = new CycleDetector(this);
         Sweeper.OnSwept = Cycles.OnSwept;
@@ -131,7 +130,7 @@ internal sealed partial class ProcessRuntime
     /// </summary>
     public bool PoolsCalls => !Scheduler.IsDeterministic;
 
-    public NodeLocks Locks { get; }
+    public LockService LockService => lockService;
 
     /// <summary>The sender of signals that do not come from a process.</summary>
     public Pid NodePid => new(Node, Incarnation, 0);
