@@ -38,10 +38,8 @@ internal sealed partial class EtcdLogin(
     /// </summary>
     private static readonly TimeSpan FirstDoubt = TimeSpan.FromSeconds(20);
 
-    /// <summary>The first pause after a login that has failed. It doubles.</summary>
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
-
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
+    /// <summary>The pauses after logins that have failed.</summary>
+    private static readonly Backoff Retry = Backoff.FromSeconds(1, 30);
 
     /// <summary>The time between logins that succeed, while each token is rejected at once.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
@@ -128,10 +126,8 @@ internal sealed partial class EtcdLogin(
         pending?.Cancellation.Cancel();
     }
 
-    private static TimeSpan Doubled(TimeSpan first, int times) => first * (1 << Math.Min(times, 10));
-
     private bool HasPassed(TimeSpan first, long since) =>
-        loop.Time.GetElapsedTime(since) >= Doubled(first, failures) + loop.StallAllowance;
+        loop.Time.GetElapsedTime(since) >= new Backoff(first, Timeout).Delay(failures) + loop.StallAllowance;
 
     /// <summary>Reads the password, and sends it unless it is the one to skip. Not on the loop.</summary>
     private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationTokenSource cancellation)
@@ -169,7 +165,7 @@ internal sealed partial class EtcdLogin(
             Token = reply.IsOk ? MaintenanceCodec.ReadToken(reply.Body) : null;
             (isUnwanted, refusedPassword, failures) = (!reply.IsOk, null, 0);
             // One rejected token may be replaced at once, so that the session survives it.
-            notBefore = lastSuccess + loop.Time.ToTimestamp(Jittered(Pace * 2));
+            notBefore = lastSuccess + loop.Time.ToTimestamp(Backoff.Jitter(Pace * 2, loop.Random));
             lastSuccess = now;
             onEnded(endpoint, null);
             return;
@@ -178,8 +174,7 @@ internal sealed partial class EtcdLogin(
         // If the member has refused before it checked the password, the next one can be asked at once.
         if (EtcdErrors.Of(reply) != CallVerdict.Refused)
         {
-            TimeSpan pause = Doubled(FirstPause, failures++);
-            pause = Jittered(pause < LongestPause ? pause : LongestPause);
+            TimeSpan pause = Backoff.Jitter(Retry.Delay(failures++), loop.Random);
             notBefore = now + loop.Time.ToTimestamp(pause);
             // The code covers a wrong name or password, and a user without a password.
             bool isWrong =
@@ -191,8 +186,6 @@ internal sealed partial class EtcdLogin(
 
         onEnded(endpoint, $"the login failed: {reply.Message}");
     }
-
-    private TimeSpan Jittered(TimeSpan pause) => pause * (0.5 + (loop.Random.NextDouble() / 2));
 
     [LoggerMessage(
         Level = LogLevel.Warning,

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Time;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
@@ -25,8 +26,7 @@ internal sealed class Standbys(
     private const int StandbyCount = 2;
 
     private static readonly TimeSpan VoteAgain = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan FirstStandbyPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestStandbyPause = TimeSpan.FromSeconds(30);
+    private static readonly Backoff StartBackoff = Backoff.FromSeconds(1, 30);
 
     /// <summary>The time after which another standby votes instead of one that is silent.</summary>
     private static readonly TimeSpan VoterSilence = TimeSpan.FromSeconds(3);
@@ -56,7 +56,7 @@ internal sealed class Standbys(
     /// <summary>Starts a standby whenever one is missing, and lets them vote.</summary>
     public async Task KeepAsync()
     {
-        TimeSpan pause = FirstStandbyPause;
+        int retries = 0;
         int failed = 0;
         bool votes = false;
         try
@@ -70,7 +70,7 @@ internal sealed class Standbys(
                 ];
                 if (standbys.Length >= StandbyCount)
                 {
-                    pause = FirstStandbyPause;
+                    retries = 0;
                     // From then on, the quorum itself replaces voters that are lost.
                     votes = votes || await TryLetVoteAsync([node.Name, .. standbys], changed).ConfigureAwait(false);
                     if (!votes)
@@ -92,8 +92,7 @@ internal sealed class Standbys(
                     continue;
                 failed++;
                 started.TrySetResult([.. failures.OfType<PoolStartFailure>()]);
-                await Task.Delay(pause, node.Time, stopping).ConfigureAwait(false);
-                pause = pause * 2 < LongestStandbyPause ? pause * 2 : LongestStandbyPause;
+                await Task.Delay(StartBackoff.Delay(retries++), node.Time, stopping).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Npgsql;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
 using Paxtor.Loop;
 
 namespace Paxtor.PostgreSql;
@@ -13,7 +14,7 @@ namespace Paxtor.PostgreSql;
 /// </remarks>
 internal sealed class Lane : IDisposable
 {
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+    private static readonly Backoff ConnectBackoff = Backoff.FromSeconds(0.04, 1);
 
     /// <summary>Finds a dead connection before a request does, and keeps gateways from dropping an idle one.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
@@ -145,12 +146,8 @@ internal sealed class Lane : IDisposable
         else if (wasConnected)
             failures = 0;
         // At once, then after 40 ms, 80 ms and so on.
-        TimeSpan pause = TimeSpan.FromMilliseconds(failures > 1 ? 10 << failures : 0);
-        timer.Arm(
-            isConnected
-                ? CheckInterval
-                : (pause < LongestPause ? pause : LongestPause) * (0.5 + (loop.Random.NextDouble() / 2))
-        );
+        TimeSpan pause = failures > 1 ? ConnectBackoff.Delay(failures - 2) : TimeSpan.Zero;
+        timer.Arm(isConnected ? CheckInterval : Backoff.Jitter(pause, loop.Random));
         ended(failure);
         OnAnswer?.Invoke(failure);
     }

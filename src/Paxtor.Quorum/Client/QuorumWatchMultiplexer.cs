@@ -241,12 +241,7 @@ internal sealed class QuorumWatchMultiplexer(EventLoop loop, VoterSet voters, Qu
     {
         if (pausedUntil > now)
             return;
-        int doublings = Math.Min(refusals++, 4);
-        pausedUntil =
-            now
-            + loop.Time.ToTimestamp(
-                TimeSpan.FromTicks(Math.Min(options.RetryPause.Ticks << doublings, options.RetryPause.Ticks * 10))
-            );
+        pausedUntil = now + loop.Time.ToTimestamp(VoterSet.PauseAfter(refusals++, options.RetryPause));
     }
 
     private void Wait(StoreWatch watch) => watch.Waiting = waiting.AddLast(watch);

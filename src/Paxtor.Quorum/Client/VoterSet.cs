@@ -327,10 +327,11 @@ internal sealed class VoterSet
     {
         if (voter.PausedUntil > now)
             return;
-        int doublings = Math.Min(voter.Refusals++, 4);
-        voter.PausedUntil =
-            now + loop.Time.ToTimestamp(TimeSpan.FromTicks(Math.Min(pause.Ticks << doublings, pause.Ticks * 10)));
+        voter.PausedUntil = now + loop.Time.ToTimestamp(PauseAfter(voter.Refusals++, pause));
     }
+
+    /// <summary>Returns the pause after a refusal that follows a number of earlier ones.</summary>
+    public static TimeSpan PauseAfter(int earlier, TimeSpan first) => new Backoff(first, first * 10).Delay(earlier);
 
     /// <summary>Queues a frame. It is sent at the end of the turn.</summary>
     /// <returns>False if it will not be sent.</returns>

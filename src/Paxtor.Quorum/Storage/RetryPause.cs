@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Time;
+
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>
@@ -5,17 +7,16 @@ namespace Paxtor.Quorum.Storage;
 /// </summary>
 internal sealed class RetryPause(TimeProvider time)
 {
-    private static readonly TimeSpan First = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(15);
+    private static readonly Backoff Pauses = Backoff.FromSeconds(1, 15);
 
-    private TimeSpan pause;
+    private int earlierFailures;
     private long begun;
 
     /// <summary>The error of the last attempt; null if it succeeded.</summary>
     public Exception? Problem { get; private set; }
 
     /// <summary>Whether the next attempt is allowed.</summary>
-    public bool IsOver => Problem is null || time.GetElapsedTime(begun) >= pause;
+    public bool IsOver => Problem is null || time.GetElapsedTime(begun) >= Pauses.Delay(earlierFailures);
 
     /// <summary>Whether an error may disappear when there is space again.</summary>
     public static bool MayPass(Exception error) => error is IOException or UnauthorizedAccessException;
@@ -23,7 +24,7 @@ internal sealed class RetryPause(TimeProvider time)
     /// <summary>Records a failed attempt, and begins a pause.</summary>
     public void Failed(Exception error)
     {
-        pause = Problem is null ? First : TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, Longest.Ticks));
+        earlierFailures = Problem is null ? 0 : earlierFailures + 1;
         begun = time.GetTimestamp();
         Problem = error;
     }

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Time;
 using Paxtor.Testing.Tracing;
 
 namespace Paxtor.Testing.Network;
@@ -11,7 +12,7 @@ internal sealed class HostPair(NetworkFabric fabric, SimulatedHost low, Simulate
 
     /// <summary>The next attempt, while it waits for the end of a pause.</summary>
     private SimulatedEvent? paused;
-    private long backoff;
+    private int failures;
 
     /// <summary>The newest connection. Each end may have closed it.</summary>
     public SimulatedConnection? Connection { get; private set; }
@@ -25,8 +26,8 @@ internal sealed class HostPair(NetworkFabric fabric, SimulatedHost low, Simulate
     /// <summary>Dials soon, unless both ends have the connection or an attempt is running.</summary>
     public void Dial()
     {
-        backoff = fabric.Conditions.DialBackoffMin.Ticks;
-        ScheduleAttempt(fabric.Random.NextInt64(1, backoff + 1));
+        failures = 0;
+        ScheduleAttempt(fabric.Random.NextInt64(1, fabric.Conditions.DialBackoffMin.Ticks + 1));
     }
 
     /// <summary>Ends the pause before the next attempt, if there is one.</summary>
@@ -67,7 +68,7 @@ internal sealed class HostPair(NetworkFabric fabric, SimulatedHost low, Simulate
         }
 
         Connection?.Replace();
-        backoff = fabric.Conditions.DialBackoffMin.Ticks;
+        failures = 0;
         Connection = new SimulatedConnection(fabric, this, Low.Node!, High.Node!);
         fabric.Simulation.Record(TraceKind.Connect, -1, Low.Index, High.Index);
         Connection.Open();
@@ -75,8 +76,8 @@ internal sealed class HostPair(NetworkFabric fabric, SimulatedHost low, Simulate
 
     private void Retry()
     {
-        long pause = backoff;
-        backoff = Math.Min(backoff * 2, fabric.Conditions.DialBackoffMax.Ticks);
+        Backoff backoff = new(fabric.Conditions.DialBackoffMin, fabric.Conditions.DialBackoffMax);
+        long pause = backoff.Delay(failures++).Ticks;
         attempt = null;
         ScheduleAttempt((pause / 2) + fabric.Random.NextInt64(pause));
         paused = attempt;

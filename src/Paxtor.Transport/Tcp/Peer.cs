@@ -52,8 +52,8 @@ internal sealed class Peer(PeerTable table, PeerId id, string name, bool isArbit
     /// </summary>
     public bool IsForgettable => Connection is null && Retry is null && Dial is null && !disconnectPending && !queued;
 
-    /// <summary>The pause before the next attempt, without its random part.</summary>
-    public TimeSpan Backoff { get; set; }
+    /// <summary>The delayed attempts to dial so far. Null if the next attempt needs no delay.</summary>
+    public int? Redials { get; set; } = 0;
 
     /// <summary>The last decision that the arbiter made, or that the other node received.</summary>
     public ulong Decision { get; set; }

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Transport;
@@ -89,7 +90,7 @@ internal sealed class PeerTable
         if (peer.Endpoint is not null && peer.Endpoints.SequenceEqual(endpoints))
             return peer;
         (peer.Endpoints, peer.Endpoint) = (endpoints, endpoints[0]);
-        peer.Backoff = options.DialBackoffMin;
+        peer.Redials = 0;
         peer.Retry ??= Loop.CreateTimer(
             static s =>
             {
@@ -311,9 +312,9 @@ internal sealed class PeerTable
     /// </summary>
     public void DialSoon(Peer peer)
     {
-        if (peer.Backoff == TimeSpan.Zero)
+        if (peer.Redials is null)
         {
-            peer.Backoff = options.DialBackoffMin;
+            peer.Redials = 0;
             DialNow(peer);
         }
         else
@@ -456,7 +457,7 @@ internal sealed class PeerTable
         if (index < 0)
             return null;
         bool isArbiter = IsArbiter(options.LocalName, name);
-        peer = new Peer(this, new PeerId(index), name, isArbiter) { Backoff = options.DialBackoffMin };
+        peer = new Peer(this, new PeerId(index), name, isArbiter);
         if (index == peers.Count)
             peers.Add(peer);
         else
@@ -514,7 +515,7 @@ internal sealed class PeerTable
             renewal.Cancel();
         peer.LostAt = Loop.Time.GetTimestamp();
         if (Loop.Time.GetElapsedTime(connection.OpenedAt) >= options.DialBackoffMax)
-            peer.Backoff = TimeSpan.Zero;
+            peer.Redials = null;
         peer.PostDisconnected();
     }
 
@@ -534,10 +535,9 @@ internal sealed class PeerTable
         if (IsStopped || peer.Endpoint is null || peer.Connection is not null || peer.Dial is not null)
             return;
 
-        // Between half of it and all of it, so that nodes that failed together do not dial together.
-        peer.Retry!.Arm(peer.Backoff * (0.5 + (Loop.Random.NextDouble() / 2)));
-        TimeSpan doubled = peer.Backoff * 2;
-        peer.Backoff = doubled < options.DialBackoffMax ? doubled : options.DialBackoffMax;
+        Backoff backoff = new(options.DialBackoffMin, options.DialBackoffMax);
+        peer.Retry!.Arm(Backoff.Jitter(backoff.Delay(peer.Redials ?? 0), Loop.Random));
+        peer.Redials = (peer.Redials ?? 0) + 1;
     }
 
     public static Hello HelloTo(string target, (ulong Decision, ulong Incarnation) lost, TcpNetworkOptions options) =>

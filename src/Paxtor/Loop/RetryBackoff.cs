@@ -1,17 +1,11 @@
+using Paxtor.Foundation.Time;
+
 namespace Paxtor.Loop;
 
-/// <summary>
-/// Exponential backoff with jitter: 20 ms, doubled up to 500 ms. Chance shortens each pause, at most by half.
-/// </summary>
+/// <summary>Counts the failed attempts of one request to the store, and returns the delay after each.</summary>
 internal struct RetryBackoff(Random random)
 {
-    private const int FirstMs = 20;
-    private const int MaxMs = 500;
-    private int nextMs;
+    private int failures;
 
-    public TimeSpan Next()
-    {
-        nextMs = nextMs == 0 ? FirstMs : Math.Min(nextMs * 2, MaxMs);
-        return TimeSpan.FromMilliseconds(nextMs * (0.5 + (random.NextDouble() / 2)));
-    }
+    public TimeSpan Next() => Backoff.Jitter(Backoff.FromSeconds(0.02, 0.5).Delay(failures++), random);
 }

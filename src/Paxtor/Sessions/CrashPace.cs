@@ -19,8 +19,10 @@ internal sealed class CrashPace(EventLoop loop, TimeSpan longest)
 
     /// <summary>When the leases of each crashed process may end. Since the last calm time.</summary>
     private readonly Dictionary<(string Node, long Incarnation), long> crashes = [];
-    private TimeSpan pause = Shortest;
+    private int delayed;
     private long? last;
+
+    private TimeSpan Pause => delayed == 0 ? Shortest : new Backoff(Shortest, longest).Delay(delayed);
 
     /// <summary>
     /// Returns how long to wait before a lease of a crashed process is ended. All leases of a process count as one
@@ -29,20 +31,20 @@ internal sealed class CrashPace(EventLoop loop, TimeSpan longest)
     public TimeSpan Next(string node, long incarnation)
     {
         long now = loop.Time.GetTimestamp();
-        if (last is not { } before || now - before >= loop.Time.ToTimestamp(pause * 2) || crashes.Count >= MaxCrashes)
+        if (last is not { } before || now - before >= loop.Time.ToTimestamp(Pause * 2) || crashes.Count >= MaxCrashes)
         {
-            pause = Shortest;
+            delayed = 0;
             crashes.Clear();
         }
 
         if (!crashes.TryGetValue((node, incarnation), out long due))
         {
-            due = last + loop.Time.ToTimestamp(pause) ?? now;
+            due = last + loop.Time.ToTimestamp(Pause) ?? now;
             if (due > now)
             {
                 // Otherwise many crashes at one moment would delay the next ones for minutes.
                 due = Math.Min(due, now + loop.Time.ToTimestamp(longest));
-                pause = pause * 2 < longest ? pause * 2 : longest;
+                delayed++;
             }
 
             last = Math.Max(due, now);

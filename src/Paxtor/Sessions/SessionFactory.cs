@@ -4,6 +4,7 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Loop;
+using Paxtor.Store;
 
 namespace Paxtor.Sessions;
 
@@ -115,7 +116,6 @@ internal sealed class SessionFactory(
     /// <returns>The session; null when another lease is needed.</returns>
     private async ValueTask<Session?> RegisterAsync(LeaseId lease, long sentAt, TimeSpan timeToLive)
     {
-        RetryBackoff backoff = new(loop.Random);
         byte[] value = encode();
         StoreKey key = SessionRecord.KeyOf(lease);
         long retryUntil = sentAt + loop.Time.ToTimestamp((timeToLive - extension) / 2);
@@ -124,50 +124,47 @@ internal sealed class SessionFactory(
             [Operation.Get(WellKnownKeys.TokenBase), Operation.Put(key, value, lease)],
             [Operation.Get(WellKnownKeys.TokenBase), Operation.Get(key)]
         );
-        while (!closed && loop.Time.GetTimestamp() < retryUntil)
+        try
         {
-            try
-            {
-                TransactionResult result = await store.CommitAsync(transaction).ConfigureAwait(false);
-                // Another node may have chosen the same random id while the outcome of this grant was unknown.
-                if (!result.Succeeded && !result.Results[1].First!.Value.Span.SequenceEqual(value))
-                    return null;
-                long fence = result.Succeeded ? result.Revision : result.Results[1].First!.ModRevision;
-                Session session = new(
-                    loop,
-                    store,
-                    lease,
-                    key,
-                    value,
-                    fence,
-                    TokenBaseOf(result.Results[0].First),
-                    options.Margin
-                )
-                {
-                    SeenRevision = result.Revision,
-                    LeaseExtension = extension,
-                    GraceTicks = loop.Time.ToTimestamp(options.Grace),
-                };
-                session.Renewed(sentAt, timeToLive);
-                return session;
-            }
-            catch (LeaseNotFoundException)
-            {
+            TransactionResult? result = await StoreRetry
+                .CommitAsync(store, transaction, retryUntil, IsWanted, wake, StoreRetry.ThrowDenial)
+                .ConfigureAwait(false);
+            if (result is null)
                 return null;
-            }
-            catch (ForeignValueException e)
-            {
-                SessionLogMessages.NoTokenBase(log, e.Message);
-                await wake.WaitAsync(ForeignValuePause).ConfigureAwait(false);
+            // Another node may have chosen the same random id while the outcome of this grant was unknown.
+            if (!result.Succeeded && !result.Results[1].First!.Value.Span.SequenceEqual(value))
                 return null;
-            }
-            catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+            long fence = result.Succeeded ? result.Revision : result.Results[1].First!.ModRevision;
+            Session session = new(
+                loop,
+                store,
+                lease,
+                key,
+                value,
+                fence,
+                TokenBaseOf(result.Results[0].First),
+                options.Margin
+            )
             {
-                await wake.WaitAsync(backoff.Next()).ConfigureAwait(false);
-            }
+                SeenRevision = result.Revision,
+                LeaseExtension = extension,
+                GraceTicks = loop.Time.ToTimestamp(options.Grace),
+            };
+            session.Renewed(sentAt, timeToLive);
+            return session;
+        }
+        catch (LeaseNotFoundException)
+        {
+            return null;
+        }
+        catch (ForeignValueException e)
+        {
+            SessionLogMessages.NoTokenBase(log, e.Message);
+            await wake.WaitAsync(ForeignValuePause).ConfigureAwait(false);
+            return null;
         }
 
-        return null;
+        bool IsWanted(long until) => !closed && loop.Time.GetTimestamp() < until;
     }
 
     /// <summary>Returns the number that is added to a revision to make a fencing token.</summary>

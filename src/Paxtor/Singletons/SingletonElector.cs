@@ -334,11 +334,8 @@ internal sealed class FailureBackoff(ClusterSingletonOptions options, TimeProvid
     }
 
     /// <summary>Returns the pause after a number of failures in a row.</summary>
-    public static TimeSpan Pause(ClusterSingletonOptions options, int faults, Random random)
-    {
-        double pause = Math.Min(options.BackOff.Ticks * Math.Pow(2, faults - 1), options.MaxBackOff.Ticks);
-        return TimeSpan.FromTicks((long)(pause * (0.75 + (random.NextDouble() / 4))));
-    }
+    public static TimeSpan Pause(ClusterSingletonOptions options, int faults, Random random) =>
+        Backoff.Jitter(new Backoff(options.BackOff, options.MaxBackOff).Delay(faults - 1), random, share: 0.25);
 
     /// <summary>Called when the work has ended without a failure.</summary>
     public void Reset() => Faults = 0;

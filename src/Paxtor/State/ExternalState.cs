@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.State;
@@ -7,7 +8,7 @@ namespace Paxtor.State;
 /// </summary>
 internal sealed class ExternalState(IStateStore store, LockKey name, string className, TimeProvider time)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly Backoff Retry = new(TimeSpan.FromMilliseconds(50), TimeSpan.MaxValue);
 
     /// <summary>The time for which a request is repeated while the store refuses it.</summary>
     private static readonly TimeSpan RefusedTimeout = TimeSpan.FromSeconds(2);
@@ -116,8 +117,9 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
     {
         long begin = time.GetTimestamp();
         bool isUnknown = false;
-        for (TimeSpan pause = FirstPause; ; pause *= 2)
+        for (int failures = 0; ; failures++)
         {
+            TimeSpan pause = Retry.Delay(failures);
             Task<T>? answer = null;
             try
             {

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Time;
+
 namespace Paxtor.Pool.Jobs;
 
 /// <summary>The starts of one job. After each that had no result, it decides whether there is another one.</summary>
@@ -84,7 +86,7 @@ internal sealed class JobTries(JobDispatcher jobs, JobOptions options)
     /// <param name="starts">How often the job was started.</param>
     /// <param name="first">The pause after the first start. It may be longer than the limit of the others.</param>
     internal static TimeSpan DelayAfter(int starts, TimeSpan first) =>
-        first >= DelayMax ? first : new((long)Math.Min(first.Ticks * Math.Pow(2, starts - 1), DelayMax.Ticks));
+        first >= DelayMax ? first : new Backoff(first, DelayMax).Delay(starts - 1);
 }
 
 /// <summary>

@@ -16,9 +16,8 @@ internal sealed class SnapshotTaker(
     ILogger logger
 )
 {
-    /// <summary>The first pause between snapshots on a full disk. It doubles up to a limit.</summary>
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(60);
+    /// <summary>The pauses between snapshots on a full disk.</summary>
+    private static readonly Backoff FullDisk = Backoff.FromSeconds(5, 60);
 
     /// <summary>A snapshot of this size costs so little that it is never delayed.</summary>
     private const int SmallBytes = 1 << 20;
@@ -28,7 +27,7 @@ internal sealed class SnapshotTaker(
     /// much before the next one. Otherwise, a large store would be written again after each small part of the log.
     /// </summary>
     private long storedBytes = machine.StoredBytes;
-    private TimeSpan pause = FirstPause;
+    private int refusals;
     private long notBefore;
     private long entries;
     private long bytes;
@@ -67,7 +66,7 @@ internal sealed class SnapshotTaker(
             return;
         begunAt = clock.GetTimestamp();
         if (Room.NeedsSnapshot)
-            notBefore = begunAt + clock.ToTimestamp(FirstPause);
+            notBefore = begunAt + clock.ToTimestamp(FullDisk.First);
         RaftSnapshot meta = raft.DescribeSnapshot(raft.Applied);
         saving = SnapshotData.InSteps(
             meta,
@@ -89,7 +88,7 @@ internal sealed class SnapshotTaker(
         }
 
         saving = null;
-        pause = FirstPause;
+        refusals = 0;
         raft.CompactTo(index);
     }
 
@@ -98,12 +97,12 @@ internal sealed class SnapshotTaker(
     /// </summary>
     public void OnRefused(Exception error)
     {
+        TimeSpan pause = FullDisk.Delay(refusals++);
         VoterLogMessages.SnapshotRefused(logger, (long)pause.TotalSeconds, error.Message);
         saving = null;
         entries = Math.Max(entries, options.SnapshotEntries);
         bytes = Math.Max(bytes, storedBytes);
         notBefore = clock.GetTimestamp() + clock.ToTimestamp(pause);
-        pause = TimeSpan.FromTicks(Math.Min(2 * pause.Ticks, LongestPause.Ticks));
     }
 
     private void BeginCount()

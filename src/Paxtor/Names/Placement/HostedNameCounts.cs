@@ -12,10 +12,7 @@ namespace Paxtor.Names;
 internal sealed class HostedNameCounts(NameService service)
 {
     /// <summary>The time for which a node is left out after a failure. It doubles with each further failure.</summary>
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
-
-    /// <summary>The number of times that it doubles: up to 64 s.</summary>
-    private const int MaxDoublings = 6;
+    private static readonly Backoff Exclusion = Backoff.FromSeconds(1, 64);
 
     /// <summary>The number of failures in a row from which on a node counts as broken for a class.</summary>
     private const int BrokenFrom = 3;
@@ -52,7 +49,7 @@ internal sealed class HostedNameCounts(NameService service)
         )
             failing.Remove(other);
         int failures = failing.GetValueOrDefault((node, className)).Failures;
-        long pause = service.Loop.Time.ToTimestamp(FirstPause) << Math.Min(failures, MaxDoublings);
+        long pause = service.Loop.Time.ToTimestamp(Exclusion.Delay(failures));
         failing[(node, className)] = (failures + 1, service.Loop.Time.GetTimestamp() + pause);
     }
 

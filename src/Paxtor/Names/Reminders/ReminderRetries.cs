@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Time;
+
 namespace Paxtor.Names;
 
 /// <summary>
@@ -20,9 +22,7 @@ internal readonly record struct ReminderRetries(int? MaxRetries, TimeSpan BackOf
     /// <summary>Returns the pause after one more failure; null if the due time is given up.</summary>
     /// <param name="earlier">The failures before this one.</param>
     public TimeSpan? PauseAfter(int earlier) =>
-        earlier >= MaxRetries
-            ? null
-            : TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(BackOff.Ticks, earlier), MaxBackOff.Ticks));
+        earlier >= MaxRetries ? null : new Backoff(BackOff, MaxBackOff).Delay(earlier);
 
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
     public void Validate()

@@ -26,8 +26,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
     /// <summary>The number of starts that this node runs at the same time.</summary>
     private const int MaxStarting = 256;
 
-    private const long FirstPauseMs = 1_000;
-    private const long MaxPauseMs = 30_000;
+    private static readonly Backoff StartBackoff = Backoff.FromSeconds(1, 30);
 
     /// <summary>The time that each member waits for the member before it to start a name.</summary>
     private const long RankPauseMs = 1_500;
@@ -90,8 +89,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
                 Waking name = seen[item.Key] = waking.GetValueOrDefault(item.Key) ?? new Waking();
                 if (IsOurs(item, name, now) is not { } request)
                     continue;
-                name.PauseMs = name.PauseMs == 0 ? FirstPauseMs : Math.Min(name.PauseMs * 2, MaxPauseMs);
-                name.NotBeforeMs = now + name.PauseMs;
+                name.NotBeforeMs = now + (long)StartBackoff.Delay(name.Starts++).TotalMilliseconds;
                 name.IsStarting = true;
                 while (starting >= MaxStarting)
                     await startEnded.WaitAsync().ConfigureAwait(false);
@@ -163,13 +161,13 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
     }
 
     private void LogFailure(Waking name, StartNameRequest request, string reason) =>
-        NameLogMessages.NotWoken(service.Log, request.Key, TimeSpan.FromMilliseconds(name.PauseMs), reason);
+        NameLogMessages.NotWoken(service.Log, request.Key, StartBackoff.Delay(name.Starts - 1), reason);
 
     /// <summary>A name that is due.</summary>
     private sealed class Waking
     {
         public bool IsStarting;
-        public long PauseMs;
+        public int Starts;
 
         /// <summary>The time of the next start, in milliseconds since 1970.</summary>
         public long NotBeforeMs;

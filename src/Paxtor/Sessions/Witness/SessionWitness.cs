@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Time;
 using Paxtor.Transport;
 
 namespace Paxtor.Sessions;
@@ -72,10 +73,8 @@ internal sealed class SessionWitness(
     ILogger log
 )
 {
-    /// <summary>The pause after an attempt that has failed. It doubles up to <see cref="LongestPause"/>.</summary>
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
-
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
+    /// <summary>The pauses after attempts that have failed.</summary>
+    private static readonly Backoff Retry = Backoff.FromSeconds(0.2, 30);
 
     /// <summary>
     /// The pause while there are fewer than two receivers. More nodes may begin to vote, such as the standbys of a
@@ -132,7 +131,7 @@ internal sealed class SessionWitness(
     private async Task RunAsync(Session session, CancellationToken ending)
     {
         byte[] notice = new CrashNotice(session.Lease, delay).Encode();
-        TimeSpan pause = FirstPause;
+        int failures = 0;
         Watch? watch = null;
         try
         {
@@ -154,15 +153,15 @@ internal sealed class SessionWitness(
 
                 if (reached < wanted.Count)
                 {
-                    await Task.Delay(pause, time, ending).ConfigureAwait(false);
-                    pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+                    await Task.Delay(Retry.Delay(failures++), time, ending).ConfigureAwait(false);
                     continue;
                 }
 
                 if (reached == MostReceivers)
                     await watch!.Broken.WaitAsync(ending).ConfigureAwait(false);
-                pause = FirstPause;
-                await Task.Delay(reached == MostReceivers ? pause : LookPause, time, ending).ConfigureAwait(false);
+                failures = 0;
+                await Task.Delay(reached == MostReceivers ? Retry.First : LookPause, time, ending)
+                    .ConfigureAwait(false);
             }
         }
         catch (Exception) when (ending.IsCancellationRequested)
