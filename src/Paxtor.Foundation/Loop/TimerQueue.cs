@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Boundary;
+using Paxtor.Foundation.Pool;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Foundation.Loop;
@@ -10,6 +11,9 @@ namespace Paxtor.Foundation.Loop;
 /// </remarks>
 internal sealed class TimerQueue : LoopItem, IDisposable
 {
+    /// <summary>The longest wait that <see cref="PoolGuard"/> times, in place of the timer of .NET.</summary>
+    private const int ShortMilliseconds = 4;
+
     private readonly SerialLoop loop;
     private readonly ITimer wake;
 
@@ -24,11 +28,8 @@ internal sealed class TimerQueue : LoopItem, IDisposable
     private bool firing;
     private int posted;
 
-    /// <summary>
-    /// The looks that <see cref="ShortTimers"/> still takes after the last short timer was armed; 0 if it does not
-    /// watch.
-    /// </summary>
-    private int looksLeft;
+    /// <summary>The polls that remain once no short timer is pending. 0 while the guard does not poll.</summary>
+    private int pollsLeft;
     private volatile bool isDisposed;
 
     public TimerQueue(SerialLoop loop)
@@ -49,18 +50,20 @@ internal sealed class TimerQueue : LoopItem, IDisposable
         wake.Dispose();
     }
 
-    /// <summary>Fires due timers for <see cref="ShortTimers"/>. Returns whether it must look again.</summary>
-    public bool Look()
+    /// <summary>Fires due timers for <see cref="PoolGuard"/>. Returns whether it must poll again.</summary>
+    public bool Poll()
     {
         if (isDisposed)
             return false;
         FireWhenDue();
-        return Interlocked.Decrement(ref looksLeft) > 0;
+        // Other work wakes the guard too, so the number of polls does not show that the time is over.
+        TimeSpan left = loop.Time.GetElapsedTime(loop.Time.GetTimestamp(), Volatile.Read(ref wakeDue));
+        return left.TotalMilliseconds is > 0 and <= ShortMilliseconds || Interlocked.Decrement(ref pollsLeft) > 0;
     }
 
     /// <summary>
     /// Fires due timers if the timer of .NET is late, because its callback waits for a thread of the pool.
-    /// <see cref="Pool.PoolGuard"/> calls it at each check.
+    /// <see cref="PoolGuard"/> calls it at each check.
     /// </summary>
     public void FireWhenDue()
     {
@@ -133,10 +136,10 @@ internal sealed class TimerQueue : LoopItem, IDisposable
         }
 
         double milliseconds = Math.Ceiling((due - now) * 1000.0 / loop.Time.TimestampFrequency);
-        if (!needsPool || milliseconds > ShortTimers.MaxMilliseconds)
+        if (!needsPool || milliseconds > ShortMilliseconds)
             wake.Change(TimeSpan.FromMilliseconds(Math.Min(milliseconds, int.MaxValue)), Timeout.InfiniteTimeSpan);
-        else if (Interlocked.Exchange(ref looksLeft, ShortTimers.MaxMilliseconds + 2) == 0)
-            ShortTimers.Watch(this);
+        else if (Interlocked.Exchange(ref pollsLeft, ShortMilliseconds) == 0)
+            PoolGuard.Poll(this);
     }
 
     private void Remove(Entry timer)
