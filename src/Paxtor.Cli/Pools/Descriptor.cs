@@ -10,7 +10,7 @@ namespace Paxtor.Cli.Pools;
 /// </summary>
 /// <param name="Number">Its number.</param>
 /// <param name="Name">What it is, for messages.</param>
-internal readonly partial record struct Descriptor(int Number, string Name) : IDisposable
+internal readonly record struct Descriptor(int Number, string Name) : IDisposable
 {
     public const int TryAgain = 11;
     public const int BrokenPipe = 32;
@@ -63,19 +63,22 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
     {
         for (int end = path.IndexOf('/', 1); end > 0; end = path.IndexOf('/', end + 1))
         {
-            if (MakeDirectory(OsText.Encode(path[..end] + '\0'), 0x1ff) != 0 && Marshal.GetLastPInvokeError() != Exists)
+            if (
+                Libc.MakeDirectory(OsText.Encode(path[..end] + '\0'), 0x1ff) != 0
+                && Marshal.GetLastPInvokeError() != Exists
+            )
                 throw Failure(path[..end]);
         }
     }
 
     /// <summary>Creates a file in memory.</summary>
-    public static Descriptor InMemory(string name) => Checked(CreateInMemory("paxtor\0"u8, 1), name);
+    public static Descriptor InMemory(string name) => Checked(Libc.CreateInMemory("paxtor\0"u8, 1), name);
 
     public static (Descriptor Read, Descriptor Write) Pipe()
     {
         const string What = "a pipe for a command";
         Span<int> ends = stackalloc int[2];
-        _ = Checked(CreatePipe(ends, Libc.CloseOnExec), What);
+        _ = Checked(Libc.CreatePipe(ends, Libc.CloseOnExec), What);
         return (new Descriptor(ends[0], What), new Descriptor(ends[1], What));
     }
 
@@ -119,7 +122,7 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
     }
 
     private static Descriptor Open(string path, int flags) =>
-        Checked(Open(OsText.Encode(path + '\0'), flags | Libc.CloseOnExec, ForEveryone), path);
+        Checked(Libc.Open(OsText.Encode(path + '\0'), flags | Libc.CloseOnExec, ForEveryone), path);
 
     private static Descriptor Checked(int result, string name) =>
         result >= 0 ? new Descriptor(result, name) : throw Failure(name);
@@ -137,16 +140,4 @@ internal readonly partial record struct Descriptor(int Number, string Name) : ID
         Libc.PollEntry entry = new() { Descriptor = Number, Wanted = wanted };
         _ = Libc.Poll(ref entry, 1, -1);
     }
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true)]
-    private static partial int Open(ReadOnlySpan<byte> path, int flags, uint mode);
-
-    [LibraryImport("libc", EntryPoint = "mkdir", SetLastError = true)]
-    private static partial int MakeDirectory(ReadOnlySpan<byte> path, uint mode);
-
-    [LibraryImport("libc", EntryPoint = "pipe2", SetLastError = true)]
-    private static partial int CreatePipe(Span<int> ends, int flags);
-
-    [LibraryImport("libc", EntryPoint = "memfd_create", SetLastError = true)]
-    private static partial int CreateInMemory(ReadOnlySpan<byte> name, uint flags);
 }

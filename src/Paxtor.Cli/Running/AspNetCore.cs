@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
 
@@ -8,7 +9,7 @@ namespace Paxtor.Cli.Running;
 /// Starts this program again with ASP.NET Core. The other commands run without it: it need not be installed, and they
 /// start faster.
 /// </summary>
-internal static partial class AspNetCore
+internal static class AspNetCore
 {
     private const string Framework = "Microsoft.AspNetCore.App";
 
@@ -43,7 +44,7 @@ internal static partial class AspNetCore
         ];
         if (!OperatingSystem.IsWindows())
         {
-            _ = Execute(host, [host, .. arguments, null]);
+            _ = Libc.Execute(host, [host, .. arguments, null]);
             throw new InvalidOperationException($"{host} cannot be run: error {Marshal.GetLastPInvokeError()}.");
         }
 
@@ -53,7 +54,4 @@ internal static partial class AspNetCore
         await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
         return process.ExitCode;
     }
-
-    [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Execute(string program, string?[] arguments);
 }

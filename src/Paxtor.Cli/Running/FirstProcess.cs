@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 

@@ -1,10 +1,9 @@
-using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
 
 /// <summary>Sends signals by number, which .NET cannot do, and adopts orphaned processes.</summary>
-internal static partial class PosixSignals
+internal static class PosixSignals
 {
     private const int SetChildSubreaper = 36;
     private const short Readable = 1;
@@ -43,7 +42,7 @@ internal static partial class PosixSignals
         while (true)
         {
             about[at] = 0;
-            if (WaitAny(All, 0, about, NoHang | Exited | NoWait) != 0 || about[at] == 0 || about[at] == own)
+            if (Libc.WaitAny(All, 0, about, NoHang | Exited | NoWait) != 0 || about[at] == 0 || about[at] == own)
                 return;
             _ = Libc.WaitForChild(about[at], out _, NoHang);
         }
@@ -74,19 +73,19 @@ internal static partial class PosixSignals
         const nint Ignored = 1;
         // In struct sigaction, the handler comes first.
         Span<nint> action = stackalloc nint[64];
-        if (OperatingSystem.IsLinux() && ChangeAction(Libc.SIGCHLD, 0, action) == 0 && action[0] == Ignored)
+        if (OperatingSystem.IsLinux() && Libc.ChangeSignalAction(Libc.SIGCHLD, 0, action) == 0 && action[0] == Ignored)
             SetDefault(Libc.SIGCHLD);
     }
 
     /// <summary>Gives a signal its default action.</summary>
-    public static void SetDefault(int signal) => _ = SetHandler(signal, 0);
+    public static void SetDefault(int signal) => _ = Libc.SetSignalHandler(signal, 0);
 
     /// <summary>Removes those of a set of blocked signals that are pending, and returns them. Linux only.</summary>
     public static ulong TakePending(ulong set)
     {
         ulong taken = 0;
-        while (WaitForSignal([set, .. new ulong[15]], 0, [0, 0]) is > 0 and var signal)
-            taken |= Sessions.ProgramStart.SetOf(signal);
+        while (Libc.WaitForSignal([set, .. new ulong[15]], 0, [0, 0]) is > 0 and var signal)
+            taken |= ProgramStart.SetOf(signal);
         return taken;
     }
 
@@ -109,19 +108,4 @@ internal static partial class PosixSignals
         ];
         _ = Libc.Poll(ref entries[0], 2, -1);
     }
-
-    [LibraryImport("libc", EntryPoint = "getpgid")]
-    public static partial int GroupOf(int processId);
-
-    [LibraryImport("libc", EntryPoint = "sigaction")]
-    private static partial int ChangeAction(int signal, nint action, Span<nint> previous);
-
-    [LibraryImport("libc", EntryPoint = "sigtimedwait")]
-    private static partial int WaitForSignal(ReadOnlySpan<ulong> set, nint about, ReadOnlySpan<long> timeout);
-
-    [LibraryImport("libc", EntryPoint = "signal")]
-    private static partial nint SetHandler(int signal, nint handler);
-
-    [LibraryImport("libc", EntryPoint = "waitid")]
-    private static unsafe partial int WaitAny(int kind, int id, int* about, int options);
 }

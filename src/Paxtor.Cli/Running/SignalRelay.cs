@@ -1,11 +1,10 @@
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 
 /// <summary>Catches the signals that would end this program, so that they can be relayed to its command.</summary>
-internal sealed partial class SignalRelay : IDisposable
+internal sealed class SignalRelay : IDisposable
 {
     private const int LastLinuxSignal = 64;
 
@@ -31,7 +30,7 @@ internal sealed partial class SignalRelay : IDisposable
             foreach (int number in (ReadOnlySpan<int>)[6, 10, 12, 14, 16, 24, 25, 26, 27, 29, 30, 31])
                 Catch((PosixSignal)number, number);
             // The garbage collector uses the first real-time signal.
-            for (int number = FirstRealTimeSignal() + 1; number <= LastLinuxSignal; number++)
+            for (int number = Libc.FirstRealTimeSignal() + 1; number <= LastLinuxSignal; number++)
                 Catch((PosixSignal)number, number);
         }
 
@@ -86,19 +85,13 @@ internal sealed partial class SignalRelay : IDisposable
 
     private static void Send(int child, int signal, bool isForGroup)
     {
-        if (!OperatingSystem.IsWindows() && (!isForGroup || PosixSignals.GroupOf(child) != Libc.OwnGroup()))
+        if (!OperatingSystem.IsWindows() && (!isForGroup || Libc.GroupOf(child) != Libc.OwnGroup()))
             PosixSignals.Send(child, signal);
     }
 
     /// <summary>Whether standard input or error is a terminal whose keys signal this process.</summary>
     private static bool IsInForeground() =>
         OperatingSystem.IsLinux()
-            ? Math.Max(ForegroundGroup(0), ForegroundGroup(2)) == Libc.OwnGroup()
+            ? Math.Max(Libc.ForegroundGroup(0), Libc.ForegroundGroup(2)) == Libc.OwnGroup()
             : !(Console.IsInputRedirected && Console.IsErrorRedirected);
-
-    [LibraryImport("libc", EntryPoint = "__libc_current_sigrtmin")]
-    private static partial int FirstRealTimeSignal();
-
-    [LibraryImport("libc", EntryPoint = "tcgetpgrp")]
-    private static partial int ForegroundGroup(int terminal);
 }

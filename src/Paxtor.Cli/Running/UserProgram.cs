@@ -3,7 +3,6 @@ using System.ComponentModel;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 
@@ -13,7 +12,7 @@ namespace Paxtor.Cli.Running;
 /// caller ignores, as under <c>nohup</c>, stay ignored. Linux only; thread-safe. All strings are <see cref="OsText"/>.
 /// </summary>
 /// <param name="arguments">The program and its arguments.</param>
-internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
+internal sealed class UserProgram(IReadOnlyList<string> arguments)
 {
     private const string Shell = "/bin/sh";
     private const int NoSuchFile = 2;
@@ -127,9 +126,9 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
         {
             string file = $"{(folder.Length == 0 ? "." : folder)}/{name}";
             // A failed start costs a hundred times as much as these checks. Only a directory has the entry ".".
-            if (Access(Locate(file), Exists) != 0 || Access(Locate(file + "/."), Exists) == 0)
+            if (Libc.Access(Locate(file), Exists) != 0 || Libc.Access(Locate(file + "/."), Exists) == 0)
                 continue;
-            if (Access(Locate(file), Executable) == 0)
+            if (Libc.Access(Locate(file), Executable) == 0)
                 return Run(file, environment);
             error = Denied;
         }
@@ -189,7 +188,7 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
     /// <summary>A program for another processor must not be run as a script.</summary>
     private bool IsText(string file)
     {
-        int descriptor = Open(Locate(file), Libc.CloseOnExec);
+        int descriptor = Libc.Open(Locate(file), Libc.CloseOnExec);
         if (descriptor < 0)
             return false;
         Span<byte> start = stackalloc byte[128];
@@ -203,10 +202,4 @@ internal sealed partial class UserProgram(IReadOnlyList<string> arguments)
     /// <summary>Returns the C string by which this process finds a file of the program's directory.</summary>
     private byte[] Locate(string file) =>
         OsText.Encode(Directory is null || file[0] == '/' ? $"{file}\0" : $"{Directory}/{file}\0");
-
-    [LibraryImport("libc", EntryPoint = "access")]
-    private static partial int Access(ReadOnlySpan<byte> path, int mode);
-
-    [LibraryImport("libc", EntryPoint = "open")]
-    private static partial int Open(ReadOnlySpan<byte> path, int flags);
 }

@@ -82,23 +82,14 @@ internal static partial class DiskSync
         const int FullFsyncCommand = 51;
         int result = call switch
         {
-            Call.Fdatasync => Fdatasync(file),
-            Call.FullFsync => Control(file, FullFsyncCommand),
-            _ => Fsync(file),
+            Call.Fdatasync => Libc.Fdatasync(file),
+            Call.FullFsync => Libc.ControlFile(file, FullFsyncCommand),
+            _ => Libc.Fsync(file),
         };
         return ErrorUnless(result != -1);
     }
 
     private static int ErrorUnless(bool succeeded) => succeeded ? 0 : Marshal.GetLastPInvokeError();
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int Fsync(SafeFileHandle file);
-
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int Fdatasync(SafeFileHandle file);
-
-    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
-    private static partial int Control(SafeFileHandle file, int command);
 
     [LibraryImport("kernel32", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Unix;
 
@@ -7,7 +6,7 @@ namespace Paxtor.Foundation.Files;
 /// <summary>The user and the group that own a file or a directory. Only Linux tells them here.</summary>
 /// <param name="User">The id of the user; 0 is root.</param>
 /// <param name="Group">The id of the group.</param>
-internal readonly partial record struct FileOwner(uint User, uint Group)
+internal readonly record struct FileOwner(uint User, uint Group)
 {
     /// <summary>Returns the owner of an open file or directory. Null when the system does not tell it.</summary>
     public static FileOwner? Of(SafeFileHandle file) =>
@@ -16,9 +15,5 @@ internal readonly partial record struct FileOwner(uint User, uint Group)
             : null;
 
     /// <summary>Makes this the owner of an open file. Only root may do it; otherwise nothing happens.</summary>
-    public void Take(SafeFileHandle file) => _ = ChangeOwner(file, User, Group);
-
-    [LibraryImport("libc", EntryPoint = "fchown")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
+    public void Take(SafeFileHandle file) => _ = Libc.ChangeOwner(file, User, Group);
 }

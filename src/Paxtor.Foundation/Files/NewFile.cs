@@ -1,10 +1,10 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Foundation.Files;
 
 /// <summary>Writes a file that must not exist yet, such as a backup or a secret.</summary>
-internal static partial class NewFile
+internal static class NewFile
 {
     /// <summary>
     /// Writes a file that other users cannot read. It gets its name when it is complete and durable. A failure leaves
@@ -26,7 +26,7 @@ internal static partial class NewFile
             }
 
             // On Unix, File.Move checks and then renames, so it may replace what another writer has just created.
-            if (OperatingSystem.IsWindows() || Link(temporary, path) != 0)
+            if (OperatingSystem.IsWindows() || Libc.Link(temporary, path) != 0)
                 File.Move(temporary, path, overwrite: false);
         }
         finally
@@ -55,7 +55,4 @@ internal static partial class NewFile
     /// </summary>
     private static bool IsNeverSynced(IOException error) =>
         error.HResult is 13 or 22 || error.HResult == (OperatingSystem.IsLinux() ? 95 : 45);
-
-    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Link(string existing, string added);
 }

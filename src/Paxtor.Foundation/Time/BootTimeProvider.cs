@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Foundation.Time;
 
@@ -11,7 +11,7 @@ namespace Paxtor.Foundation.Time;
 /// A lease may expire while its owner sleeps. The default clock stands still in that time, so the owner would think
 /// that the lease is valid. The timers of the system also stand still. So a lease is checked at each use, too.
 /// </remarks>
-public sealed partial class BootTimeProvider : TimeProvider
+public sealed class BootTimeProvider : TimeProvider
 {
     private const int LinuxBootTime = 7;
     private const int MacMonotonicRaw = 4;
@@ -32,25 +32,8 @@ public sealed partial class BootTimeProvider : TimeProvider
     {
         if (!HasOwnClock)
             return base.GetTimestamp();
-        if (ReadClock(OperatingSystem.IsLinux() ? LinuxBootTime : MacMonotonicRaw, out TimeSpec now) != 0)
+        if (Libc.ReadClock(OperatingSystem.IsLinux() ? LinuxBootTime : MacMonotonicRaw, out Libc.TimeSpec now) != 0)
             throw new InvalidOperationException("The monotonic clock of the system cannot be read.");
         return ((long)now.Seconds * NanosecondsPerSecond) + now.Nanoseconds;
-    }
-
-    /// <summary>
-    /// Reads a clock. The call is short and does not block, so the transition of the garbage collector can be
-    /// suppressed.
-    /// </summary>
-    [LibraryImport("libc", EntryPoint = "clock_gettime")]
-    [SuppressGCTransition]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int ReadClock(int clock, out TimeSpec time);
-
-    /// <summary>The C structure <c>timespec</c>.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    private struct TimeSpec
-    {
-        public nint Seconds;
-        public nint Nanoseconds;
     }
 }

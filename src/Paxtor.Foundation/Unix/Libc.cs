@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Paxtor.Foundation.Unix;
 
 /// <summary>
-/// The functions of the C library that several classes call, without any check. A function with one caller is imported
-/// there. Numbers are those of Linux.
+/// The functions of the C library, without any check. Only the wrappers in this folder import others. Numbers are those
+/// of Linux.
 /// </summary>
 /// <remarks>
 /// <c>open</c>, <c>fcntl</c>, <c>ioctl</c>, <c>prctl</c> and <c>syscall</c> are variadic. Linux passes their optional
@@ -50,6 +50,39 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "prctl", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int ControlProcess(int option, string value, nuint unused3, nuint unused4, nuint unused5);
 
+    [LibraryImport("libc", EntryPoint = "personality")]
+    public static partial int Personality(int value);
+
+    [LibraryImport("libc", EntryPoint = "getpgid")]
+    public static partial int GroupOf(int processId);
+
+    [LibraryImport("libc", EntryPoint = "sigaction")]
+    public static partial int ChangeSignalAction(int signal, nint action, Span<nint> previous);
+
+    [LibraryImport("libc", EntryPoint = "sigtimedwait")]
+    public static partial int WaitForSignal(ReadOnlySpan<ulong> set, nint about, ReadOnlySpan<long> timeout);
+
+    [LibraryImport("libc", EntryPoint = "signal")]
+    public static partial nint SetSignalHandler(int signal, nint handler);
+
+    [LibraryImport("libc", EntryPoint = "waitid")]
+    public static unsafe partial int WaitAny(int kind, int id, int* about, int options);
+
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    public static partial nint SystemCall(nint number, nint first, nint second);
+
+    [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Execute(string program, string?[] arguments);
+
+    [LibraryImport("libc", EntryPoint = "signalfd", SetLastError = true)]
+    public static partial int SignalDescriptor(int descriptor, ReadOnlySpan<ulong> set, int flags);
+
+    [LibraryImport("libc", EntryPoint = "__libc_current_sigrtmin")]
+    public static partial int FirstRealTimeSignal();
+
+    [LibraryImport("libc", EntryPoint = "tcgetpgrp")]
+    public static partial int ForegroundGroup(int terminal);
+
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Open(string path, int flags);
 
@@ -71,8 +104,93 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "fcntl")]
     public static partial int ControlFile(SafeFileHandle file, int command, int argument);
 
+    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    public static partial int Fsync(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    public static partial int Fdatasync(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    public static partial int ControlFile(SafeFileHandle file, int command);
+
+    [LibraryImport("libc", EntryPoint = "fchown")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    public static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
+
+    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int Link(string existing, string added);
+
+    [LibraryImport("libc", EntryPoint = "fallocate")]
+    public static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);
+
+    [LibraryImport("libc", EntryPoint = "ioctl")]
+    public static partial int ControlDevice(int descriptor, nuint request);
+
+    [LibraryImport("libc", EntryPoint = "dup")]
+    public static partial int Duplicate(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "dup2")]
+    public static partial int DuplicateTo(int from, int to);
+
+    [LibraryImport("libc", EntryPoint = "lseek")]
+    public static partial long Seek(SafeFileHandle file, long offset, int from);
+
+    [LibraryImport("libc", EntryPoint = "open", SetLastError = true)]
+    public static partial int Open(ReadOnlySpan<byte> path, int flags, uint mode);
+
+    [LibraryImport("libc", EntryPoint = "mkdir", SetLastError = true)]
+    public static partial int MakeDirectory(ReadOnlySpan<byte> path, uint mode);
+
+    [LibraryImport("libc", EntryPoint = "pipe2", SetLastError = true)]
+    public static partial int CreatePipe(Span<int> ends, int flags);
+
+    [LibraryImport("libc", EntryPoint = "memfd_create", SetLastError = true)]
+    public static partial int CreateInMemory(ReadOnlySpan<byte> name, uint flags);
+
+    [LibraryImport("libc", EntryPoint = "fgetxattr")]
+    public static partial nint GetAttribute(SafeFileHandle file, ReadOnlySpan<byte> name, out long value, nint size);
+
+    [LibraryImport("libc", EntryPoint = "fsetxattr")]
+    public static partial int SetAttribute(
+        SafeFileHandle file,
+        ReadOnlySpan<byte> name,
+        in long value,
+        nint size,
+        int flags
+    );
+
+    [LibraryImport("libc", EntryPoint = "access")]
+    public static partial int Access(ReadOnlySpan<byte> path, int mode);
+
+    [LibraryImport("libc", EntryPoint = "open")]
+    public static partial int Open(ReadOnlySpan<byte> path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
+    public static partial int LockFile(SafeFileHandle file, int operation);
+
     [LibraryImport("libc", EntryPoint = "poll")]
     public static partial int Poll(ref PollEntry entries, nuint count, int timeoutMs);
+
+    /// <summary>
+    /// Reads a clock. The call is short and does not block, so the transition of the garbage collector can be
+    /// suppressed.
+    /// </summary>
+    [LibraryImport("libc", EntryPoint = "clock_gettime")]
+    [SuppressGCTransition]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    public static partial int ReadClock(int clock, out TimeSpec time);
+
+    [LibraryImport("libc", EntryPoint = "eventfd")]
+    public static partial int CreateEvent(uint count, int flags);
+
+    [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
+    public static partial int EpollCreate(int flags);
+
+    [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
+    public static partial int EpollControl(int port, int operation, SafeHandle socket, ref byte registration);
+
+    [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
+    public static partial int EpollWait(int port, ref byte events, int maxEvents, int milliseconds);
 
     /// <summary>Returns the most descriptors that this process may have, <c>ulimit -n</c>. Also on macOS.</summary>
     public static int MaxOpenFiles()
@@ -93,5 +211,13 @@ internal static partial class Libc
         public int Descriptor;
         public short Wanted;
         public short Result;
+    }
+
+    /// <summary>The C structure <c>timespec</c>.</summary>
+    [StructLayout(LayoutKind.Sequential)]
+    public struct TimeSpec
+    {
+        public nint Seconds;
+        public nint Nanoseconds;
     }
 }

@@ -1,12 +1,11 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Pool.Workers;
 
 /// <summary>System calls that .NET does not offer.</summary>
-internal static partial class Posix
+internal static class Posix
 {
     /// <summary>The greatest mark of a thread.</summary>
     public const int MarkMax = 0x1FF;
@@ -27,7 +26,7 @@ internal static partial class Posix
     /// started it.
     /// </summary>
     private static readonly int Unmarked =
-        OperatingSystem.IsLinux() && Personality(ReadPersonality) is not ReadPersonality and var now
+        OperatingSystem.IsLinux() && Libc.Personality(ReadPersonality) is not ReadPersonality and var now
             ? now & ~(MarkMax << MarkShift)
             : ReadPersonality;
 
@@ -61,8 +60,8 @@ internal static partial class Posix
     {
         // macOS cannot be given the third argument of fcntl (see Libc). FIOCLEX takes none.
         bool isLinux = OperatingSystem.IsLinux();
-        int old = isLinux ? Libc.ControlFile(1, DuplicateUntilExec, 3) : Duplicate(1);
-        if (old < 0 || (!isLinux && ControlDevice(old, MacCloseOnExec) < 0) || DuplicateTo(2, 1) < 0)
+        int old = isLinux ? Libc.ControlFile(1, DuplicateUntilExec, 3) : Libc.Duplicate(1);
+        if (old < 0 || (!isLinux && Libc.ControlDevice(old, MacCloseOnExec) < 0) || Libc.DuplicateTo(2, 1) < 0)
             throw new IOException("Standard output cannot be redirected.");
         return old;
     }
@@ -72,7 +71,7 @@ internal static partial class Posix
     public static void OutputTo(SafeFileHandle file)
     {
         _ = Libc.ControlFile(file, SetFlags, Append);
-        if (DuplicateTo((int)file.DangerousGetHandle(), 1) < 0)
+        if (Libc.DuplicateTo((int)file.DangerousGetHandle(), 1) < 0)
             throw new IOException("Standard output cannot be redirected.");
     }
 
@@ -80,7 +79,7 @@ internal static partial class Posix
     /// Frees the space that the beginning of a file takes on the disk. Does nothing on file systems that cannot do it.
     /// </summary>
     public static void FreeSpace(SafeFileHandle file, long length) =>
-        _ = Allocate(file, KeepSize | PunchHole, 0, length);
+        _ = Libc.Allocate(file, KeepSize | PunchHole, 0, length);
 
     /// <summary>Writes to the end of a file that other processes append to as well.</summary>
     /// <returns>The positions where the bytes begin and end.</returns>
@@ -88,7 +87,7 @@ internal static partial class Posix
     {
         _ = Libc.ControlFile(file, SetFlags, Append);
         nint written = Math.Max(0, Libc.Write(file, bytes, bytes.Length));
-        long end = Seek(file, 0, FromCurrent);
+        long end = Libc.Seek(file, 0, FromCurrent);
         return (end - written, end);
     }
 
@@ -116,7 +115,7 @@ internal static partial class Posix
     public static void MarkThread(int mark)
     {
         if (Unmarked != ReadPersonality)
-            _ = Personality(Unmarked | (mark << MarkShift));
+            _ = Libc.Personality(Unmarked | (mark << MarkShift));
     }
 
     /// <summary>Returns the mark in the text of <c>/proc/ID/personality</c>. 0 if there is none.</summary>
@@ -131,28 +130,10 @@ internal static partial class Posix
         int none = Libc.Open("/dev/null", ReadOnly);
         if (none >= 0)
         {
-            _ = DuplicateTo(none, 0);
+            _ = Libc.DuplicateTo(none, 0);
             _ = Libc.Close(none);
         }
 
         _ = Libc.Close(descriptor);
     }
-
-    [LibraryImport("libc", EntryPoint = "personality")]
-    private static partial int Personality(int value);
-
-    [LibraryImport("libc", EntryPoint = "fallocate")]
-    private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);
-
-    [LibraryImport("libc", EntryPoint = "ioctl")]
-    private static partial int ControlDevice(int descriptor, nuint request);
-
-    [LibraryImport("libc", EntryPoint = "dup")]
-    private static partial int Duplicate(int descriptor);
-
-    [LibraryImport("libc", EntryPoint = "dup2")]
-    private static partial int DuplicateTo(int from, int to);
-
-    [LibraryImport("libc", EntryPoint = "lseek")]
-    private static partial long Seek(SafeFileHandle file, long offset, int from);
 }

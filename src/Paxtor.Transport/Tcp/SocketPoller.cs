@@ -20,7 +20,7 @@ namespace Paxtor.Transport;
 /// meanwhile is run by the thread pool. The sockets of the application are not affected, because .NET has a thread of
 /// its own for them.
 /// </remarks>
-internal sealed partial class SocketPoller
+internal sealed class SocketPoller
 {
     private const int MaxEvents = 64;
     private const int Add = 1;
@@ -40,8 +40,8 @@ internal sealed partial class SocketPoller
     private static SocketPoller? current;
 
     // Handles, so that they are closed if Paxtor unloads. Writing to the bell, an eventfd, ends a wait.
-    private readonly SafeFileHandle epoll = new(Create(Libc.CloseOnExec), ownsHandle: true);
-    private readonly SafeFileHandle bell = new(CreateEvent(0, Libc.CloseOnExec), ownsHandle: true);
+    private readonly SafeFileHandle epoll = new(Libc.EpollCreate(Libc.CloseOnExec), ownsHandle: true);
+    private readonly SafeFileHandle bell = new(Libc.CreateEvent(0, Libc.CloseOnExec), ownsHandle: true);
     private readonly ConcurrentDictionary<ulong, PolledSocket> sockets = new();
     private int[] otherPorts = [];
     private ulong lastId;
@@ -119,7 +119,7 @@ internal sealed partial class SocketPoller
         Span<byte> registration = stackalloc byte[EventBytes];
         MemoryMarshal.Write(registration, In | Out | Broken | EdgeTriggered);
         MemoryMarshal.Write(registration[IdOffset..], id);
-        return Control(Port, Add, handle, ref registration[0]) == 0;
+        return Libc.EpollControl(Port, Add, handle, ref registration[0]) == 0;
     }
 
     private int Run()
@@ -128,7 +128,7 @@ internal sealed partial class SocketPoller
         byte[] events = GC.AllocateArray<byte>(MaxEvents * EventBytes, pinned: true);
         while (loop is not null || !sockets.IsEmpty)
         {
-            int count = Wait(Port, ref events[0], MaxEvents, loop is null ? -1 : 0);
+            int count = Libc.EpollWait(Port, ref events[0], MaxEvents, loop is null ? -1 : 0);
             if (count < 0 && Marshal.GetLastPInvokeError() is int error and not Libc.Interrupted)
                 throw new SocketException(error);
             Handle(events, count);
@@ -168,7 +168,7 @@ internal sealed partial class SocketPoller
         byte unused = 0;
         foreach (int other in otherPorts)
         {
-            if (Control(other, Delete, socket.SafeHandle, ref unused) == 0)
+            if (Libc.EpollControl(other, Delete, socket.SafeHandle, ref unused) == 0)
                 return;
         }
     }
@@ -191,16 +191,4 @@ internal sealed partial class SocketPoller
             return [];
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "eventfd")]
-    private static partial int CreateEvent(uint count, int flags);
-
-    [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
-    private static partial int Create(int flags);
-
-    [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
-    private static partial int Control(int port, int operation, SafeHandle socket, ref byte registration);
-
-    [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
-    private static partial int Wait(int port, ref byte events, int maxEvents, int milliseconds);
 }

@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 
@@ -8,22 +8,17 @@ namespace Paxtor.Cli.Pools;
 /// The format has no room for that, so it is an extended attribute with the time of the last write, which any other
 /// writer outdates. A file system or a pipe may refuse it; the log then counts as another program's.
 /// </summary>
-internal static partial class JobLogStamp
+internal static class JobLogStamp
 {
     private static ReadOnlySpan<byte> Name => "user.paxtor.exact\0"u8;
 
     public static bool IsOn(SafeFileHandle log) =>
-        Get(log, Name, out long time, sizeof(long)) == sizeof(long) && time == File.GetLastWriteTimeUtc(log).Ticks;
+        Libc.GetAttribute(log, Name, out long time, sizeof(long)) == sizeof(long)
+        && time == File.GetLastWriteTimeUtc(log).Ticks;
 
     public static void PutOn(Descriptor log)
     {
         using SafeFileHandle file = new(log.Number, ownsHandle: false);
-        _ = Set(file, Name, File.GetLastWriteTimeUtc(file).Ticks, sizeof(long), 0);
+        _ = Libc.SetAttribute(file, Name, File.GetLastWriteTimeUtc(file).Ticks, sizeof(long), 0);
     }
-
-    [LibraryImport("libc", EntryPoint = "fgetxattr")]
-    private static partial nint Get(SafeFileHandle file, ReadOnlySpan<byte> name, out long value, nint size);
-
-    [LibraryImport("libc", EntryPoint = "fsetxattr")]
-    private static partial int Set(SafeFileHandle file, ReadOnlySpan<byte> name, in long value, nint size, int flags);
 }

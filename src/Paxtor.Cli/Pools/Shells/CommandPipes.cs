@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Pools;
 
@@ -13,7 +12,7 @@ namespace Paxtor.Cli.Pools;
 /// <param name="expectsLittle">
 /// Whether the output will probably fit into a pipe, so that it need not be read at once.
 /// </param>
-internal sealed partial class CommandPipes(bool expectsLittle) : IDisposable
+internal sealed class CommandPipes(bool expectsLittle) : IDisposable
 {
     private const int CheckMs = 100;
     private const int QuickMs = 5;
@@ -120,15 +119,16 @@ internal sealed partial class CommandPipes(bool expectsLittle) : IDisposable
     private static void AwaitQuickExit(int id)
     {
         const int OpenProcess = 434;
-        Libc.PollEntry exit = new() { Descriptor = (int)SystemCall(OpenProcess, id, 0), Wanted = Descriptor.Readable };
+        Libc.PollEntry exit = new()
+        {
+            Descriptor = (int)Libc.SystemCall(OpenProcess, id, 0),
+            Wanted = Descriptor.Readable,
+        };
         if (exit.Descriptor < 0)
             return;
         _ = Libc.Poll(ref exit, 1, QuickMs);
         _ = Libc.Close(exit.Descriptor);
     }
-
-    [LibraryImport("libc", EntryPoint = "syscall")]
-    private static partial nint SystemCall(nint number, nint first, nint second);
 
     private void Add(int stream, Descriptor near, Descriptor far, short wanted)
     {

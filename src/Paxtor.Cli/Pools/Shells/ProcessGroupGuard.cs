@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Cli.Running;
-using Paxtor.Sessions;
+using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 

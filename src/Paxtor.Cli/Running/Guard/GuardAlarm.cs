@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 
@@ -9,7 +8,7 @@ namespace Paxtor.Cli.Running;
 /// Wakes the guard when a child exits, or at a time. The kernel's timer sends SIGCONT, so it also resumes a guard that
 /// was stopped. SIGCHLD and SIGCONT must be blocked in all threads. It lives as long as the process.
 /// </summary>
-internal sealed partial class GuardAlarm
+internal sealed class GuardAlarm
 {
     private const int NonBlockingAndCloseOnExec = 0x800 | Libc.CloseOnExec;
 
@@ -21,7 +20,7 @@ internal sealed partial class GuardAlarm
     {
         Span<ulong> set = new ulong[16];
         set[0] = ProgramStart.SetOf(Libc.SIGCHLD, Libc.SIGCONT);
-        signals = SignalDescriptor(-1, set, NonBlockingAndCloseOnExec);
+        signals = Libc.SignalDescriptor(-1, set, NonBlockingAndCloseOnExec);
         if (signals < 0)
             throw new Win32Exception(Marshal.GetLastPInvokeError());
         timer = SignalTimer.TryCreate(Libc.SIGCONT) ?? throw new Win32Exception("timer_create of librt.so.1 failed.");
@@ -38,7 +37,4 @@ internal sealed partial class GuardAlarm
         Span<byte> pending = stackalloc byte[1024];
         _ = Libc.Read(signals, pending, pending.Length);
     }
-
-    [LibraryImport("libc", EntryPoint = "signalfd", SetLastError = true)]
-    private static partial int SignalDescriptor(int descriptor, ReadOnlySpan<ulong> set, int flags);
 }

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Globalization;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Running;
 
@@ -195,7 +194,7 @@ internal sealed class GuardProcess(GuardChannel channel)
         NoteMissed();
         ulong bit = missed & ProgramStart.SetOf(signal);
         missed &= ~bit;
-        return bit != 0 || (exitCode is null && PosixSignals.GroupOf(command) != wrappersGroup);
+        return bit != 0 || (exitCode is null && Libc.GroupOf(command) != wrappersGroup);
     }
 
     private void NoteMissed() => missed |= PosixSignals.TakePending(Blocked);

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
-using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Files;
+using Paxtor.Foundation.Unix;
 using Paxtor.Locks;
 
 namespace Paxtor;
@@ -28,7 +28,7 @@ namespace Paxtor;
 /// <para>An NFS server revokes the file lock of a silent client, usually after 90 s. A writer that is paused for longer
 /// during the replacement can still overwrite a later file.</para>
 /// </remarks>
-public static partial class FencedFile
+public static class FencedFile
 {
     private const int TokenDigits = 19;
 
@@ -256,7 +256,7 @@ public static partial class FencedFile
     {
         FileStream file = new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
         // FileShare.None locks the file too, but goes on without a lock if the storage refuses to give one.
-        if (OperatingSystem.IsWindows() || Lock(file.SafeFileHandle, ExclusiveWithoutWaiting) == 0)
+        if (OperatingSystem.IsWindows() || Libc.LockFile(file.SafeFileHandle, ExclusiveWithoutWaiting) == 0)
             return file;
         int code = Marshal.GetLastPInvokeError();
         file.Dispose();
@@ -317,7 +317,4 @@ public static partial class FencedFile
 
     /// <summary>A text of fixed length. So the next token replaces it in place, also if the machine crashes.</summary>
     private static string Digits(long token) => token.ToString("D19", CultureInfo.InvariantCulture);
-
-    [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
-    private static partial int Lock(SafeFileHandle file, int operation);
 }

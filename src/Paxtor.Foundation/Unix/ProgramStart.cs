@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.ComponentModel;
 using System.Runtime.InteropServices;
-using Paxtor.Foundation.Unix;
 
-namespace Paxtor.Sessions;
+namespace Paxtor.Foundation.Unix;
 
 /// <summary>
 /// Starts a program with <c>posix_spawn</c>. Unlike <see cref="System.Diagnostics.Process"/>, it can pass descriptors
