@@ -1,6 +1,7 @@
 using System.Reflection;
 using Paxtor.Foundation.Wire;
 using Paxtor.Processes;
+using static Paxtor.Foundation.DotNetPrivate.PrivateMembers;
 using static Paxtor.Processes.ExceptionTypes;
 
 namespace Paxtor.Pool.Jobs;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
+using Paxtor.Foundation.DotNetPrivate;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Pool;
 
@@ -21,24 +21,14 @@ namespace Paxtor.Transport;
 /// </remarks>
 internal static class EventThread
 {
-    private static volatile bool isMissing;
-
     /// <summary>Whether sockets can complete without the thread pool on this platform.</summary>
-    public static bool IsSupported => !isMissing;
+    public static bool IsSupported { get; } = PrivateMembers.CanCompleteInline();
 
     /// <summary>Makes a socket complete on the event thread, if the platform allows it.</summary>
     public static void Use(Socket socket)
     {
-        if (isMissing)
-            return;
-        try
-        {
-            PreferInlineCompletions(socket.SafeHandle, value: true);
-        }
-        catch (MissingMethodException)
-        {
-            isMissing = true;
-        }
+        if (IsSupported)
+            PrivateMembers.CompleteInline(socket.SafeHandle, value: true);
     }
 
     /// <summary>
@@ -49,7 +39,7 @@ internal static class EventThread
     {
         if (SocketPoller.TryPost(loop, item))
             return;
-        if (isMissing)
+        if (!IsSupported)
             loop.PostInline(item);
         else
             loop.Post(item);
@@ -88,7 +78,4 @@ internal static class EventThread
             await new PoolSwitch();
         }
     }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_PreferInlineCompletions")]
-    private static extern void PreferInlineCompletions(SafeSocketHandle handle, bool value);
 }

@@ -2,6 +2,7 @@ using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Memory;
 using Paxtor.Foundation.Text;
+using Paxtor.Foundation.DotNetPrivate;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -17,10 +18,7 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
     public const string TextKey = "";
 
     /// <summary>A section has no public way to its providers. Without this field it counts as a single layer.</summary>
-    private static readonly FieldInfo? RootOfSection = typeof(ConfigurationSection).GetField(
-        "_root",
-        BindingFlags.Instance | BindingFlags.NonPublic
-    );
+    private static readonly FieldInfo? RootOfSection = PrivateMembers.FindSectionRoot(typeof(ConfigurationSection));
 
     /// <summary>The text, or null if there is none or it is blank.</summary>
     public string? Text =>

@@ -14,6 +14,7 @@ internal static partial class StartChecks
     public static void Run(NodeSettings settings, IServiceProvider? services, ILogger logger)
     {
         LogOrigin(logger, settings);
+        RuntimeCheck.Begin(logger);
         foreach (string warning in settings.Warnings)
             LogWarning(logger, warning);
         CheckServices(settings, services, logger);

@@ -1,5 +1,4 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
+using Paxtor.Foundation.DotNetPrivate;
 
 namespace Paxtor.Processes;
 
@@ -15,18 +14,6 @@ namespace Paxtor.Processes;
 internal static class Awaiters
 {
     private const int MaxSteps = 256;
-    private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
-
-    private static readonly FieldInfo? Continuation = typeof(Task).GetField("m_continuationObject", Private);
-
-    /// <summary>The fields by which other kinds of continuations refer to the next step.</summary>
-    private static readonly FieldInfo?[] Links =
-    [
-        Type.GetType("System.Threading.Tasks.AwaitTaskContinuation")?.GetField("m_action", Private),
-        Type.GetType("System.Threading.Tasks.ContinueWithTaskContinuation")?.GetField("m_task", Private),
-        Type.GetType("System.Runtime.CompilerServices.AsyncMethodBuilderCore+ContinuationWrapper")
-            ?.GetField("_continuation", Private),
-    ];
 
     /// <returns>
     /// The <see cref="ProcessCell"/> whose mailbox waits for the reply, an <see cref="InterleavedCall"/>, or null.
@@ -56,8 +43,7 @@ internal static class Awaiters
                 IRelay relay => relay.Reply,
                 Signpost post => post.Next,
                 Delegate action => action.Target,
-                Task task => IsWhenAny(task) ? null : Continuation?.GetValue(task) ?? LoopOf(task),
-                _ => Linked(step),
+                _ => TaskContinuations.After(step),
             };
         }
 
@@ -78,28 +64,6 @@ internal static class Awaiters
 
         return null;
     }
-
-    private static object? Linked(object step) =>
-        Array.Find(Links, f => f?.DeclaringType!.IsInstanceOfType(step) == true)?.GetValue(step);
-
-    /// <summary>Finds the task of a <c>Parallel.ForEachAsync</c> from a worker, which nothing awaits.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the fields, the trail ends.")]
-    private static object? LoopOf(Task worker) =>
-        worker.GetType().GenericTypeArguments is [_, { DeclaringType.DeclaringType: { } owner }]
-        && owner.FullName == "System.Threading.Tasks.Parallel"
-        && worker.GetType().GetField("StateMachine")?.GetValue(worker) is { } locals
-            ? locals
-                .GetType()
-                .GetFields(Private | BindingFlags.Public)
-                .Select(f => f.GetValue(locals))
-                .OfType<TaskCompletionSource>()
-                .FirstOrDefault()
-                ?.Task
-            : null;
-
-    /// <summary>Another task can complete it, so it does not depend on the reply.</summary>
-    private static bool IsWhenAny(Task task) =>
-        task.GetType().Name is "TwoTaskWhenAnyPromise`1" or "CompleteOnInvokePromise`1";
 
     private sealed class Signpost(object next)
     {

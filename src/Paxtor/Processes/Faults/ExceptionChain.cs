@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.DotNetPrivate;
 using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 
@@ -73,7 +74,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
     public static Exception Open(Exception error)
     {
         if (error.InnerException is RemoteFaultException { Restore: { } restore } && restore() is { } original)
-            ExceptionTypes.InnerOf(error) = original;
+            PrivateMembers.InnerOf(error) = original;
         return error;
     }
 
@@ -82,7 +83,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
         Type type = exception.GetType();
         bool isStandIn = exception is RemoteFaultException;
         string message = FaultInfo.Text(exception, static e => e.Message) ?? "";
-        string? own = MessageLimits.Cut(ExceptionTypes.MessageOf(exception));
+        string? own = MessageLimits.Cut(PrivateMembers.MessageOf(exception));
         SentException sent = new()
         {
             Assembly = isStandIn ? "" : type.Assembly.GetName().Name ?? "",
@@ -154,10 +155,10 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
         if (type is null || type == typeof(RemoteFaultException))
             return null;
         Exception made = ExceptionTypes.MakeBlank(type, sent.Stack);
-        ExceptionTypes.MessageOf(made) = sent.OwnMessage is "" ? null : sent.OwnMessage ?? sent.Message;
-        ExceptionTypes.InnerOf(made) = inner.FirstOrDefault();
+        PrivateMembers.MessageOf(made) = sent.OwnMessage is "" ? null : sent.OwnMessage ?? sent.Message;
+        PrivateMembers.InnerOf(made) = inner.FirstOrDefault();
         if (made is AggregateException aggregate)
-            ExceptionTypes.InnersOf(aggregate) = inner;
+            PrivateMembers.InnersOf(aggregate) = inner;
         bool isWhole = true;
         foreach (FieldInfo field in FieldsOf(type))
         {
@@ -179,7 +180,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
     {
         if (made is AggregateException || MessageLimits.Cut(made.Message) == sent.Message)
             return true;
-        ref string? own = ref ExceptionTypes.MessageOf(made);
+        ref string? own = ref PrivateMembers.MessageOf(made);
         (string? before, own) = (own, sent.Message);
         if (made.Message == sent.Message)
             return true;

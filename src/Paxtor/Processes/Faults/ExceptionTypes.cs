@@ -77,16 +77,6 @@ internal static class ExceptionTypes
         return [.. fields];
     }
 
-    /// <summary>The text that the constructor got. The property may be overridden, and add to it.</summary>
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_message")]
-    public static extern ref string? MessageOf(Exception exception);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_innerException")]
-    public static extern ref Exception? InnerOf(Exception exception);
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_innerExceptions")]
-    public static extern ref Exception[] InnersOf(AggregateException exception);
-
     // Otherwise the type of a copy would depend on whether the code that catches it has run before.
     private static Assembly? LoadReference(Assembly? from, string name) =>
         ProgramCode.IsUntrimmed && from?.GetReferencedAssemblies().FirstOrDefault(r => r.Name == name) is { } reference

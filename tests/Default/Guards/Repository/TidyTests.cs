@@ -77,6 +77,14 @@ public sealed partial class TidyTests
     [Fact]
     public void Source_SwallowsNoException() => Assert.Empty(Grep("src", Swallowed()));
 
+    [Theory]
+    [InlineData("Unix", @"Import\(\s*""lib")]
+    [InlineData("DotNetPrivate", @"UnsafeAccessor\(|GetField\(\s*""[ms]?_")]
+    public void NativeImportsAndPrivateMembers_AreInTheirFolder(string folder, string pattern) =>
+        Assert.All(Grep("src", new Regex(pattern)), found =>
+            Assert.StartsWith($"src/Paxtor.Foundation/{folder}/", found, StringComparison.Ordinal)
+        );
+
     [Fact]
     public void Namespaces_AreFileScoped() =>
         Assert.Empty(new[] { "src", "tests", "samples", "bench" }.SelectMany(static f => Grep(f, BlockNamespace())));

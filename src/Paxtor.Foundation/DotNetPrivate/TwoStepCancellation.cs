@@ -14,7 +14,8 @@ namespace Paxtor.Sessions;
 /// </remarks>
 internal sealed class TwoStepCancellation : CancellationTokenSource
 {
-    private static readonly bool HasSteps = FindSteps();
+    public static readonly bool HasSteps = FindSteps();
+
     private bool areCallbacksDue;
 
     /// <summary>Cancels the token. The caller must see to it that <see cref="RunCallbacks"/> follows.</summary>

@@ -1,0 +1,51 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Paxtor.Foundation.DotNetPrivate;
+
+/// <summary>Reads what waits for a task, from the private fields that debuggers read.</summary>
+internal static class TaskContinuations
+{
+    private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+
+    private static readonly FieldInfo? Continuation = typeof(Task).GetField("m_continuationObject", Private);
+
+    /// <summary>The fields by which other kinds of continuations refer to the next step.</summary>
+    private static readonly FieldInfo?[] Links =
+    [
+        Type.GetType("System.Threading.Tasks.AwaitTaskContinuation")?.GetField("m_action", Private),
+        Type.GetType("System.Threading.Tasks.ContinueWithTaskContinuation")?.GetField("m_task", Private),
+        Type.GetType("System.Runtime.CompilerServices.AsyncMethodBuilderCore+ContinuationWrapper")
+            ?.GetField("_continuation", Private),
+    ];
+
+    public static bool HasFields => Continuation is not null && Array.TrueForAll(Links, static f => f is not null);
+
+    /// <summary>Returns what depends on a task or continuation: one object, a list of them, or null.</summary>
+    public static object? After(object step) =>
+        step is not Task task ? Linked(step)
+        : IsWhenAny(task) ? null
+        : Continuation?.GetValue(task) ?? LoopOf(task);
+
+    private static object? Linked(object step) =>
+        Array.Find(Links, f => f?.DeclaringType!.IsInstanceOfType(step) == true)?.GetValue(step);
+
+    /// <summary>Finds the task of a <c>Parallel.ForEachAsync</c> from a worker, which nothing awaits.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the fields, the trail ends.")]
+    private static object? LoopOf(Task worker) =>
+        worker.GetType().GenericTypeArguments is [_, { DeclaringType.DeclaringType: { } owner }]
+        && owner.FullName == "System.Threading.Tasks.Parallel"
+        && worker.GetType().GetField("StateMachine")?.GetValue(worker) is { } locals
+            ? locals
+                .GetType()
+                .GetFields(Private | BindingFlags.Public)
+                .Select(f => f.GetValue(locals))
+                .OfType<TaskCompletionSource>()
+                .FirstOrDefault()
+                ?.Task
+            : null;
+
+    /// <summary>Another task can complete it, so it does not depend on the previous step.</summary>
+    private static bool IsWhenAny(Task task) =>
+        task.GetType().Name is "TwoTaskWhenAnyPromise`1" or "CompleteOnInvokePromise`1";
+}
