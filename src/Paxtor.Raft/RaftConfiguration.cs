@@ -6,6 +6,7 @@ namespace Paxtor.Raft;
 /// The members of a group. Voters form quorums. Learners receive entries, but do not count in elections, and do not
 /// become leader. Immutable; the ids are sorted.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
 {
     /// <summary>The maximum number of members, voters and learners together.</summary>

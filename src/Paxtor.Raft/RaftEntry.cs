@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>The kinds of log entries. The numbers are part of the wire and disk formats.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftEntryKind : byte
 {
     /// <summary>Data of the driver: a batch of requests.</summary>
@@ -21,6 +24,7 @@ public enum RaftEntryKind : byte
 /// <param name="Term">The term of the leader that appended it.</param>
 /// <param name="Kind">The kind of entry.</param>
 /// <param name="Data">The data. The core reads only the members in a configuration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftEntry(ulong Index, ulong Term, RaftEntryKind Kind, ReadOnlyMemory<byte> Data)
 {
     /// <inheritdoc/>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>The state that a node starts with: what its disk has, or only a configuration for a new group.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftInitialState
 {
     /// <summary>The durable term and vote.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Paxtor.Raft;
@@ -6,6 +7,7 @@ namespace Paxtor.Raft;
 /// An invariant of Raft does not hold. The cause is a bug, damaged state, or a peer that breaks the protocol. The node
 /// must stop, because its next steps could break more.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftInvariantException : InvalidOperationException
 {
     /// <summary>Makes an exception with .NET's default message.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Paxtor.Raft;
 
 /// <summary>The kinds of message. The numbers are part of the wire format.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftMessageType : byte
 {
     /// <summary>Not a message.</summary>
@@ -63,6 +65,7 @@ public enum RaftMessageType : byte
 /// A message between two nodes. Fields that its type does not use are zero. The entries are a slice of the sender's
 /// log, which never changes after it was handed out.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftMessage
 {
     /// <summary>The type of the message.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using static Paxtor.Raft.RaftInvariantException;
 
 namespace Paxtor.Raft;
@@ -187,6 +188,7 @@ public sealed partial class RaftNode
 }
 
 /// <summary>The kinds of step towards a set of voters.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftMembershipAction
 {
     /// <summary>The voters are those of the goal.</summary>
@@ -213,4 +215,5 @@ public enum RaftMembershipAction
 /// <param name="Member">
 /// The member that it concerns, or that it waits for; 0 if it waits for the commit of the last change.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftMembershipStep(RaftMembershipAction Action, ulong Member);

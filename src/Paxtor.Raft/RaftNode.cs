@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using static Paxtor.Raft.RaftInvariantException;
 
 namespace Paxtor.Raft;
@@ -26,6 +27,7 @@ namespace Paxtor.Raft;
 /// committed entries; see <see cref="TakeOutput"/>. The same inputs and random seed give the same outputs. Not
 /// thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RaftNode
 {
     /// <summary>The approximate memory that an entry needs besides its data.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>The settings of a Raft node. Sizes are in bytes, times in ticks of the driver.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftOptions
 {
     /// <summary>The id of this node. It must not be 0, nor one that another node has ever had.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Paxtor.Raft;
@@ -12,6 +13,7 @@ namespace Paxtor.Raft;
 /// <item>answer <see cref="ReadStates"/>.</item>
 /// </list>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftOutput
 {
     internal List<RaftMessage> MessageList = [];

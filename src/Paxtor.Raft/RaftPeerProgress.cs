@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>The way in which a leader replicates to a follower.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftPeerState
 {
     /// <summary>The leader does not know where the logs match. It sends one append at a time.</summary>
@@ -22,6 +25,7 @@ public enum RaftPeerState
 /// <param name="InflightBytes">The size of their data in bytes.</param>
 /// <param name="Active">Whether the leader heard it within the last election timeout.</param>
 /// <param name="IsLearner">Whether it is a learner.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftPeerProgress(
     ulong Id,
     RaftPeerState State,

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>
@@ -15,6 +17,7 @@ namespace Paxtor.Raft;
 /// A received snapshot to make durable first, or null. It also voids the whole log before the entries of this batch,
 /// because that log does not lead to the snapshot.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftPersistBatch(
     ulong Sequence,
     RaftHardState HardState,

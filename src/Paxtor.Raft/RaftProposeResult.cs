@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>The result of a proposal. A proposal that was refused is never in the log.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftProposeResult
 {
     /// <summary>The entry is in the leader's log. Whether it commits is seen from the committed entries.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>The outcome of a <see cref="RaftNode.RequestReadIndex"/>.</summary>
@@ -8,9 +10,11 @@ namespace Paxtor.Raft;
 /// <param name="Confirmed">
 /// False if the node lost the leadership first. Nothing was read, and the request may be sent to another node.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftReadState(ulong Context, ulong Index, bool Confirmed);
 
 /// <summary>The result of <see cref="RaftNode.RequestReadIndex"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftReadResult
 {
     /// <summary>Exactly one <see cref="RaftReadState"/> will answer it.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Paxtor.Raft;
 
 /// <summary>
@@ -6,4 +8,5 @@ namespace Paxtor.Raft;
 /// <param name="Index">The last entry that the snapshot contains; 0 if it contains none.</param>
 /// <param name="Term">The term of that entry.</param>
 /// <param name="Configuration">The configuration as of that entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaftSnapshot(ulong Index, ulong Term, RaftConfiguration Configuration);

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Paxtor.Transport;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Paxtor.Transport;
 /// Call all members on the node's event loop. <see cref="TcpNetwork"/> implements it for real nodes; the simulator has
 /// another implementation.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INetwork
 {
     /// <summary>The name of this node, <c>name@host</c>.</summary>

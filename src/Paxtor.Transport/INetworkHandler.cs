@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Paxtor.Transport;
 
 /// <summary>
 /// Receives the frames and events of an <see cref="INetwork"/>. Called on the node's event loop, never within a call to
 /// the network.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INetworkHandler
 {
     /// <summary>The peer has connected, and both sides have authenticated.</summary>

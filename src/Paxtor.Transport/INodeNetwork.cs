@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Paxtor.Transport;
@@ -6,6 +7,7 @@ namespace Paxtor.Transport;
 /// An <see cref="INetwork"/> that a node starts and ends. <see cref="TcpNetwork"/> implements it for real nodes. Nodes
 /// of a test cluster have another one, without sockets.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeNetwork : INetwork, IAsyncDisposable
 {
     /// <summary>The address and port on which it listens. Null if it only dials, or has not started.</summary>

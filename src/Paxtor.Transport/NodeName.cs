@@ -1,9 +1,11 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Paxtor.Transport;
 
 /// <summary>Checks the names of nodes (<c>name@host</c>) and of clusters (one word).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeName
 {
     /// <summary>The maximum number of characters before the <c>@</c>, and of a cluster name.</summary>

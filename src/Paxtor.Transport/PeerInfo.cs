@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Paxtor.Transport;
 
 /// <summary>Describes a connected peer.</summary>
 /// <param name="Incarnation">A number that differs for each start of the peer.</param>
 /// <param name="MaxFrameBytes">The maximum size of a frame to the peer, in bytes. Both nodes limit it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PeerInfo(ulong Incarnation, int MaxFrameBytes)
 {
     /// <summary>The access that the certificates of the peer allow. Full access without TLS.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Transport;
@@ -6,6 +7,7 @@ namespace Paxtor.Transport;
 /// The transport cannot start, or cannot use an endpoint, because of a setting. The message names the setting and the
 /// remedy.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TransportException : Exception
 {
     /// <summary>Makes an exception with a general message.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Paxtor.Foundation.Loop;
@@ -11,6 +12,7 @@ namespace Paxtor.Foundation.Loop;
 /// thread and virtual time. There is no synchronization context. So async methods that await a
 /// <see cref="LoopCompletion{T}"/> continue on the loop.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class EventLoop
 {
     internal const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";

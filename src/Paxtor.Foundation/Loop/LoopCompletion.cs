@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Threading.Tasks.Sources;
 
 namespace Paxtor.Foundation.Loop;
@@ -7,6 +8,7 @@ namespace Paxtor.Foundation.Loop;
 /// call that completes the source.
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTaskSource
 {
     private readonly EventLoop loop;

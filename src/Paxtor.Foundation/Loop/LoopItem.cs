@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>
 /// A work item of an <see cref="EventLoop"/>. The queue links the items themselves, so posting allocates nothing.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class LoopItem
 {
     /// <summary>The next item in the queue. Only the loop uses it.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>A timer of an <see cref="EventLoop"/> that fires once. On the loop.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class LoopTimer : IDisposable
 {
     /// <summary>Arms the timer. If it was armed, only the new time counts.</summary>

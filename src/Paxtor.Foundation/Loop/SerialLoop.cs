@@ -8,6 +8,7 @@ namespace Paxtor.Foundation.Loop;
 /// <see cref="PostInline"/> runs it, or the thread that waits for its sockets. While all threads of the pool are
 /// blocked, a separate thread runs it and its timers.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
 {
     /// <summary>

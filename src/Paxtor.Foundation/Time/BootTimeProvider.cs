@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Foundation.Time;
@@ -11,6 +12,7 @@ namespace Paxtor.Foundation.Time;
 /// A lease may expire while its owner sleeps. The default clock stands still in that time, so the owner would think
 /// that the lease is valid. The timers of the system also stand still. So a lease is checked at each use, too.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BootTimeProvider : TimeProvider
 {
     private const int LinuxBootTime = 7;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 
 namespace Paxtor.Foundation.Wire;
@@ -7,6 +8,7 @@ namespace Paxtor.Foundation.Wire;
 /// Reads a protobuf message from a span, field by field. It is safe for bytes from the network: it checks every length,
 /// and throws only <see cref="WireFormatException"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct ProtoReader
 {
     private readonly ReadOnlySpan<byte> data;

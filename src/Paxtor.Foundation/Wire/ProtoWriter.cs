@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Runtime.CompilerServices;
@@ -15,6 +16,7 @@ namespace Paxtor.Foundation.Wire;
 /// its length, so that the message need not be measured before. A short message is moved, and its length takes one
 /// byte. The length of a longer one is a padded varint, which protobuf allows.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProtoWriter : IBufferWriter<byte>
 {
     private const int LengthBytes = 5;

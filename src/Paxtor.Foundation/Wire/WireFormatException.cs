@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Foundation.Wire;
 
 /// <summary>A message is malformed: it is damaged, an attack, or of an incompatible version.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WireFormatException : Exception
 {
     /// <summary>Makes an exception with a general message.</summary>

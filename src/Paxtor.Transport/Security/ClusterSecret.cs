@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 
@@ -15,6 +16,7 @@ namespace Paxtor.Transport;
 /// The four bytes detect a damaged text. They also prevent the use of a password: an attacker on the network could
 /// guess it, so only a random secret is safe.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterSecret
 {
     private const string Prefix = "pxs1_";

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Paxtor.Transport;
 
 /// <summary>The role of a node in the cluster. Its credential proves it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AccessRole
 {
     /// <summary>May only read: status, locks and names.</summary>
@@ -27,6 +29,7 @@ public enum AccessRole
 /// <param name="KeyPrefixes">
 /// The node may change only locks and names whose key is a text with one of these prefixes. Null for all keys.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PeerAccess(AccessRole Role, IReadOnlyList<string>? KeyPrefixes = null)
 {
     internal const string RoleUri = "paxtor-role:";

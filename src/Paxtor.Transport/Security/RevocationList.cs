@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -8,6 +9,7 @@ namespace Paxtor.Transport;
 /// The revoked certificates, from a PEM file with one or more CRLs (RFC 5280, 5). The file is trusted: its signatures
 /// and dates are not checked. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RevocationList
 {
     private const string Label = "X509 CRL";

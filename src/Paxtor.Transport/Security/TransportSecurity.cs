@@ -13,6 +13,7 @@ namespace Paxtor.Transport;
 /// With <see cref="None"/>, every user of the machine can connect with the rights of an operator. The system clock
 /// decides when a certificate expires.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class TransportSecurity : IDisposable
 {
     private protected TransportSecurity() { }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Sockets;
 
 namespace Paxtor.Transport;
@@ -11,6 +12,7 @@ namespace Paxtor.Transport;
 /// before it. It reads only to notice the end of the connection. It has read all that the other node has sent.
 /// Otherwise the socket would be reset when the other process closes it, and the notice could be lost.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NoticeConnection : IDisposable
 {
     private readonly Socket socket;

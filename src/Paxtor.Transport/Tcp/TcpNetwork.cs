@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
@@ -13,6 +14,7 @@ namespace Paxtor.Transport;
 /// Connecting and authentication run on the thread pool, everything else on the node's loop. The handler gets frames
 /// directly from the receive buffer, without a copy or an allocation.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TcpNetwork : INodeNetwork
 {
     private readonly EventLoop loop;

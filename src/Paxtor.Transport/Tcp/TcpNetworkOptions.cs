@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Paxtor.Transport;
 
 /// <summary>The settings of a <see cref="TcpNetwork"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TcpNetworkOptions
 {
     /// <summary>The name of this node, <c>name@host</c>; see <see cref="NodeName.IsValid"/>.</summary>
