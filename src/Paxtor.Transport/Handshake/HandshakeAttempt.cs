@@ -166,13 +166,14 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
         return new TlsSocketTransport(socket, tls, raw);
     }
 
+    public Task SendAsync(HandshakeMessage message, CancellationToken cancellationToken) =>
+        HandshakeStream.WriteAsync(Stream, HandshakeMessage.Encode(message), cancellationToken);
+
     /// <summary>Prepares a notice on this connection, without sending it.</summary>
     public async Task<NoticeConnection> PrepareAsync(byte[] notice, CancellationToken cancellationToken)
     {
         MemoryStream bytes = raw!.Capture();
-        await HandshakeStream
-            .WriteAsync(Stream, HandshakeMessage.Encode(new HandshakeMessage(Notice: notice)), cancellationToken)
-            .ConfigureAwait(false);
+        await SendAsync(new(Notice: notice), cancellationToken).ConfigureAwait(false);
         taken = true;
         return new NoticeConnection(socket, Stream, bytes.ToArray());
     }

@@ -94,29 +94,14 @@ internal sealed class Handshaker(
                         .ConfigureAwait(false),
                     options.Tls
                 );
-                SocketSettings.Apply(attempt.Socket, keepAlive);
-                await attempt
-                    .SecureAsClientAsync(
-                        all.ElementAtOrDefault(tried),
-                        options.Security.LoopbackProof,
-                        name,
-                        all.Skip(tried + 1),
-                        either.Token
-                    )
-                    .ConfigureAwait(false);
+                await SecureAsDialerAsync(attempt, name, all.Skip(tried), either.Token).ConfigureAwait(false);
                 isSecured = true;
                 Hello hello = PeerTable.HelloTo(name, default, options) with
                 {
                     Min = Hello.VersionOfNotices,
                     IsForNotice = true,
                 };
-                await HandshakeStream
-                    .WriteAsync(
-                        attempt.Stream,
-                        HandshakeMessage.Encode(new HandshakeMessage(Hello: hello)),
-                        either.Token
-                    )
-                    .ConfigureAwait(false);
+                await attempt.SendAsync(new(Hello: hello), either.Token).ConfigureAwait(false);
                 await ReadHelloAsync(attempt, name, either.Token).ConfigureAwait(false);
                 return await attempt.PrepareAsync(notice, either.Token).ConfigureAwait(false);
             }
@@ -163,16 +148,7 @@ internal sealed class Handshaker(
         try
         {
             gate.Remember(HandshakeGate.KeyOf(SocketSettings.RemoteOf(socket)));
-            SocketSettings.Apply(socket, keepAlive);
-            await attempt
-                .SecureAsClientAsync(
-                    all.ElementAtOrDefault(tried),
-                    options.Security.LoopbackProof,
-                    dial.Peer.Name,
-                    all.Skip(tried + 1),
-                    either.Token
-                )
-                .ConfigureAwait(false);
+            await SecureAsDialerAsync(attempt, dial.Peer.Name, all.Skip(tried), either.Token).ConfigureAwait(false);
             await AgreeAsDialerAsync(attempt, dial, either.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is HandshakeFailedException || TlsSocketTransport.IsBreak(e))
@@ -193,6 +169,19 @@ internal sealed class Handshaker(
         }
 
         return false;
+    }
+
+    /// <summary>Authenticates with the first of the identities that the peer has not refused.</summary>
+    private Task SecureAsDialerAsync(
+        HandshakeAttempt attempt,
+        string peer,
+        IEnumerable<TlsIdentity> untried,
+        CancellationToken cancellationToken
+    )
+    {
+        SocketSettings.Apply(attempt.Socket, keepAlive);
+        LoopbackProof? proof = options.Security.LoopbackProof;
+        return attempt.SecureAsClientAsync(untried.FirstOrDefault(), proof, peer, untried.Skip(1), cancellationToken);
     }
 
     /// <summary>Chooses the identity for a dialer, or refuses the dialer before any cryptography.</summary>
@@ -224,19 +213,12 @@ internal sealed class Handshaker(
     {
         Hello hello = await ReadHelloAsync(attempt, dialed: null, cancellationToken).ConfigureAwait(false);
         ThrowIfReached(gate.TryProve(place));
+        Hello ours = PeerTable.HelloTo(string.Empty, default, options);
         if (hello.IsForNotice)
         {
             await AskAsync(new HandshakeCandidate(table, hello, takeTransport: null, decision: 0, preface: null))
                 .ConfigureAwait(false);
-            await HandshakeStream
-                .WriteAsync(
-                    attempt.Stream,
-                    HandshakeMessage.Encode(
-                        new HandshakeMessage(Hello: PeerTable.HelloTo(string.Empty, default, options))
-                    ),
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            await attempt.SendAsync(new(Hello: ours), cancellationToken).ConfigureAwait(false);
             notices.Begin(attempt, hello);
             return;
         }
@@ -249,14 +231,7 @@ internal sealed class Handshaker(
         {
             // The hello is sent together with the decision. The arbiter need not report a lost connection, because it
             // decides.
-            byte[] preface = HandshakeMessage.Encode(
-                new HandshakeMessage(
-                    Hello: PeerTable.HelloTo(string.Empty, default, options) with
-                    {
-                        Renewal = renewal,
-                    }
-                )
-            );
+            byte[] preface = HandshakeMessage.Encode(new HandshakeMessage(Hello: ours with { Renewal = renewal }));
             await AskAsync(
                     new HandshakeCandidate(table, hello, attempt.TakeTransport, decision: 0, preface)
                     {
@@ -273,10 +248,8 @@ internal sealed class Handshaker(
             Renewal = renewal,
         };
         await AskAsync(inquiry).ConfigureAwait(false);
-        Hello ours = PeerTable.HelloTo(string.Empty, inquiry.Lost, options) with { Renewal = renewal };
-        await HandshakeStream
-            .WriteAsync(attempt.Stream, HandshakeMessage.Encode(new HandshakeMessage(Hello: ours)), cancellationToken)
-            .ConfigureAwait(false);
+        ours = PeerTable.HelloTo(string.Empty, inquiry.Lost, options) with { Renewal = renewal };
+        await attempt.SendAsync(new(Hello: ours), cancellationToken).ConfigureAwait(false);
         ulong decision = isRenewal ? 0 : await ReadDecisionAsync(attempt, cancellationToken).ConfigureAwait(false);
         await AskAsync(
                 new HandshakeCandidate(table, hello, attempt.TakeTransport, decision, preface: null)
@@ -295,13 +268,7 @@ internal sealed class Handshaker(
         CancellationToken cancellationToken
     )
     {
-        await HandshakeStream
-            .WriteAsync(
-                attempt.Stream,
-                HandshakeMessage.Encode(new HandshakeMessage(Hello: dial.Hello)),
-                cancellationToken
-            )
-            .ConfigureAwait(false);
+        await attempt.SendAsync(new(Hello: dial.Hello), cancellationToken).ConfigureAwait(false);
         Hello hello = await ReadHelloAsync(attempt, dial.Peer.Name, cancellationToken).ConfigureAwait(false);
         bool isRenewal = dial.Hello.Renewal != 0;
         ulong decision =
@@ -441,13 +408,7 @@ internal sealed class Handshaker(
             return;
         try
         {
-            await HandshakeStream
-                .WriteAsync(
-                    attempt.Stream,
-                    HandshakeMessage.Encode(new HandshakeMessage(Refusal: refusal)),
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
+            await attempt.SendAsync(new(Refusal: refusal), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (TlsSocketTransport.IsBreak(e))
         {
