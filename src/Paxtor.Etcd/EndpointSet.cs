@@ -64,7 +64,6 @@ internal sealed partial class EndpointSet : IDisposable
     private string loggedProblem = "";
     private long lastProof;
     private long lastPoll = long.MinValue / 2;
-    private bool usesOwnThreads;
     private bool disposed;
 
     public EndpointSet(
@@ -89,10 +88,7 @@ internal sealed partial class EndpointSet : IDisposable
         endpoints =
         [
             .. settings.Endpoints.Select(address => new EtcdEndpoint(address, () =>
-                new GrpcChannel(address, address.Scheme == Uri.UriSchemeHttps ? settings.Tls : null, AbandonAfter)
-                {
-                    Threaded = usesOwnThreads ? new ThreadedChannel(address, settings.Tls) : null,
-                }
+                new GrpcChannel(address, settings.Tls, AbandonAfter + loop.StallAllowance)
             )),
         ];
         proxies = new ProxyCheck(loop, new WatchCodec(new KeySpace(settings.Prefix), reader));
@@ -201,23 +197,6 @@ internal sealed partial class EndpointSet : IDisposable
         if (login.Forget(refused) && current is not null)
             Suspect(current, "the user's auth token was rejected");
     }
-
-    /// <summary>Replaces all connections by ones on dedicated threads, or on the thread pool.</summary>
-    public void UseOwnThreads(bool uses)
-    {
-        usesOwnThreads = uses;
-        foreach (EtcdEndpoint endpoint in endpoints)
-        {
-            endpoint.Probe?.Cancel();
-            endpoint.Probe = null;
-            endpoint.Reconnect();
-        }
-
-        ProbeAll();
-    }
-
-    /// <summary>Gives up a login that waits for the thread pool.</summary>
-    public void OnPoolBlocked() => login.AbandonOnPool();
 
     public void Dispose()
     {

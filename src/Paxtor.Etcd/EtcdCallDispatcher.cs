@@ -249,8 +249,8 @@ internal sealed class EtcdCall : LoopItem
 {
     private readonly EtcdCallDispatcher dispatcher;
 
-    /// <summary>Cancels the attempt under way; null when there is none.</summary>
-    private CancellationTokenSource? attempt;
+    /// <summary>The attempt under way; null when there is none.</summary>
+    private Http2Call? attempt;
 
     public EtcdCall(
         EtcdCallDispatcher dispatcher,
@@ -302,15 +302,18 @@ internal sealed class EtcdCall : LoopItem
     /// <summary>The end of the last attempt.</summary>
     public GrpcReply Reply { get; set; }
 
-    /// <summary>Starts an attempt. It begins on the loop and goes on in the thread pool.</summary>
+    /// <summary>Starts an attempt. On the loop.</summary>
     public void Send(EtcdEndpoint endpoint, string? token, Expectation expected, long now, int maxBytes, EventLoop loop)
     {
         Endpoint = endpoint;
         Token = token;
         Expected = expected;
         SentAt = now;
-        attempt = new CancellationTokenSource();
-        _ = SendAsync(endpoint.Channel, maxBytes, loop, attempt.Token);
+        attempt = endpoint.Channel.Call(Method, Frame, token, maxBytes, reply =>
+        {
+            Reply = reply;
+            loop.PostInline(this);
+        });
     }
 
     /// <summary>Abandons the attempt under way.</summary>
@@ -319,15 +322,8 @@ internal sealed class EtcdCall : LoopItem
     /// <summary>Hands the ended attempt to the dispatcher. On the loop.</summary>
     public override void Run()
     {
-        attempt!.Dispose();
         attempt = null;
         dispatcher.OnReply(this);
-    }
-
-    private async Task SendAsync(GrpcChannel channel, int maxBytes, EventLoop loop, CancellationToken cancellationToken)
-    {
-        Reply = await channel.CallAsync(Method, Frame, Token, maxBytes, cancellationToken).ConfigureAwait(false);
-        loop.PostInline(this);
     }
 }
 

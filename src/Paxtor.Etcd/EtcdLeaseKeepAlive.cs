@@ -87,9 +87,6 @@ internal sealed class EtcdLeaseKeepAlive
             stream.Reset();
     }
 
-    /// <summary>Sends pending keep-alives again, on a new stream.</summary>
-    public void Reconnect() => stream.Reset();
-
     /// <summary>Ends the stream and all pending renewals.</summary>
     public void Close()
     {
@@ -216,7 +213,7 @@ internal sealed class KeepAliveStream(EventLoop loop, EndpointSet endpoints, Con
     {
         Reset();
         endpoint = ready;
-        stream = GrpcStream.Open(loop, ready.Channel, GrpcMethod.LeaseKeepAlive, endpoints.Token, MaxAnswerBytes, this);
+        stream = new GrpcStream(loop, ready.Channel, GrpcMethod.LeaseKeepAlive, endpoints.Token, MaxAnswerBytes, this);
     }
 
     private void Broken(string why)

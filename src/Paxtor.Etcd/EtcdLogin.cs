@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Etcd.Wire;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Pool;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Etcd;
@@ -90,24 +91,9 @@ internal sealed partial class EtcdLogin(
         else if (now >= notBefore || IsRefused)
         {
             CancellationTokenSource cancellation = new(Timeout, TimeProvider.System);
-            (GrpcChannel channel, string? skipped) = (endpoint.Channel, now < notBefore ? refusedPassword : null);
-            pending = new Attempt(endpoint, channel, now, now, cancellation);
-            _ = Task.Factory.StartNew(
-                () => SendAsync(channel, skipped, cancellation),
-                CancellationToken.None,
-                channel.Threaded is null ? TaskCreationOptions.None : TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            );
+            pending = new Attempt(endpoint, endpoint.Channel, now, now, cancellation);
+            _ = SendAsync(endpoint.Channel, now < notBefore ? refusedPassword : null, cancellation.Token);
         }
-    }
-
-    /// <summary>Gives up the pending login if it needs the thread pool. The next probe begins another.</summary>
-    public void AbandonOnPool()
-    {
-        if (pending is not { Channel.Threaded: null })
-            return;
-        pending.Cancellation.Cancel();
-        pending = null;
     }
 
     /// <summary>Drops a token that etcd has rejected.</summary>
@@ -129,30 +115,27 @@ internal sealed partial class EtcdLogin(
     private bool HasPassed(TimeSpan first, long since) =>
         loop.Time.GetElapsedTime(since) >= new Backoff(first, Timeout).Delay(failures) + loop.StallAllowance;
 
-    /// <summary>Reads the password, and sends it unless it is the one to skip. Not on the loop.</summary>
-    private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationTokenSource cancellation)
+    /// <summary>Reads the password, and sends it unless it is the one to skip.</summary>
+    private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationToken cancellationToken)
     {
+        // The password may be in a file, which the loop must not read.
+        await new PoolSwitch();
         string password = user!.ReadPassword();
         GrpcReply? reply = null;
         if (password != skipped)
         {
             byte[] frame = MaintenanceCodec.WriteAuthenticate(user.Name, password);
             reply = await channel
-                .CallAsync(GrpcMethod.Authenticate, frame, null, AnswerBytes, cancellation.Token)
+                .CallAsync(GrpcMethod.Authenticate, frame, null, AnswerBytes, cancellationToken)
                 .ConfigureAwait(false);
         }
 
-        loop.Post(
-            static s => s.Login.OnEnded(s.Cancellation, s.Password, s.Reply),
-            (Login: this, Cancellation: cancellation, Password: password, Reply: reply)
-        );
+        loop.Post(static s => s.Login.OnEnded(s.Password, s.Reply), (Login: this, Password: password, Reply: reply));
     }
 
-    private void OnEnded(CancellationTokenSource cancellation, string password, GrpcReply? sent)
+    private void OnEnded(string password, GrpcReply? sent)
     {
-        cancellation.Dispose();
-        if (pending?.Cancellation != cancellation)
-            return;
+        pending!.Cancellation.Dispose();
         EtcdEndpoint endpoint = pending.Endpoint;
         pending = null;
         if (disposed || sent is not { } reply)

@@ -133,11 +133,7 @@ internal sealed class EtcdMembers(
         {
             // The settings do not name it. It gets the token if that travels encrypted, or stays on this machine.
             bool isSecure = address.Scheme == Uri.UriSchemeHttps;
-            using GrpcChannel channel = new(
-                address,
-                isSecure ? settings.Tls : null,
-                AnswerTimeout + loop.StallAllowance
-            );
+            using GrpcChannel channel = new(address, settings.Tls, AnswerTimeout + loop.StallAllowance);
             answer = await AskAsync(address, channel, isSecure || address.IsLoopback ? token : null)
                 .ConfigureAwait(false);
         }

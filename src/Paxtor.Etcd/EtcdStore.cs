@@ -56,7 +56,6 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         leases = new EtcdLeaseKeepAlive(loop, endpoints, guard, calls, leaseCodec, probeFrame);
         watches = new EtcdWatchMultiplexer(loop, endpoints, guard, Limits, new WatchCodec(keys, reader), logger);
         members = new EtcdMembers(loop, endpoints, guard, settings, probeFrame);
-        Pool = new PoolMonitor(loop, logger, OnPoolChanged) { OnBlocked = endpoints.OnPoolBlocked };
         lastWrite = new LastWriteCheck(calls, guard, writer, reader, logger);
         endpoints.OnReady = OnReady;
         endpoints.OnDenied = calls.Pump;
@@ -77,9 +76,6 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
 
     /// <inheritdoc/>
     public string Problem => observers.HasQuorum ? endpoints.Denials.Total ?? calls.Quota.Problem : endpoints.Problem;
-
-    /// <summary>Decides whether the connections use the thread pool.</summary>
-    internal PoolMonitor Pool { get; }
 
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
@@ -217,7 +213,6 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         if (disposed)
             return ValueTask.CompletedTask;
         disposed = true;
-        Pool.Dispose();
         calls.Close();
         leases.Close();
         watches.Close();
@@ -247,13 +242,6 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         calls.Pump();
         leases.OnReady();
         watches.OnReady();
-    }
-
-    private void OnPoolChanged()
-    {
-        endpoints.UseOwnThreads(Pool.IsStarved);
-        leases.Reconnect();
-        watches.Reconnect();
     }
 
     private void ThrowIfBlocked()

@@ -120,14 +120,6 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
         Open();
     }
 
-    /// <summary>Moves the watches to a new stream.</summary>
-    public void Reconnect()
-    {
-        stream?.Close();
-        stream = null;
-        Open();
-    }
-
     /// <summary>Ends all watches.</summary>
     public void Close()
     {
@@ -223,7 +215,7 @@ internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
             return;
         endpoint = ready;
         creating.Clear();
-        stream = GrpcStream.Open(loop, ready.Channel, GrpcMethod.Watch, endpoints.Token, MaxMessageBytes, this);
+        stream = new GrpcStream(loop, ready.Channel, GrpcMethod.Watch, endpoints.Token, MaxMessageBytes, this);
         foreach (EtcdWatch watch in watches.Values)
             SendCreate(watch);
     }

@@ -38,7 +38,7 @@ internal sealed class ProxyCheck(EventLoop loop, WatchCodec codec)
     )
     {
         Attempt attempt = new(endpoint, codec);
-        GrpcStream stream = GrpcStream.Open(loop, endpoint.Channel, GrpcMethod.Watch, token, MaxAnswerBytes, attempt);
+        GrpcStream stream = new(loop, endpoint.Channel, GrpcMethod.Watch, token, MaxAnswerBytes, attempt);
         stream.Send(codec.WriteCreate(WatchId, KeyRange.Single(TokenKeys.FloorName), fromRevision: 0));
         CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(
             _ => attempt.End(stream, "it did not respond in time"),

@@ -1,86 +1,58 @@
-using System.Collections.Concurrent;
-using System.Net;
-using System.Net.Http.Headers;
-using System.Net.Security;
-using System.Net.Sockets;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd.Wire;
 
-/// <summary>Calls one member of etcd by gRPC over .NET's HTTP/2 client. Thread-safe.</summary>
+/// <summary>Calls one member of etcd by gRPC. It connects with the first call. Thread-safe.</summary>
 /// <remarks>
-/// <para>Calls share a connection; another one is opened when its streams are used up. Without TLS the connection
-/// begins with HTTP/2 at once.</para>
-/// <para>Grpc.Net.Client and generated messages allocate half as much again for each operation. That library
-/// also reports a refused connection and one that broke after sending alike, though only the first proves that nothing
-/// happened.</para>
+/// .NET's HTTP/2 client waits for the thread pool several times in each call, so a starved pool would cost the node its
+/// session. Grpc.Net.Client builds on it, and also reports a refused connection and one that broke after sending alike,
+/// though only the first proves that nothing happened.
 /// </remarks>
-internal sealed class GrpcChannel : IDisposable
+/// <param name="address">The member.</param>
+/// <param name="tls">The settings for <c>https://</c>; null for those of the system.</param>
+/// <param name="connectTimeout">The time in which a new connection must get the server's settings.</param>
+internal sealed class GrpcChannel(Uri address, EtcdTls? tls, TimeSpan connectTimeout) : IDisposable
 {
-    private static readonly Version Http2 = HttpVersion.Version20;
+    /// <summary>Each connection has two threads. Beyond this number, calls wait for a free stream.</summary>
+    private const int MaxConnections = 8;
 
-    private readonly Uri endpoint;
-    private readonly HttpMessageInvoker invoker;
+    private readonly Lock gate = new();
 
-    /// <summary>The address of each method that was called: making one for each call would cost 500 bytes.</summary>
-    private readonly ConcurrentDictionary<string, Uri> addresses = new(StringComparer.Ordinal);
+    /// <summary>Includes every connection that is not retired, the oldest first. Unchanged once disposed.</summary>
+    private readonly List<Http2Connection> connections = [];
 
-    /// <summary>Makes a channel. It connects with the first call.</summary>
-    public GrpcChannel(Uri endpoint, EtcdTls? tls, TimeSpan connectTimeout)
-    {
-        this.endpoint = endpoint;
-        SocketsHttpHandler handler = new()
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = false,
-            AutomaticDecompression = DecompressionMethods.None,
-            ActivityHeadersPropagator = null,
-            EnableMultipleHttp2Connections = true,
-            ConnectTimeout = connectTimeout,
-            InitialHttp2StreamWindowSize = 1 << 20,
+    private bool disposed;
 
-            // etcd closes connections that ping more often than every 5 s. The probes notice a silent member earlier.
-            KeepAlivePingDelay = TimeSpan.FromSeconds(10),
-            KeepAlivePingTimeout = TimeSpan.FromSeconds(10),
-        };
-        if (tls is not null)
-            handler.ConnectCallback = (context, cancellationToken) =>
-                ConnectAsync(context.DnsEndPoint, tls, cancellationToken);
-        invoker = new HttpMessageInvoker(handler);
-    }
+    public Uri Address => address;
 
-    /// <summary>The channel that makes all calls in place of .NET's client, or null.</summary>
-    public ThreadedChannel? Threaded { get; init; }
+    public EtcdTls? Tls => tls;
 
-    /// <summary>Makes one call. Errors are reported in the reply, not thrown.</summary>
+    /// <summary>Begins a call with one request and one response. Errors are reported in the reply.</summary>
     /// <param name="method">The method.</param>
     /// <param name="frame">The framed request.</param>
     /// <param name="token">The user's token, or null.</param>
     /// <param name="maxBytes">The limit of the response's message.</param>
-    /// <param name="cancellationToken">Abandons the call.</param>
-    public Task<GrpcReply> CallAsync(
-        string method,
-        byte[] frame,
-        string? token,
-        int maxBytes,
-        CancellationToken cancellationToken
-    ) =>
-        Threaded is null
-            ? CallOnPoolAsync(method, frame, token, maxBytes, cancellationToken)
-            : Threaded.CallAsync(method, frame, token, maxBytes, cancellationToken);
-
-    /// <summary>Requests a page. Without TLS, etcd takes every HTTP/2 connection for gRPC.</summary>
-    public async Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken)
+    /// <param name="onEnd">Called once, on any thread, perhaps before this method returns. It must not block.</param>
+    public Http2Call Call(string method, byte[] frame, string? token, int maxBytes, Action<GrpcReply> onEnd)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(endpoint, path))
+        byte[]? body = null;
+        Http2Call call = new(
+            method,
+            token,
+            maxBytes,
+            m => body = m,
+            end => onEnd(AnswerCheck.Run(address, method, end, body))
+        )
         {
-            Version = endpoint.Scheme == Uri.UriSchemeHttps ? Http2 : HttpVersion.Version11,
+            IsUnary = true,
         };
-        return await invoker.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        call.Outgoing.Enqueue(frame);
+        Begin(call);
+        return call;
     }
 
-    private async Task<GrpcReply> CallOnPoolAsync(
+    /// <summary>Makes a <see cref="Call"/>. The caller continues on the thread that reads, so must not block.</summary>
+    public async Task<GrpcReply> CallAsync(
         string method,
         byte[] frame,
         string? token,
@@ -88,173 +60,49 @@ internal sealed class GrpcChannel : IDisposable
         CancellationToken cancellationToken
     )
     {
-        using UnaryContent content = new(frame);
-        try
-        {
-            using HttpRequestMessage request = Request(method, content, token);
-            using HttpResponseMessage response = await invoker
-                .SendAsync(request, cancellationToken)
-                .ConfigureAwait(false);
-            byte[]? body = null;
-            Stream stream = await response.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
-            await using (stream.ConfigureAwait(false))
-            {
-                byte[] header = new byte[GrpcFrame.HeaderBytes];
-                while (
-                    await GrpcFrame.ReadAsync(stream, header, maxBytes, cancellationToken).ConfigureAwait(false)
-                        is { } message
-                )
-                    body = message;
-            }
-
-            if (GrpcStatus.Read(response) is not { } status)
-                return GrpcReply.Broken(
-                    $"{endpoint} responded without a gRPC status (HTTP {(int)response.StatusCode})",
-                    sent: true
-                );
-            return AnswerCheck.Run(endpoint, method, GrpcReply.Of(status.Code, status.Message, []), body);
-        }
-        catch (GrpcTooLargeException e)
-        {
-            return GrpcReply.TooLarge(e.Message);
-        }
-#pragma warning disable CA1031 // The call fails. HttpClient also passes on what the application's listeners throw.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            return GrpcReply.Broken(Describe(e), content.Begun);
-        }
+        // Asynchronous continuations would wait for the pool.
+        TaskCompletionSource<GrpcReply> ended = new(TaskCreationOptions.None);
+        Http2Call call = Call(method, frame, token, maxBytes, ended.SetResult);
+        CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(_ => call.Cancel(), null);
+        GrpcReply reply = await ended.Task.ConfigureAwait(false);
+        registration.Unregister();
+        return reply;
     }
 
-    /// <summary>Opens a stream of messages both ways.</summary>
-    /// <param name="method">The method.</param>
-    /// <param name="content">The messages to send.</param>
-    /// <param name="token">The user's token, or null.</param>
-    /// <param name="cancellationToken">Ends the stream.</param>
-    public Task<HttpResponseMessage> OpenAsync(
-        string method,
-        HttpContent content,
-        string? token,
-        CancellationToken cancellationToken
-    ) => invoker.SendAsync(Request(method, content, token), cancellationToken);
+    /// <summary>Begins a call or a stream.</summary>
+    public void Begin(Http2Call call)
+    {
+        lock (gate)
+        {
+            // The chosen connection may retire before it has taken the call.
+            while (!disposed && call.Connection is null)
+                Choose().Offer(call);
+        }
 
-    /// <summary>An exception and its cause, in one line.</summary>
-    public static string Describe(Exception e) =>
-        e is OperationCanceledException ? "the request timed out"
-        : e.InnerException is { } inner && !e.Message.Contains(inner.Message, StringComparison.Ordinal)
-            ? $"{e.Message} ({inner.Message})"
-        : e.Message;
+        if (call.Connection is { } connection)
+            connection.EnsureStarted();
+        else
+            call.End(GrpcReply.Broken(Http2Connection.WasClosed, sent: false));
+    }
 
+    /// <summary>Ends the streams. Unary calls go on until they end or are abandoned.</summary>
     public void Dispose()
     {
-        Threaded?.Dispose();
-        invoker.Dispose();
+        lock (gate)
+            disposed = true;
+        connections.ForEach(static c => c.Retire());
     }
 
-    /// <summary>Does the handshake itself, because the handler would keep its first certificates for good.</summary>
-    private async ValueTask<Stream> ConnectAsync(DnsEndPoint member, EtcdTls tls, CancellationToken cancellationToken)
+    /// <summary>Adds a connection when all streams are in use, since watches and renewals never free theirs.</summary>
+    private Http2Connection Choose()
     {
-        Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        SslStream? stream = null;
-        try
-        {
-            await socket.ConnectAsync(member, cancellationToken).ConfigureAwait(false);
-            stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-            await stream.AuthenticateAsClientAsync(tls.OptionsFor(endpoint), cancellationToken).ConfigureAwait(false);
-            return stream;
-        }
-        catch
-        {
-            if (stream is not null)
-                await stream.DisposeAsync().ConfigureAwait(false);
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    private HttpRequestMessage Request(string method, HttpContent content, string? token)
-    {
-        HttpRequestMessage request = new(
-            HttpMethod.Post,
-            addresses.GetOrAdd(method, static (m, e) => new Uri(e, m), endpoint)
-        )
-        {
-            Version = Http2,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Content = content,
-        };
-        request.Headers.TryAddWithoutValidation("te", "trailers");
-        if (GrpcMethod.NeedsLeader(method))
-            request.Headers.TryAddWithoutValidation("hasleader", "true");
-        if (token is not null)
-            request.Headers.TryAddWithoutValidation("token", token);
-        return request;
-    }
-}
-
-/// <summary>The content of a request: one framed message. Records whether a byte of it may have been sent.</summary>
-/// <remarks>
-/// A member acts only on a complete message. So a call that failed before its first byte did nothing.
-/// </remarks>
-internal sealed class UnaryContent : HttpContent
-{
-    private readonly byte[] frame;
-    private volatile bool begun;
-
-    public UnaryContent(byte[] frame)
-    {
-        this.frame = frame;
-        Headers.ContentType = Media;
-    }
-
-    /// <summary>The content type of gRPC.</summary>
-    public static MediaTypeHeaderValue Media { get; } = new("application/grpc");
-
-    /// <summary>Whether a byte may have been sent.</summary>
-    public bool Begun => begun;
-
-    protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-        SerializeToStreamAsync(stream, context, CancellationToken.None);
-
-    protected override Task SerializeToStreamAsync(
-        Stream stream,
-        TransportContext? context,
-        CancellationToken cancellationToken
-    )
-    {
-        begun = true;
-        return stream.WriteAsync(frame, cancellationToken).AsTask();
-    }
-
-    protected override bool TryComputeLength(out long length)
-    {
-        length = frame.Length;
-        return true;
-    }
-}
-
-/// <summary>Reads the status of a call from the trailers, or from the headers if the response has no message.</summary>
-internal static class GrpcStatus
-{
-    /// <summary>The status, or null if there is none, because the call was cut off.</summary>
-    public static (GrpcCode Code, string Message)? Read(HttpResponseMessage response)
-    {
-        if (response.StatusCode != HttpStatusCode.OK)
-            return null;
-        return Read(response.TrailingHeaders) ?? Read(response.Headers);
-    }
-
-    private static (GrpcCode Code, string Message)? Read(HttpResponseHeaders headers)
-    {
-        if (
-            !headers.NonValidated.TryGetValues("grpc-status", out HeaderStringValues status)
-            || !int.TryParse(status.ToString(), out int code)
-        )
-            return null;
-        string message = headers.NonValidated.TryGetValues("grpc-message", out HeaderStringValues text)
-            ? Uri.UnescapeDataString(text.ToString())
-            : "";
-        return ((GrpcCode)code, message);
+        connections.RemoveAll(static c => c.IsRetired);
+        if (connections.Find(static c => c.FreeStreams > 0) is { } free)
+            return free;
+        if (connections.Count == MaxConnections)
+            return connections.MaxBy(static c => (c.MakesProgress, c.FreeStreams))!;
+        connections.Add(new Http2Connection(address, tls, connectTimeout, connections.FirstOrDefault()));
+        return connections[^1];
     }
 }
 

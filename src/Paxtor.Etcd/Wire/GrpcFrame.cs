@@ -19,33 +19,6 @@ internal static class GrpcFrame
         return frame;
     }
 
-    /// <summary>Reads one message. Null if the stream has ended before it.</summary>
-    /// <exception cref="GrpcTooLargeException">The message is longer than allowed.</exception>
-    /// <exception cref="InvalidDataException">The frame is cut off or compressed.</exception>
-    public static async ValueTask<byte[]?> ReadAsync(
-        Stream stream,
-        byte[] header,
-        int maxBytes,
-        CancellationToken cancellationToken
-    )
-    {
-        int read = await stream
-            .ReadAtLeastAsync(
-                header.AsMemory(0, HeaderBytes),
-                HeaderBytes,
-                throwOnEndOfStream: false,
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        if (read == 0)
-            return null;
-        if (read < HeaderBytes)
-            throw new InvalidDataException("a frame is truncated");
-        byte[] message = Allocate(header, maxBytes);
-        await stream.ReadExactlyAsync(message, cancellationToken).ConfigureAwait(false);
-        return message;
-    }
-
     /// <summary>Checks the header of a frame, and returns an array for its message.</summary>
     /// <exception cref="GrpcTooLargeException">The message is longer than allowed.</exception>
     /// <exception cref="InvalidDataException">The message is compressed.</exception>

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Paxtor.Etcd.Wire;
 
 /// <summary>Reads the version of a member from its page <c>/version</c>, which needs no permission.</summary>
+/// <remarks>It uses HTTP/1.1, since etcd without TLS takes every HTTP/2 connection for gRPC.</remarks>
 internal static class VersionPage
 {
     /// <summary>What logs say in place of the version if the member does not serve the page.</summary>
@@ -15,13 +16,21 @@ internal static class VersionPage
     /// <summary>Returns the version, or <see cref="Unknown"/>.</summary>
     public static async Task<string> ReadAsync(GrpcChannel channel)
     {
-        using CancellationTokenSource timeout = new(Timeout, TimeProvider.System);
+        // The caller may be on the loop, or on the thread of a connection.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
-            using HttpResponseMessage response = await channel.GetAsync("version", timeout.Token).ConfigureAwait(false);
-            await response.Content.LoadIntoBufferAsync(MaxBytes, timeout.Token).ConfigureAwait(false);
+            SocketsHttpHandler handler = new()
+            {
+                AllowAutoRedirect = false,
+                UseProxy = false,
+                ActivityHeadersPropagator = null,
+                SslOptions = channel.Tls?.OptionsFor(channel.Address) ?? new(),
+            };
+            handler.SslOptions.ApplicationProtocols = null;
+            using HttpClient client = new(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxBytes };
             using JsonDocument page = JsonDocument.Parse(
-                await response.Content.ReadAsByteArrayAsync(timeout.Token).ConfigureAwait(false)
+                await client.GetByteArrayAsync(new Uri(channel.Address, "version")).ConfigureAwait(false)
             );
             return page.RootElement.GetProperty("etcdserver").GetString() ?? Unknown;
         }

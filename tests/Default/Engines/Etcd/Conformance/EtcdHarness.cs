@@ -35,19 +35,6 @@ public sealed class EtcdHarness : StoreHarness
         return harness;
     }
 
-    /// <summary>Starts stores that call etcd as they do while the thread pool is starved.</summary>
-    public static async ValueTask<StoreHarness> StartThreadedAsync(EtcdCluster cluster, TimeSpan? requestTimeout = null)
-    {
-        EtcdHarness harness = (EtcdHarness)await StartAsync(cluster, requestTimeout);
-        await harness.host.OnLoop(() =>
-        {
-            harness.store.Pool.Pin(isStarved: true);
-            harness.other.Pool.Pin(isStarved: true);
-            return Task.CompletedTask;
-        });
-        return harness;
-    }
-
     public override async ValueTask SetQuorumAsync(bool hasQuorum)
     {
         await host.OffLoop(() => cluster.SetQuorum(hasQuorum));

@@ -94,11 +94,11 @@ public sealed class UnfitAnswerTests(OneMember cluster)
         ["watch: revision 0"] = (Watch, Events(static r => r.Events[0].Kv.ModRevision = 0), Right),
     };
 
-    public static MatrixTheoryData<string, bool> Cases => new(Rows.Keys, [false, true]);
+    public static TheoryData<string> Cases => [.. Rows.Keys];
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task Request_FailsOrIsRepeated_AndTheNodeKeepsItsLock(string row, bool isThreaded)
+    public async Task Request_FailsOrIsRepeated_AndTheNodeKeepsItsLock(string row)
     {
         (Call call, Func<byte[], byte[]> damage, string outcome) = Rows[row];
         bool isAtStart = call.RunAsync == Start.RunAsync;
@@ -107,10 +107,7 @@ public sealed class UnfitAnswerTests(OneMember cluster)
             call.Matches(request, answer) && Interlocked.Exchange(ref isArmed, false) ? damage(answer) : answer
         );
         TaskCompletionSource fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        PinnedEngine engine = new(
-            new EtcdOptions { Endpoints = { proxy.Url }, Prefix = $"{row}{isThreaded}/" },
-            isThreaded
-        );
+        ExposedEngine engine = new(new EtcdOptions { Endpoints = { proxy.Url }, Prefix = $"{row}/" });
         PaxtorOptions options = new()
         {
             Name = "a@127.0.0.1",
@@ -189,7 +186,7 @@ public sealed class UnfitAnswerTests(OneMember cluster)
             );
     }
 
-    private sealed class PinnedEngine(EtcdOptions options, bool isThreaded) : StoreEngine
+    private sealed class ExposedEngine(EtcdOptions options) : StoreEngine
     {
         private readonly EtcdEngine engine = new(options);
 
@@ -204,7 +201,6 @@ public sealed class UnfitAnswerTests(OneMember cluster)
         public override ICoordinationStore CreateStore(StoreEngineContext context)
         {
             Store = (EtcdStore)engine.CreateStore(context);
-            Store.Pool.Pin(isThreaded);
             return Store;
         }
     }

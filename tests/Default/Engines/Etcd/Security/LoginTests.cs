@@ -75,6 +75,7 @@ public sealed class LoginTests
         );
         loop.Post(login.TryAt, endpoint);
         await using NetworkStream dead = new(await silent.AcceptSocketAsync(), ownsSocket: true);
+        await dead.WriteAsync(Convert.FromHexString("000000040000000000")); // the settings of HTTP/2
         byte[] sent = new byte[4096];
         for (int count = 0; sent.AsSpan().IndexOf("secret"u8) < 0; )
             count += await dead.ReadAtLeastAsync(sent.AsMemory(count), 1);

@@ -63,7 +63,7 @@ internal sealed class RewritingProxy : IDisposable
             PassAsync(server.GetStream(), client.GetStream(), OnResponse)
         );
 
-        // Neither client compresses its headers, so the method can be found in the text.
+        // The client does not compress its headers, so the method can be found in the text.
         byte[] OnRequest(int stream, Http2FrameType type, byte[] payload)
         {
             if (stream != 0)

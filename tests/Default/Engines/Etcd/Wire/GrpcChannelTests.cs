@@ -7,22 +7,22 @@ using Paxtor.Tests.Conformance;
 
 namespace Paxtor.Etcd.Tests.Wire;
 
-/// <summary>Tests the HTTP/2 client that needs no thread pool. The conformance suite runs on it too.</summary>
-[Collection(nameof(OneMember))]
-public sealed class ThreadedChannelTests(OneMember cluster)
+/// <summary>Tests the HTTP/2 client.</summary>
+public sealed class GrpcChannelTests
 {
     private const string Status200 = "00000101040000000188";
 
     /// <summary>The bytes exceed the windows of both directions, and the calls etcd's limit of streams.</summary>
-    [Fact]
-    public async Task ManyLargeCalls_Complete()
+    [Theory]
+    [InlineData(8)]
+    [InlineData(1)] // the watch takes a whole connection
+    public async Task ManyLargeCalls_Complete(int streams)
     {
-        using EtcdCluster etcd = new(1, "http", "--max-concurrent-streams=8");
+        using EtcdCluster etcd = new(1, "http", $"--max-concurrent-streams={streams}");
         await using StoreHost host = new();
         EtcdStore store = await host.ConnectAsync(etcd.Options());
         await host.OnLoop(async () =>
             {
-                store.Pool.Pin(isStarved: true);
                 StoreKey key = StoreKey.FromText("k");
                 WatchRecorder watch = new(store, new WatchRequest(KeyRange.Single(key), 1));
                 Transaction put = Transaction.Of(Operation.Put(key, new byte[60_000]));
@@ -36,38 +36,46 @@ public sealed class ThreadedChannelTests(OneMember cluster)
     }
 
     [Fact]
-    public async Task Switching_LosesNeitherCallsNorEvents()
+    public async Task RefusedConnection_ProvesThatNothingWasSent()
     {
-        await using StoreHost host = new();
-        EtcdStore store = await host.ConnectAsync(cluster.Options("switching/"));
-        await host.OnLoop(async () =>
-            {
-                StoreKey key = StoreKey.FromText("k");
-                Transaction put = Transaction.Of(Operation.Put(key, "1"u8.ToArray()));
-                LeaseId lease = new(0x5317C4);
-                await store.GrantLeaseAsync(lease, TimeSpan.FromMinutes(5));
-                List<long> revisions = [(await store.CommitAsync(put)).Revision];
-                WatchRecorder watch = new(store, new WatchRequest(KeyRange.Single(key), revisions[0]));
-                for (int i = 0; i < 10; i++)
-                {
-                    ValueTask<TransactionResult> written = store.CommitAsync(put);
-                    ValueTask<TimeSpan> renewed = store.KeepAliveAsync(lease);
-                    store.Pool.Pin(!store.Pool.IsStarved);
-                    revisions.Add((await written).Revision);
-                    Assert.True(await renewed > TimeSpan.Zero);
-                }
+        Uri address = new($"http://127.0.0.1:{OwnPorts.Take()}");
+        using GrpcChannel channel = new(address, tls: null, Wait.Limit);
+        GrpcReply reply = await CallAsync(channel, CancellationToken.None);
+        Assert.Equal(CallVerdict.Refused, EtcdErrors.Of(reply));
+        Assert.Equal($"Connection refused ({address.Authority})", reply.Message);
+    }
 
-                await watch.Await(revisions.Count, Wait.Limit);
-                Assert.Equal(revisions, watch.Events.Select(static e => e.Item.ModRevision));
-            })
-            .WaitAsync(Wait.Limit);
+    [Theory]
+    [InlineData("http")]
+    [InlineData("https")]
+    public async Task SilentServer_TimesOutBeforeAnythingIsSent(string scheme)
+    {
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        using GrpcChannel channel = new(
+            new Uri($"{scheme}://{listener.LocalEndpoint}"),
+            null,
+            TimeSpan.FromSeconds(0.3)
+        );
+        GrpcReply reply = await CallAsync(channel, CancellationToken.None).WaitAsync(Wait.Limit);
+        Assert.Equal((false, "the request timed out"), (reply.Sent, reply.Message));
     }
 
     [Fact]
-    public async Task RefusedConnection_ProvesThatNothingWasSent()
+    public async Task UnansweredPing_EndsAStream()
     {
-        using ThreadedChannel channel = new(new Uri($"http://127.0.0.1:{OwnPorts.Take()}"), tls: null);
-        Assert.Equal(CallVerdict.Refused, EtcdErrors.Of(await CallAsync(channel, CancellationToken.None)));
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        Http2Connection connection = new(new Uri($"http://{listener.LocalEndpoint}"), null, Wait.Limit, null)
+        {
+            PingAfter = TimeSpan.FromMilliseconds(50),
+        };
+        TaskCompletionSource<GrpcReply> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        connection.Offer(new Http2Call(GrpcMethod.Watch, null, 1000, static _ => { }, ended.SetResult));
+        connection.EnsureStarted();
+        using TcpClient server = await listener.AcceptTcpClientAsync();
+        await server.GetStream().WriteAsync(Convert.FromHexString("000000040000000000"));
+        Assert.Equal("it did not respond to a ping in time", (await ended.Task.WaitAsync(Wait.Limit)).Message);
     }
 
     [Theory]
@@ -76,16 +84,23 @@ public sealed class ThreadedChannelTests(OneMember cluster)
     [InlineData("00000101050000000180", "headers are malformed")]
     [InlineData("0000010105000000018d", "without a gRPC status (HTTP 404)")]
     [InlineData("00000403000000000100000002", "reset the stream")]
-    [InlineData("0000080700000000000000000000000000", "closing the connection")]
+    [InlineData("0000080700000000000000000000000000", "closing the connection", false)]
+    [InlineData("0000080700000000000000000100000000" + "00000403000000000100000002", "reset the stream")]
+    [InlineData("00000403000000000100000007", "reset the stream", false)] // REFUSED_STREAM
+    [InlineData("0000010104000000018e" + "0000060001000000013c68746d6c3e", "(HTTP 500)")] // an error page
     [InlineData(Status200 + "000005000000000001007fffffff", "the limit is 1000")]
     [InlineData(Status200 + "0000050000000000010100000000", "compressed")]
     [InlineData(Status200 + "00000100080000000109", "not valid HTTP/2")] // more padding than payload
     [InlineData(Status200 + "000000000100000001", "without a gRPC status")]
-    public async Task BadResponse_EndsTheCall_AndTheConnectionClosesWithTheChannel(string response, string message)
+    public async Task BadResponse_EndsTheCall_AndTheConnectionClosesWithTheChannel(
+        string response,
+        string message,
+        bool mayHaveRun = true
+    )
     {
         using TcpListener listener = new(IPAddress.Loopback, 0);
         listener.Start();
-        using ThreadedChannel channel = new(new Uri($"http://{listener.LocalEndpoint}"), tls: null);
+        using GrpcChannel channel = new(new Uri($"http://{listener.LocalEndpoint}"), tls: null, Wait.Limit);
         using CancellationTokenSource abandon = new();
         Task<GrpcReply> call = CallAsync(channel, abandon.Token);
         using TcpClient server = await listener.AcceptTcpClientAsync();
@@ -103,13 +118,13 @@ public sealed class ThreadedChannelTests(OneMember cluster)
             abandon.Cancel();
 
         GrpcReply reply = await call.WaitAsync(Wait.Limit);
-        Assert.True(reply is { IsOk: false, Sent: true });
+        Assert.Equal((false, mayHaveRun), (reply.IsOk, reply.Sent));
         Assert.Contains(message, reply.Message, StringComparison.Ordinal);
         channel.Dispose();
         Exception? end = await Record.ExceptionAsync(() => stream.CopyToAsync(Stream.Null).WaitAsync(Wait.Limit));
         Assert.True(end is null or IOException, $"{end}");
     }
 
-    private static Task<GrpcReply> CallAsync(ThreadedChannel channel, CancellationToken cancellationToken) =>
+    private static Task<GrpcReply> CallAsync(GrpcChannel channel, CancellationToken cancellationToken) =>
         channel.CallAsync(GrpcMethod.Put, MaintenanceCodec.Empty, token: null, maxBytes: 1000, cancellationToken);
 }

@@ -28,6 +28,9 @@ internal sealed class Http2Call(
 
     public string? Token => token;
 
+    /// <summary>The failure of a response that is not gRPC, such as the error page of a load balancer.</summary>
+    public string NoStatus => $"it responded without a gRPC status (HTTP {httpStatus})";
+
     /// <summary>Whether the request consists of one message.</summary>
     public bool IsUnary { get; init; }
 
@@ -56,7 +59,7 @@ internal sealed class Http2Call(
     public void Send(byte[] frame) => Connection?.Send(this, frame);
 
     /// <summary>Abandons the call. Thread-safe.</summary>
-    public void Cancel() => Connection?.Cancel(this, "the request timed out");
+    public void Cancel() => Connection?.Cancel(this, Http2Connection.TimedOut);
 
     /// <summary>Reports the end. Only for the one who has removed the call from its connection.</summary>
     public void End(GrpcReply reply) => onEnd(reply);
@@ -72,7 +75,7 @@ internal sealed class Http2Call(
             httpStatus != "200"
             || !int.TryParse(headers.GetValueOrDefault("grpc-status"), CultureInfo.InvariantCulture, out int code)
         )
-            return GrpcReply.Broken($"it responded without a gRPC status (HTTP {httpStatus})", sent: true);
+            return GrpcReply.Broken(NoStatus, sent: true);
         return GrpcReply.Of((GrpcCode)code, Uri.UnescapeDataString(headers.GetValueOrDefault("grpc-message", "")), []);
     }
 
@@ -81,7 +84,7 @@ internal sealed class Http2Call(
     /// <exception cref="InvalidDataException">A message is compressed.</exception>
     public void Receive(ReadOnlySpan<byte> data)
     {
-        while (!data.IsEmpty)
+        while (!data.IsEmpty && httpStatus == "200")
         {
             byte[] target = message ?? header;
             int count = Math.Min(data.Length, target.Length - filled);

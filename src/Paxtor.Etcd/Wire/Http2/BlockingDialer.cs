@@ -6,14 +6,11 @@ namespace Paxtor.Etcd.Wire;
 
 /// <summary>Connects to a member with blocking calls, which need no thread of the pool.</summary>
 /// <param name="address">The member.</param>
-/// <param name="tls">The TLS settings. Needed only for <c>https://</c>.</param>
+/// <param name="tls">The settings for <c>https://</c>; null for those of the system.</param>
 internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
 {
-    /// <summary>
-    /// The longest silence on a connection. Callers give up earlier, but those whose timers need the thread pool would
-    /// otherwise keep the threads of a dead connection for as long as the pool is blocked.
-    /// </summary>
-    private const int SilenceMilliseconds = 120_000;
+    /// <summary>The limit for a write. A thread that is blocked in one cannot time a ping.</summary>
+    private const int SendMilliseconds = 20_000;
 
     private readonly Lock gate = new();
     private Socket? socket;
@@ -28,7 +25,10 @@ internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
         SslStream secure = new(plain);
         try
         {
-            secure.AuthenticateAsClient(tls!.OptionsFor(address));
+            secure.AuthenticateAsClient(
+                tls?.OptionsFor(address)
+                    ?? new() { TargetHost = address.IdnHost, ApplicationProtocols = [SslApplicationProtocol.Http2] }
+            );
             return secure;
         }
         catch
@@ -48,7 +48,7 @@ internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
 
     private Socket ConnectSocket()
     {
-        SocketException failure = new((int)SocketError.HostNotFound);
+        SocketError failure = SocketError.HostNotFound;
         foreach (IPAddress host in Dns.GetHostAddresses(address.IdnHost))
         {
             try
@@ -59,11 +59,11 @@ internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
             }
             catch (SocketException e)
             {
-                failure = e;
+                failure = e.SocketErrorCode;
             }
         }
 
-        throw failure;
+        throw new IOException($"{new SocketException((int)failure).Message} ({address.IdnHost}:{address.Port})");
     }
 
     private Socket NextSocket(AddressFamily family)
@@ -75,8 +75,7 @@ internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
             socket = new Socket(family, SocketType.Stream, ProtocolType.Tcp)
             {
                 NoDelay = true,
-                ReceiveTimeout = SilenceMilliseconds,
-                SendTimeout = SilenceMilliseconds,
+                SendTimeout = SendMilliseconds,
             };
             return socket;
         }

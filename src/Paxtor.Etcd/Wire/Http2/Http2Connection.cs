@@ -3,12 +3,19 @@ using System.Buffers;
 namespace Paxtor.Etcd.Wire;
 
 /// <summary>
-/// An HTTP/2 connection for gRPC with two threads of its own: one connects and writes, the other reads. Thread-safe;
-/// no method waits for the network.
+/// An HTTP/2 connection for gRPC with two threads of its own: one connects and reads, the other writes and keeps the
+/// timeouts. Thread-safe; no method waits for the network.
 /// </summary>
 /// <remarks>Calls are notified outside of the lock, because they may run the loop, which makes further calls.</remarks>
-internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
+/// <param name="address">The member.</param>
+/// <param name="tls">The settings for <c>https://</c>; null for those of the system.</param>
+/// <param name="connectTimeout">The time in which the server's settings must arrive.</param>
+/// <param name="sibling">Another connection to the member, which shows its limit of streams; or null.</param>
+internal sealed class Http2Connection(Uri address, EtcdTls? tls, TimeSpan connectTimeout, Http2Connection? sibling)
 {
+    public const string WasClosed = "the connection was closed";
+    public const string TimedOut = "the request timed out";
+
     private const int DefaultWindow = 65_535;
 
     /// <summary>The number of bytes that the server may send ahead, on each stream and in all.</summary>
@@ -20,37 +27,97 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
     private const int MaxStreamsSetting = 3;
     private const int WindowSetting = 4;
     private const int SettingBytes = 6;
+    private const int RefusedStreamError = 7;
+    private const int CancelError = 8;
+
+    /// <summary>The silence after which a connection without calls is closed, which frees its threads.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
     private readonly object gate = new();
+    private readonly BlockingDialer dialer = new(address, tls);
+    private readonly string authority =
+        address.HostNameType == UriHostNameType.Dns ? $"{address.IdnHost}:{address.Port}" : address.Authority;
+
+    /// <summary>The calls without a stream. A call that has not ended is here or in <see cref="open"/>.</summary>
     private readonly List<Http2Call> waiting = [];
+
     private readonly Dictionary<int, Http2Call> open = [];
+
+    /// <summary>Includes each open call that has bytes to send, once.</summary>
+    private readonly Queue<Http2Call> sending = [];
+
     private readonly ArrayBufferWriter<byte> control = new();
+    private readonly ArrayBufferWriter<byte> sentHeaders = new();
+    private readonly ArrayBufferWriter<byte> receivedHeaders = new();
     private readonly Hpack hpack = new();
     private long window = DefaultWindow;
     private int streamWindow = DefaultWindow;
 
-    /// <summary>The server's limit of concurrent streams. Null until its settings have arrived.</summary>
-    private int? maxStreams;
+    /// <summary>The server's limit of concurrent streams; a guess until <see cref="hasSettings"/>.</summary>
+    private int maxStreams = sibling?.maxStreams ?? 100;
+
+    /// <summary>Whether the server's settings have arrived. No call is sent before.</summary>
+    private bool hasSettings;
+
+    /// <summary>Null until connected. The thread that writes disposes of it.</summary>
+    private Stream? connected;
+
+    /// <summary>The timestamp of the start, of the last received frame, or of a later ping.</summary>
+    private long silentSince = TimeProvider.System.GetTimestamp();
+
+    /// <summary>Whether nothing has arrived since the last ping.</summary>
+    private bool isPinged;
+
+    /// <summary>The number of waiting and open calls that are not unary.</summary>
+    private int endlessCalls;
 
     private int consumed;
     private int nextId = 1;
-    private bool isRetired;
+    private bool isStarted;
     private bool isClosed;
 
-    /// <summary>Begins to connect.</summary>
-    public void Start() => new Thread(ConnectAndWrite) { IsBackground = true, Name = "Paxtor etcd out" }.UnsafeStart();
+    /// <summary>
+    /// The silence before a ping, and the time for its answer. etcd closes connections that ping more often than every
+    /// 5 s, or without a call. The probes notice a silent member earlier.
+    /// </summary>
+    public TimeSpan PingAfter { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Takes a call, unless the connection is retired or closed.</summary>
-    public bool TryAdd(Http2Call call)
+    /// <summary>Whether it takes no more calls. Always true once it is closed.</summary>
+    public bool IsRetired { get; private set; }
+
+    /// <summary>The number of further calls that need not wait for a stream. Negative if calls wait.</summary>
+    public int FreeStreams
+    {
+        get
+        {
+            lock (gate)
+                return maxStreams - open.Count - waiting.Count;
+        }
+    }
+
+    /// <summary>Whether a call that waits gets a stream eventually.</summary>
+    public bool MakesProgress => endlessCalls < maxStreams;
+
+    /// <summary>Begins to connect, unless it has. Ends the calls if the system allows no more threads.</summary>
+    public void EnsureStarted()
+    {
+        if (!Interlocked.Exchange(ref isStarted, true))
+            Run(() => StartThread("Paxtor etcd out", Serve));
+    }
+
+    /// <summary>Takes a call and sets its <see cref="Http2Call.Connection"/>, unless it is retired.</summary>
+    public void Offer(Http2Call call)
     {
         lock (gate)
         {
-            if (isRetired || isClosed || nextId + (2L * waiting.Count) >= int.MaxValue)
-                return false;
+            if (IsRetired)
+                return;
             call.Connection = this;
             waiting.Add(call);
+            endlessCalls += call.IsUnary ? 0 : 1;
+            // Streams have odd ids of 31 bits, which are never used again.
+            IsRetired = nextId + (2L * waiting.Count) >= int.MaxValue;
             Monitor.Pulse(gate);
-            return true;
         }
     }
 
@@ -59,32 +126,43 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
     {
         lock (gate)
         {
+            if (call.Id != 0 && call.Outgoing.Count == 0)
+                sending.Enqueue(call);
             call.Outgoing.Enqueue(frame);
             Monitor.Pulse(gate);
         }
     }
 
     /// <summary>Ends a call as broken, unless it has ended.</summary>
-    public void Cancel(Http2Call call, string why)
+    /// <param name="call">The call.</param>
+    /// <param name="why">The reason.</param>
+    /// <param name="isRefused">Whether the server guarantees that it has not processed the call.</param>
+    public void Cancel(Http2Call call, string why, bool isRefused = false)
     {
         if (Remove(call, resets: true))
-            call.End(GrpcReply.Broken(why, call.Sent));
+            call.End(GrpcReply.Broken(why, call.Sent && !isRefused));
     }
 
     /// <summary>Takes no more calls and ends the streams. The connection closes after the last unary call.</summary>
-    public void Retire() => Retire(static call => !call.IsUnary, "the connection was closed");
+    public void Retire() => Retire(static call => !call.IsUnary, WasClosed);
 
-    private void Retire(Func<Http2Call, bool> ends, string why)
+    private static string Describe(Exception e) =>
+        e is EndOfStreamException ? "it closed the connection"
+        : e.InnerException is { } inner && !e.Message.Contains(inner.Message, StringComparison.Ordinal)
+            ? $"{e.Message} ({inner.Message})"
+        : e.Message;
+
+    private void Retire(Func<Http2Call, bool> ends, string why, int lastProcessed = int.MaxValue)
     {
         Http2Call[] ended;
         lock (gate)
         {
-            isRetired = true;
+            IsRetired = true;
             ended = [.. waiting.Concat(open.Values).Where(ends)];
         }
 
         foreach (Http2Call call in ended)
-            Cancel(call, why);
+            Cancel(call, why, isRefused: call.Id > lastProcessed);
         CloseIfDrained();
     }
 
@@ -94,7 +172,7 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         {
             if (isClosed)
                 return;
-            isClosed = true;
+            IsRetired = isClosed = true;
             Monitor.Pulse(gate);
         }
 
@@ -106,39 +184,51 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
     {
         lock (gate)
         {
-            if (!isRetired || waiting.Count + open.Count > 0)
+            if (!IsRetired || waiting.Count + open.Count > 0)
                 return;
         }
 
-        Close("the connection was closed");
+        Close(WasClosed);
     }
 
     /// <returns>Whether the call had not ended. Then the caller must end it.</returns>
     private bool Remove(Http2Call call, bool resets)
     {
-        const int Cancelled = 8;
         lock (gate)
         {
             if (!(call.Id == 0 ? waiting.Remove(call) : open.Remove(call.Id)))
                 return false;
+            endlessCalls -= call.IsUnary ? 0 : 1;
             if (resets && call.Id != 0)
-                Http2Frame.Write(control, Http2FrameType.Reset, call.Id, Cancelled);
-            Monitor.Pulse(gate);
+                Http2Frame.Write(control, Http2FrameType.Reset, call.Id, CancelError);
+            WakeWriterIfNeeded();
         }
 
         CloseIfDrained();
         return true;
     }
 
-    private void ConnectAndWrite() =>
-        Run(() =>
-        {
-            using Stream stream = dialer.Connect();
-            Thread reader = new(() => Run(() => Read(stream))) { IsBackground = true, Name = "Paxtor etcd in" };
-            reader.UnsafeStart();
-            Run(() => Write(stream));
-            reader.Join();
-        });
+    /// <summary>Under the lock. Most received frames give the writer no work, and waking it is costly.</summary>
+    private void WakeWriterIfNeeded()
+    {
+        if (control.WrittenCount + waiting.Count + sending.Count > 0)
+            Monitor.Pulse(gate);
+    }
+
+    private Thread StartThread(string name, Action work)
+    {
+        Thread thread = new(() => Run(work)) { IsBackground = true, Name = name };
+        thread.UnsafeStart();
+        return thread;
+    }
+
+    private void Serve()
+    {
+        Thread reader = StartThread("Paxtor etcd in", () => Read(Connect()));
+        Run(Write);
+        reader.Join();
+        connected?.Dispose();
+    }
 
     private void Run(Action work)
     {
@@ -150,12 +240,13 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            Close(e is EndOfStreamException ? "it closed the connection" : GrpcChannel.Describe(e));
+            Close(Describe(e));
         }
     }
 
-    private void Write(Stream stream)
+    private BufferedStream Connect()
     {
+        Stream stream = connected = dialer.Connect();
         ArrayBufferWriter<byte> batch = new();
         batch.Write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8);
         ReadOnlySpan<byte> noPush = [0, 2, 0, 0, 0, 0];
@@ -167,18 +258,63 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
             [.. noPush, 0, WindowSetting, 0, ReceiveWindow >> 16, 0, 0]
         );
         Http2Frame.Write(batch, Http2FrameType.WindowUpdate, 0, ReceiveWindow - DefaultWindow);
-        while (true)
+        stream.Write(batch.WrittenSpan);
+        return new BufferedStream(stream, Http2Frame.MaxPayloadBytes);
+    }
+
+    private void Write()
+    {
+        ArrayBufferWriter<byte> batch = new();
+        while (WaitForBatch(batch))
         {
-            stream.Write(batch.WrittenSpan);
+            connected!.Write(batch.WrittenSpan);
             batch.ResetWrittenCount();
-            lock (gate)
-            {
-                while (!isClosed && !Fill(batch))
-                    Monitor.Wait(gate);
-                if (isClosed)
-                    return;
-            }
         }
+    }
+
+    /// <returns>False once the connection is closed.</returns>
+    private bool WaitForBatch(ArrayBufferWriter<byte> batch)
+    {
+        lock (gate)
+        {
+            while (!isClosed)
+            {
+                TimeSpan wait = CheckSilence();
+                if (hasSettings && Fill(batch))
+                    return true;
+                Monitor.Wait(gate, (int)wait.TotalMilliseconds + 1);
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Queues a ping if one is due, and returns the time until the next check. Under the lock.</summary>
+    /// <exception cref="TimeoutException">The connection must be closed.</exception>
+    private TimeSpan CheckSilence()
+    {
+        bool isIdle = !isPinged && waiting.Count + open.Count == 0;
+        TimeSpan limit =
+            !hasSettings ? connectTimeout
+            : isIdle ? IdleTimeout
+            : PingAfter;
+        TimeSpan left = limit - TimeProvider.System.GetElapsedTime(silentSince);
+        if (left > TimeSpan.Zero)
+            return left;
+        if (!hasSettings || isIdle || isPinged)
+        {
+            IsRetired = true;
+            throw new TimeoutException(isPinged ? "it did not respond to a ping in time" : TimedOut);
+        }
+
+        // A ping must not overtake the first call. The check after that is sent queues it.
+        if (open.Count > 0)
+        {
+            (silentSince, isPinged) = (TimeProvider.System.GetTimestamp(), true);
+            Http2Frame.Write(control, Http2FrameType.Ping, 0, 0, new byte[8]);
+        }
+
+        return PingAfter;
     }
 
     /// <summary>Adds all that may be sent now. Under the lock.</summary>
@@ -190,8 +326,11 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         for (; begun < waiting.Count && open.Count < maxStreams; begun++)
             Begin(waiting[begun], batch);
         waiting.RemoveRange(0, begun);
-        foreach (Http2Call call in open.Values)
+        for (int left = sending.Count; left > 0 && window > 0; left--)
         {
+            Http2Call call = sending.Dequeue();
+            if (!open.ContainsKey(call.Id))
+                continue;
             while (window > 0 && call.Window > 0 && call.Outgoing.TryPeek(out byte[]? frame))
             {
                 int room = (int)Math.Min(Math.Min(window, call.Window), Http2Frame.MaxPayloadBytes);
@@ -205,6 +344,9 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
                 int flags = call is { IsUnary: true, Offset: 0 } ? Http2Frame.EndStream : 0;
                 Http2Frame.Write(batch, Http2FrameType.Data, flags, call.Id, part);
             }
+
+            if (call.Outgoing.Count > 0)
+                sending.Enqueue(call);
         }
 
         return batch.WrittenCount > 0;
@@ -215,14 +357,13 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         (call.Id, call.Window) = (nextId, streamWindow);
         nextId += 2;
         open.Add(call.Id, call);
-        ArrayBufferWriter<byte> block = new();
+        if (call.Outgoing.Count > 0)
+            sending.Enqueue(call);
+        ArrayBufferWriter<byte> block = sentHeaders;
+        block.ResetWrittenCount();
         Hpack.Write(block, ":method", "POST");
         Hpack.Write(block, ":scheme", address.Scheme);
-        Hpack.Write(
-            block,
-            ":authority",
-            address.HostNameType == UriHostNameType.Dns ? $"{address.IdnHost}:{address.Port}" : address.Authority
-        );
+        Hpack.Write(block, ":authority", authority);
         Hpack.Write(block, ":path", $"/{call.Method}");
         Hpack.Write(block, "content-type", "application/grpc");
         Hpack.Write(block, "te", "trailers");
@@ -248,6 +389,7 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
             Http2Call? call;
             lock (gate)
             {
+                (silentSince, isPinged) = (TimeProvider.System.GetTimestamp(), false);
                 open.TryGetValue(frame.Stream, out call);
                 Account(frame, call);
             }
@@ -264,11 +406,12 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
                         End(call, reply);
                     break;
                 case Http2FrameType.Reset when call is not null && Remove(call, resets: false):
-                    call.End(GrpcReply.Broken($"it reset the stream with HTTP/2 error {frame.NumberAt(0)}", call.Sent));
+                    bool sent = call.Sent && frame.NumberAt(0) != RefusedStreamError;
+                    call.End(GrpcReply.Broken($"it reset the stream with HTTP/2 error {frame.NumberAt(0)}", sent));
                     break;
                 case Http2FrameType.GoAway:
                     int last = frame.NumberAt(0);
-                    Retire(c => !c.IsUnary || c.Id == 0 || c.Id > last, "it is closing the connection");
+                    Retire(c => !c.IsUnary || c.Id == 0 || c.Id > last, "it is closing the connection", last);
                     break;
                 default:
                     break;
@@ -276,9 +419,10 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         }
     }
 
-    private static ReadOnlySpan<byte> ReadBlock(Http2Frame frame, Stream stream, byte[] buffer)
+    private ReadOnlySpan<byte> ReadBlock(Http2Frame frame, Stream stream, byte[] buffer)
     {
-        ArrayBufferWriter<byte> block = new();
+        ArrayBufferWriter<byte> block = receivedHeaders;
+        block.ResetWrittenCount();
         block.Write(frame.Content);
         while (!frame.Has(Http2Frame.EndHeaders))
         {
@@ -320,7 +464,7 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
 
         if (control.WrittenCount > MaxBufferedBytes)
             throw new InvalidDataException("it sends, but does not read");
-        Monitor.Pulse(gate);
+        WakeWriterIfNeeded();
     }
 
     /// <returns>The number of bytes for which the server gets room later.</returns>
@@ -334,7 +478,8 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
 
     private void OnSettings(Http2Frame frame)
     {
-        maxStreams ??= int.MaxValue;
+        if (!hasSettings)
+            (hasSettings, maxStreams) = (true, int.MaxValue);
         for (int at = 0; at < frame.Payload.Length; at += SettingBytes)
         {
             int value = frame.NumberAt(at + 2);
@@ -357,7 +502,11 @@ internal sealed class Http2Connection(Uri address, BlockingDialer dialer)
         {
             call.Receive(frame.Content);
             if (frame.Has(Http2Frame.EndStream))
-                Cancel(call, "it responded without a gRPC status");
+                Cancel(call, call.NoStatus);
+        }
+        catch (InvalidDataException e)
+        {
+            Cancel(call, e.Message);
         }
         catch (GrpcTooLargeException e)
         {
