@@ -89,10 +89,7 @@ internal sealed class InitialValues<T> : InitialValues
         Func<object, object?>? get = property.Get;
         Action<object, object?>? set = property.Set;
         if (IsInitialized(property) && member is PropertyInfo { SetMethod: { } setter })
-        {
-            MethodInvoker invoker = MethodInvoker.Create(setter);
-            set = (owner, value) => invoker.Invoke(owner, value);
-        }
+            set = JsonMetadata.Setter(setter);
 
         JsonPropertyInfo copy = JsonMetadataServices.CreatePropertyInfo(
             property.Options,

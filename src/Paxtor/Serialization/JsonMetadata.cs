@@ -63,6 +63,13 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
     [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The application has turned reflection on.")]
     public static IJsonTypeInfoResolver Reflection() => JsonSerializerOptions.Default.TypeInfoResolver!;
 
+    /// <summary>Wraps an accessor for <see cref="JsonPropertyInfo.Set"/>.</summary>
+    public static Action<object, object?> Setter(MethodInfo accessor)
+    {
+        MethodInvoker invoker = MethodInvoker.Create(accessor);
+        return (owner, value) => invoker.Invoke(owner, value);
+    }
+
     /// <summary>Corrects the properties that generated metadata treats otherwise than reflection.</summary>
     private static JsonTypeInfo Align(JsonTypeInfo info)
     {
@@ -76,10 +83,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
             if (
                 property is { Set: not null, AttributeProvider: PropertyInfo { SetMethod: { IsPublic: false } setter } }
             )
-            {
-                MethodInvoker invoker = MethodInvoker.Create(setter);
-                property.Set = (owner, value) => invoker.Invoke(owner, value);
-            }
+                property.Set = Setter(setter);
         }
 
         return info;

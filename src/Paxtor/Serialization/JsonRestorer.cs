@@ -152,10 +152,7 @@ internal static class JsonRestorer
         if (property.AttributeProvider is not PropertyInfo { SetMethod: { } setter })
             return null;
         // A setter may count its calls, or allow only some changes. The value has passed it before.
-        if (field?.Field.FieldType == property.PropertyType)
-            return field.Field.SetValue;
-        MethodInvoker invoker = MethodInvoker.Create(setter);
-        return (owner, value) => invoker.Invoke(owner, value);
+        return field?.Field.FieldType == property.PropertyType ? field.Field.SetValue : JsonMetadata.Setter(setter);
     }
 
     private static Action<object, object?>? FieldSetter(JsonTypeInfo info, JsonPropertyInfo property, DataField? field)
@@ -244,9 +241,7 @@ internal static class JsonRestorer
     private static bool IsStack(Type? type) =>
         type is not null
         && (
-            type.IsGenericType
-                && type.GetGenericTypeDefinition() is var open
-                && (open == typeof(Stack<>) || open == typeof(ConcurrentStack<>))
+            KeptTypes.Definition(type) is var open && (open == typeof(Stack<>) || open == typeof(ConcurrentStack<>))
             || IsStack(type.BaseType)
         );
 }

@@ -25,7 +25,7 @@ internal static class CallAttributes
                 .Exists(static m => Find(m) is not null || TimeoutOf(m.DeclaringType!) is not null)
         )
             return definition;
-        foreach (ContractMethodInfo info in ContractInfo.Of(contract).Methods)
+        foreach (ContractMethodInfo info in ContractInfo.MethodsOf(contract))
         {
             ContractMethod method = definition.Methods.First(m => m.Name == info.Name);
             Type declaring = info.Info.DeclaringType!;
@@ -62,7 +62,7 @@ internal static class CallAttributes
     /// <summary>Finds the method of the interface.</summary>
     /// <exception cref="ContractException">The program was trimmed without it.</exception>
     public static MethodInfo InfoOf(Type contract, ContractMethod method) =>
-        method.Info ??= ContractInfo.Of(contract).Methods.FirstOrDefault(m => m.Name == method.Name)?.Info
+        method.Info ??= ContractInfo.MethodsOf(contract).FirstOrDefault(m => m.Name == method.Name)?.Info
             ?? throw new ContractException(
                 $"The metadata of {method} was trimmed. Rebuild the contract's project with this version of Paxtor."
             );

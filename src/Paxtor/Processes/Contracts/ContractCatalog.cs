@@ -19,7 +19,7 @@ internal static class ContractCatalog
     /// <exception cref="ContractException">The interface cannot be used as a contract.</exception>
     public static ContractDefinition<TContract> Get<TContract>()
         where TContract : class =>
-        Holder<TContract>.Definition ?? (ContractDefinition<TContract>)Get(typeof(TContract));
+        Holder<TContract>.Definition ??= (ContractDefinition<TContract>)Get(typeof(TContract));
 
     /// <inheritdoc cref="Get{TContract}"/>
     /// <param name="contract">Returns the definition of a contract.</param>
@@ -47,13 +47,13 @@ internal static class ContractCatalog
     public static ContractDefinition Reflect(Type contract)
     {
         // Throws a clear error before the generic type is made, which would fail with an unclear one.
-        ContractInfo.Of(contract);
+        ContractInfo.MethodsOf(contract);
         return (ContractDefinition)Activator.CreateInstance(typeof(ReflectedDefinition<>).MakeGenericType(contract))!;
     }
 
     private static ContractDefinition Make(Type contract)
     {
-        Type open = contract.IsGenericType ? contract.GetGenericTypeDefinition() : contract;
+        Type open = KeptTypes.Definition(contract);
         GeneratedContractAttribute? generated = contract
             .Assembly.GetCustomAttributes<GeneratedContractAttribute>()
             .FirstOrDefault(a => a.Contract == open);
@@ -74,47 +74,19 @@ internal static class ContractCatalog
     private static class Holder<TContract>
         where TContract : class
     {
-        // Null when it could not be made. Then each caller gets the error itself, and not a type initialization error.
-        public static readonly ContractDefinition<TContract>? Definition = Try();
-
-        private static ContractDefinition<TContract>? Try()
-        {
-            try
-            {
-                return (ContractDefinition<TContract>)Get(typeof(TContract));
-            }
-            catch (ContractException)
-            {
-                return null;
-            }
-        }
+        // Not set by an initializer, so that each caller gets the error itself, and not a type initialization error.
+        public static ContractDefinition<TContract>? Definition { get; set; }
     }
 }
 
 /// <summary>The proxy of a contract without generated code. Not sealed, because the runtime derives from it.</summary>
 internal class ReflectedProxy : DispatchProxy
 {
-    private IReadOnlyDictionary<MethodInfo, ReflectedMethod>? methods;
-    private ProcessEndpoint? endpoint;
-
-    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
-    [RequiresDynamicCode(ContractCatalog.Reflects)]
-    public static TContract Create<TContract>(
-        IReadOnlyDictionary<MethodInfo, ReflectedMethod> methods,
-        ProcessEndpoint endpoint
-    )
-        where TContract : class
-    {
-        TContract proxy = Create<TContract, ReflectedProxy>();
-        ReflectedProxy self = (ReflectedProxy)(object)proxy;
-        self.methods = methods;
-        self.endpoint = endpoint;
-        return proxy;
-    }
+    public (Dictionary<MethodInfo, ReflectedMethod> Methods, ProcessEndpoint Endpoint) Target { get; set; }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-        methods!.TryGetValue(targetMethod!, out ReflectedMethod? method)
-            ? method.Send(endpoint!, args ?? [])
+        Target.Methods.TryGetValue(targetMethod!, out ReflectedMethod? method)
+            ? method.Send(Target.Endpoint, args ?? [])
             : throw new ContractException(
                 $"{targetMethod!.DeclaringType!.Name}.{targetMethod.Name} is not a method of the contract."
             );
@@ -135,23 +107,20 @@ internal sealed class ReflectedDefinition<TContract> : ContractDefinition<TContr
     /// <exception cref="ContractException">The interface cannot be used as a contract.</exception>
     public ReflectedDefinition()
     {
-        ContractInfo contract = ContractInfo.Of(typeof(TContract));
-        Name = contract.Name;
-        ContractMethod[] descriptions = new ContractMethod[contract.Methods.Count];
-        for (int i = 0; i < descriptions.Length; i++)
-        {
-            ReflectedMethod method = ReflectedMethod.Make(typeof(TContract), contract.Methods[i], i);
-            byInfo.Add(contract.Methods[i].Info, method);
-            descriptions[i] = method.Description;
-        }
-
-        Methods = descriptions;
+        ContractMethodInfo[] methods = ContractInfo.MethodsOf(typeof(TContract));
+        foreach ((int number, ContractMethodInfo method) in methods.Index())
+            byInfo.Add(method.Info, ReflectedMethod.Make(typeof(TContract), method, number));
+        Methods = Array.ConvertAll(methods, m => byInfo[m.Info].Description);
     }
 
-    public override string Name { get; }
+    public override string Name { get; } = ContractName.Of<TContract>();
 
     public override IReadOnlyList<ContractMethod> Methods { get; }
 
-    public override TContract CreateProxy(ProcessEndpoint endpoint) =>
-        ReflectedProxy.Create<TContract>(byInfo, endpoint);
+    public override TContract CreateProxy(ProcessEndpoint endpoint)
+    {
+        TContract proxy = DispatchProxy.Create<TContract, ReflectedProxy>();
+        ((ReflectedProxy)(object)proxy).Target = (byInfo, endpoint);
+        return proxy;
+    }
 }

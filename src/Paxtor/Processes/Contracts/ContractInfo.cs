@@ -1,36 +1,22 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Paxtor.Serialization;
+using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
 /// <summary>Describes a contract by reflection, with the same names and positions as the source generator.</summary>
-internal sealed class ContractInfo
+internal static class ContractInfo
 {
-    private ContractInfo(Type contract, IReadOnlyList<ContractMethodInfo> methods)
-    {
-        Contract = contract;
-        Methods = methods;
-        Name = ContractName.Of(contract);
-    }
-
-    public Type Contract { get; }
-
-    public string Name { get; }
-
-    public IReadOnlyList<ContractMethodInfo> Methods { get; }
-
-    /// <summary>Reads the contract that an interface declares.</summary>
+    /// <summary>Reads the methods of a contract.</summary>
     /// <exception cref="ContractException">The interface cannot be used as a contract.</exception>
     [RequiresUnreferencedCode(ContractCatalog.Reflects)]
-    public static ContractInfo Of(Type contract)
+    public static ContractMethodInfo[] MethodsOf(Type contract)
     {
         Check(contract);
         // The names come from the open interface, because those of overloads must not depend on the type arguments.
-        Type open = contract.IsGenericType ? contract.GetGenericTypeDefinition() : contract;
-        List<MethodInfo> named = All(open);
-        List<MethodInfo> actual = All(contract);
-        string[] names = WireMethodNames.Of(named);
-        return new ContractInfo(contract, [.. actual.Select((m, i) => new ContractMethodInfo(m, names[i]))]);
+        string[] names = WireMethodNames.Of(All(KeptTypes.Definition(contract)));
+        return [.. All(contract).Select((m, i) => new ContractMethodInfo(m, names[i]))];
     }
 
     /// <exception cref="ContractException">The type is not marked as a contract.</exception>
@@ -50,13 +36,7 @@ internal sealed class ContractInfo
         List<MethodInfo> all = [];
         foreach (Type one in contract.GetInterfaces().Prepend(contract))
             all.AddRange(
-                one.GetMethods(
-                        BindingFlags.Public
-                            | BindingFlags.NonPublic
-                            | BindingFlags.Instance
-                            | BindingFlags.Static
-                            | BindingFlags.DeclaredOnly
-                    )
+                one.GetMethods(DataField.Declared | BindingFlags.Static)
                     .OrderBy(static m => m.HasMetadataToken() ? m.MetadataToken : 0)
             );
         all.RemoveAll(static m => !m.IsAbstract && (m.IsStatic || !m.IsVirtual || m.IsPrivate));
@@ -79,41 +59,21 @@ internal static class WireMethodNames
             .. methods.Select(static m => m.GetCustomAttribute<ContractMethodAttribute>(inherit: false)?.Name),
         ];
         string[] names = [.. methods.Select((m, i) => given[i] ?? m.Name)];
-        Distinguish(methods, given, names, static m =>
-            $"{m.Name}({string.Join(',', m.GetParameters().Select(static p => WireTypeNames.Of(p.ParameterType)))})"
-        );
-        Distinguish(methods, given, names, static m =>
-            $"{WireTypeNames.Of(m.DeclaringType!)}.{m.Name}({string.Join(',', m.GetParameters().Select(static p => WireTypeNames.Of(p.ParameterType)))})"
-        );
-        if (
-            names.GroupBy(static n => n, StringComparer.Ordinal).FirstOrDefault(static g => g.Skip(1).Any()) is
-            { } twice
-        )
+        Distinguish(Signature);
+        Distinguish(static m => $"{WireTypeNames.Of(m.DeclaringType!)}.{Signature(m)}");
+        if (Array.Find(names, IsShared) is { } twice)
             throw new ContractException(
-                $"{WireTypeNames.Of(methods[0].DeclaringType!)} has two methods with the wire name '{twice.Key}': give "
+                $"{WireTypeNames.Of(methods[0].DeclaringType!)} has two methods with the wire name '{twice}': give "
                     + "them different names with [ContractMethod]."
             );
         return names;
+
+        bool IsShared(string name) => Array.IndexOf(names, name) != Array.LastIndexOf(names, name);
+
+        void Distinguish(Func<MethodInfo, string> longer) =>
+            names = [.. names.Select((name, i) => given[i] is null && IsShared(name) ? longer(methods[i]) : name)];
     }
 
-    private static void Distinguish(
-        IReadOnlyList<MethodInfo> methods,
-        string?[] given,
-        string[] names,
-        Func<MethodInfo, string> longer
-    )
-    {
-        HashSet<string> twice =
-        [
-            .. names
-                .GroupBy(static n => n, StringComparer.Ordinal)
-                .Where(static g => g.Skip(1).Any())
-                .Select(static g => g.Key),
-        ];
-        for (int i = 0; i < names.Length; i++)
-        {
-            if (given[i] is null && twice.Contains(names[i]))
-                names[i] = longer(methods[i]);
-        }
-    }
+    private static string Signature(MethodInfo m) =>
+        $"{m.Name}({string.Join(',', m.GetParameters().Select(static p => WireTypeNames.Of(p.ParameterType)))})";
 }

@@ -1,7 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Paxtor.Serialization;
@@ -241,23 +240,9 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
     private static string Member(JsonPropertyInfo property) =>
         (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
 
-    private static bool HoldsSomething(Type type)
-    {
-        for (Type? t = type; t is not null && t != typeof(object) && t != typeof(ValueType); t = t.BaseType)
-        {
-            if (
-                KeptTypes
-                    .Members(t)
-                    .GetFields(
-                        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly
-                    )
-                    .Length > 0
-            )
-                return true;
-        }
-
-        return false;
-    }
+    private static bool HoldsSomething(Type? type) =>
+        type is not null
+        && (KeptTypes.Members(type).GetFields(DataField.Declared).Length > 0 || HoldsSomething(type.BaseType));
 }
 
 /// <summary>
@@ -283,30 +268,21 @@ internal static class UnsendableTypes
         Type? open = type.IsGenericType ? type.GetGenericTypeDefinition() : null;
         if (type == typeof(object))
             return "it can hold any type. Declare a specific type.";
-        if (typeof(Delegate).IsAssignableFrom(type) || typeof(Expression).IsAssignableFrom(type))
+        if (Is<Delegate>() || Is<Expression>())
             return "code cannot be sent. Send the data that it would need.";
-        if (
-            typeof(Stream).IsAssignableFrom(type)
-            || typeof(TextReader).IsAssignableFrom(type)
-            || typeof(TextWriter).IsAssignableFrom(type)
-        )
+        if (Is<Stream>() || Is<TextReader>() || Is<TextWriter>())
             return "a stream is local to this machine. Send its bytes, or return IAsyncEnumerable<T> from a contract.";
-        if (
-            typeof(MemberInfo).IsAssignableFrom(type)
-            || typeof(Assembly).IsAssignableFrom(type)
-            || typeof(Module).IsAssignableFrom(type)
-            || typeof(ParameterInfo).IsAssignableFrom(type)
-        )
+        if (Is<MemberInfo>() || Is<Assembly>() || Is<Module>() || Is<ParameterInfo>())
             return "reflection objects cannot be sent. Send a name that both sides know.";
         if (
-            typeof(Task).IsAssignableFrom(type)
+            Is<Task>()
             || type == typeof(ValueTask)
             || type == typeof(CancellationToken)
             || type == typeof(CancellationTokenSource)
             || Array.IndexOf(Open, open) >= 0
         )
             return "it is local to this node. Send the value itself; pass a CancellationToken as its own parameter.";
-        if (typeof(Exception).IsAssignableFrom(type))
+        if (Is<Exception>())
             return "an exception cannot be sent as a value. Send a FaultInfo, or ExitReason.Error.";
         if (
             type == typeof(IntPtr)
@@ -318,20 +294,20 @@ internal static class UnsendableTypes
         )
             return "it is a memory address. Send the value.";
         if (
-            typeof(WaitHandle).IsAssignableFrom(type)
-            || typeof(System.Runtime.InteropServices.SafeHandle).IsAssignableFrom(type)
-            || typeof(IServiceProvider).IsAssignableFrom(type)
-            || typeof(ILocks).IsAssignableFrom(type)
-            || typeof(IProcesses).IsAssignableFrom(type)
-            || typeof(ProcessContext).IsAssignableFrom(type)
+            Is<WaitHandle>()
+            || Is<System.Runtime.InteropServices.SafeHandle>()
+            || Is<IServiceProvider>()
+            || Is<ILocks>()
+            || Is<IProcesses>()
+            || Is<ProcessContext>()
         )
             return "it belongs to this node. Send an identifier instead.";
         if (type.IsInterface && type.IsDefined(typeof(ProcessContractAttribute), inherit: false))
             return "a proxy cannot be sent. Send the Pid or ProcessRef, and get the proxy on the receiving side.";
         if (type.IsArray && type.GetArrayRank() > 1)
             return "multidimensional arrays are not supported. Use a jagged array.";
-        return typeof(JsonNode).IsAssignableFrom(type) ? null
-            : type.ContainsGenericParameters ? "it is an open generic type."
-            : null;
+        return type.ContainsGenericParameters ? "it is an open generic type." : null;
+
+        bool Is<T>() => typeof(T).IsAssignableFrom(type);
     }
 }

@@ -343,7 +343,7 @@ internal static class PayloadCheck
     {
         if (!ProgramCode.IsUntrimmed)
             return $"{contract.Name}.{method.Name}";
-        ContractMethodInfo info = ContractInfo.Of(contract).Methods.First(m => m.Name == method.Name);
+        ContractMethodInfo info = ContractInfo.MethodsOf(contract).First(m => m.Name == method.Name);
         string name = $"{contract.Name}.{info.Info.Name}";
         return info.Sent.FirstOrDefault(p => p.ParameterType == type) is { } parameter
             ? $"{name} parameter '{parameter.Name}'"

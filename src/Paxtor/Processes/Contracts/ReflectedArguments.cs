@@ -11,8 +11,6 @@ internal sealed class ReflectedArguments(ContractMethodInfo info)
 
     public ContractMethodInfo Method { get; } = info;
 
-    public Type[] Types => [.. Method.Sent.Select(static p => p.ParameterType)];
-
     /// <summary>Returns the arguments that are sent, and the cancellation token.</summary>
     public object?[] Split(object?[] all, out CancellationToken token)
     {

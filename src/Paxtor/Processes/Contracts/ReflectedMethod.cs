@@ -17,14 +17,8 @@ internal abstract class ReflectedMethod
     public static ReflectedMethod Make(Type contract, ContractMethodInfo info, int number)
     {
         Type marker = MethodMarkers.Of(number + 1);
-        Type made = info.Kind switch
-        {
-            MethodKind.Send => typeof(ReflectedSend<,>).MakeGenericType(contract, marker),
-            MethodKind.Stream => typeof(ReflectedStream<,,>).MakeGenericType(contract, marker, info.Result),
-            _ when info.Result == typeof(Nothing) => typeof(ReflectedEmptyCall<,>).MakeGenericType(contract, marker),
-            _ => typeof(ReflectedCall<,,>).MakeGenericType(contract, marker, info.Result),
-        };
-        return (ReflectedMethod)Activator.CreateInstance(made, new ReflectedArguments(info))!;
+        Type made = typeof(ReflectedMethod<,,>).MakeGenericType(contract, marker, info.Result);
+        return (ReflectedMethod)Activator.CreateInstance(made, info)!;
     }
 }
 
@@ -56,102 +50,71 @@ internal static class MethodMarkers
     internal sealed class OneMarker<T>;
 }
 
-/// <summary>A method that returns a stream, without generated code.</summary>
+/// <inheritdoc/>
 /// <typeparam name="TContract">The contract.</typeparam>
 /// <typeparam name="TMarker">The number of the method, as a type.</typeparam>
-/// <typeparam name="TItem">The items.</typeparam>
-internal sealed class ReflectedStream<TContract, TMarker, TItem> : ReflectedMethod
+/// <typeparam name="TResult">The result, or the items of the stream. <see cref="Nothing"/> for none.</typeparam>
+internal sealed class ReflectedMethod<TContract, TMarker, TResult> : ReflectedMethod
     where TContract : class
 {
     // Each closed type stands for one method. Set once, before the definition of the contract is returned.
     private static ReflectedArguments? method;
-    private static StreamMethod<TContract, Request, TItem>? description;
+    private static ContractMethod? description;
 
-    public ReflectedStream(ReflectedArguments arguments)
+    public ReflectedMethod(ContractMethodInfo info)
     {
-        method = arguments;
-        description = new(
-            ContractName.Of(typeof(TContract)),
-            arguments.Method.Name,
-            arguments.Method.TakesToken,
-            arguments.Types
-        );
+        method = new ReflectedArguments(info);
+        string contract = ContractName.Of(typeof(TContract));
+        Type[] types = [.. info.Sent.Select(static p => p.ParameterType)];
+        description = info.Kind switch
+        {
+            MethodKind.Call => new CallMethod<TContract, Request, TResult>(contract, info.Name, info.TakesToken, types),
+            MethodKind.Send => new SendMethod<TContract, Request>(contract, info.Name, info.TakesToken, types),
+            _ => new StreamMethod<TContract, Request, TResult>(contract, info.Name, info.TakesToken, types),
+        };
     }
 
     public override ContractMethod Description => description!;
 
     public override object? Send(ProcessEndpoint endpoint, object?[] arguments)
     {
-        Request request = new(method!.Split(arguments, out CancellationToken token));
-        return endpoint.StreamAsync<TContract, Request, TItem>(request, token);
+        object?[] sent = method!.Split(arguments, out CancellationToken token);
+        Type returns = method.Method.Info.ReturnType;
+        if (Description.Kind == MethodKind.Stream)
+            return endpoint.StreamAsync<TContract, Request, TResult>(new(sent), token);
+        if (typeof(TResult) != typeof(Nothing))
+        {
+            ValueTask<TResult> answer = endpoint.CallAsync<TContract, Request, TResult>(new(sent), token);
+            return returns == typeof(Task<TResult>) ? answer.AsTask() : answer;
+        }
+
+        if (returns == typeof(void))
+        {
+            endpoint.Send<TContract, Request>(new(sent));
+            return null;
+        }
+
+        ValueTask done =
+            Description.Kind == MethodKind.Send
+                ? endpoint.SendAsync<TContract, Request>(new(sent), token)
+                : endpoint.CallAsync<TContract, ReflectedMethod<TContract, TMarker, Nothing>.Request>(new(sent), token);
+        return returns == typeof(Task) ? done.AsTask() : done;
     }
 
-    /// <summary>The arguments.</summary>
-    internal readonly struct Request(object?[]? sent) : IStreamRequest<Request, TContract, TItem>
+    /// <summary>The arguments. Only the interface for the kind of the method is used.</summary>
+    internal readonly struct Request(object?[]? sent)
+        : ICallRequest<Request, TContract, TResult>,
+            ISendRequest<Request, TContract>,
+            IStreamRequest<Request, TContract, TResult>
     {
-        public static StreamMethod<TContract, Request, TItem> Method => description!;
+        static CallMethod<TContract, Request, TResult> ICallRequest<Request, TContract, TResult>.Method =>
+            (CallMethod<TContract, Request, TResult>)description!;
 
-        public static Request Read(ref PayloadReader reader) => new(method!.Read(ref reader));
+        static SendMethod<TContract, Request> ISendRequest<Request, TContract>.Method =>
+            (SendMethod<TContract, Request>)description!;
 
-        public void Write(ref PayloadWriter writer) => method!.Write(ref writer, sent);
-
-        public IAsyncEnumerable<TItem> Invoke(TContract target, CancellationToken cancellationToken) =>
-            (IAsyncEnumerable<TItem>)method!.Invoke(target, sent, cancellationToken)!;
-    }
-}
-
-/// <summary>A call without a result, without generated code.</summary>
-/// <typeparam name="TContract">The contract.</typeparam>
-/// <typeparam name="TMarker">The number of the method, as a type.</typeparam>
-internal sealed class ReflectedEmptyCall<TContract, TMarker>(ReflectedArguments method)
-    : ReflectedCall<TContract, TMarker, Nothing>(method)
-    where TContract : class
-{
-    public override object? Send(ProcessEndpoint endpoint, object?[] arguments)
-    {
-        Request request = new(Arguments.Split(arguments, out CancellationToken token));
-        ValueTask answer = endpoint.CallAsync<TContract, Request>(request, token);
-        return Arguments.Method.Info.ReturnType == typeof(Task) ? answer.AsTask() : answer;
-    }
-}
-
-/// <summary>A call with a result, without generated code.</summary>
-/// <typeparam name="TContract">The contract.</typeparam>
-/// <typeparam name="TMarker">The number of the method, as a type.</typeparam>
-/// <typeparam name="TResult">The result.</typeparam>
-internal class ReflectedCall<TContract, TMarker, TResult> : ReflectedMethod
-    where TContract : class
-{
-    // Each closed type stands for one method. Set once, before the definition of the contract is returned.
-    private static ReflectedArguments? method;
-    private static CallMethod<TContract, Request, TResult>? description;
-
-    protected static ReflectedArguments Arguments => method!;
-
-    public ReflectedCall(ReflectedArguments arguments)
-    {
-        method = arguments;
-        description = new(
-            ContractName.Of(typeof(TContract)),
-            arguments.Method.Name,
-            arguments.Method.TakesToken,
-            arguments.Types
-        );
-    }
-
-    public override ContractMethod Description => description!;
-
-    public override object? Send(ProcessEndpoint endpoint, object?[] arguments)
-    {
-        Request request = new(method!.Split(arguments, out CancellationToken token));
-        ValueTask<TResult> answer = endpoint.CallAsync<TContract, Request, TResult>(request, token);
-        return method.Method.Info.ReturnType == typeof(Task<TResult>) ? answer.AsTask() : answer;
-    }
-
-    /// <summary>The arguments.</summary>
-    internal readonly struct Request(object?[]? sent) : ICallRequest<Request, TContract, TResult>
-    {
-        public static CallMethod<TContract, Request, TResult> Method => description!;
+        static StreamMethod<TContract, Request, TResult> IStreamRequest<Request, TContract, TResult>.Method =>
+            (StreamMethod<TContract, Request, TResult>)description!;
 
         public static Request Read(ref PayloadReader reader) => new(method!.Read(ref reader));
 
@@ -164,61 +127,16 @@ internal class ReflectedCall<TContract, TMarker, TResult> : ReflectedMethod
                 result = result is ValueTask done ? Nothing.From(done) : Nothing.From((Task)result!);
             return result is ValueTask<TResult> answer ? answer : new ValueTask<TResult>((Task<TResult>)result!);
         }
-    }
-}
 
-/// <summary>A one-way message, without generated code.</summary>
-/// <typeparam name="TContract">The contract.</typeparam>
-/// <typeparam name="TMarker">The number of the method, as a type.</typeparam>
-internal sealed class ReflectedSend<TContract, TMarker> : ReflectedMethod
-    where TContract : class
-{
-    // Each closed type stands for one method. Set once, before the definition of the contract is returned.
-    private static ReflectedArguments? method;
-    private static SendMethod<TContract, Request>? description;
-
-    public ReflectedSend(ReflectedArguments arguments)
-    {
-        method = arguments;
-        description = new(
-            ContractName.Of(typeof(TContract)),
-            arguments.Method.Name,
-            arguments.Method.TakesToken,
-            arguments.Types
-        );
-    }
-
-    public override ContractMethod Description => description!;
-
-    public override object? Send(ProcessEndpoint endpoint, object?[] arguments)
-    {
-        Request request = new(method!.Split(arguments, out CancellationToken token));
-        Type returns = method.Method.Info.ReturnType;
-        if (returns == typeof(void))
-        {
-            endpoint.Send<TContract, Request>(request);
-            return null;
-        }
-
-        ValueTask sent = endpoint.SendAsync<TContract, Request>(request, token);
-        return returns == typeof(Task) ? sent.AsTask() : sent;
-    }
-
-    /// <summary>The arguments.</summary>
-    internal readonly struct Request(object?[]? sent) : ISendRequest<Request, TContract>
-    {
-        public static SendMethod<TContract, Request> Method => description!;
-
-        public static Request Read(ref PayloadReader reader) => new(method!.Read(ref reader));
-
-        public void Write(ref PayloadWriter writer) => method!.Write(ref writer, sent);
-
-        public ValueTask InvokeAsync(TContract target, CancellationToken cancellationToken) =>
+        ValueTask ISendRequest<Request, TContract>.InvokeAsync(TContract target, CancellationToken cancellationToken) =>
             method!.Invoke(target, sent, cancellationToken) switch
             {
                 ValueTask task => task,
                 Task task => new ValueTask(task),
                 _ => default,
             };
+
+        public IAsyncEnumerable<TResult> Invoke(TContract target, CancellationToken cancellationToken) =>
+            (IAsyncEnumerable<TResult>)method!.Invoke(target, sent, cancellationToken)!;
     }
 }

@@ -61,44 +61,20 @@ internal sealed record StartParameter(ParameterInfo Info, int Field)
             _ => null,
         };
 
+    // The codes of integers ascend by size from SByte to UInt64, each signed one before the unsigned.
     private static bool Widens(TypeCode from, TypeCode to) =>
-        from switch
+        from >= TypeCode.SByte
+        && from < to
+        && to switch
         {
-            TypeCode.SByte => to
-                is TypeCode.Int16
-                    or TypeCode.Int32
-                    or TypeCode.Int64
-                    or TypeCode.Single
-                    or TypeCode.Double
-                    or TypeCode.Decimal,
-            TypeCode.Byte => to
-                is TypeCode.Int16
+            TypeCode.Int16 or TypeCode.Int32 or TypeCode.Int64 => true,
+            TypeCode.UInt16 or TypeCode.UInt32 or TypeCode.UInt64 => from
+                is TypeCode.Byte
                     or TypeCode.UInt16
-                    or TypeCode.Int32
-                    or TypeCode.UInt32
-                    or TypeCode.Int64
-                    or TypeCode.UInt64
-                    or TypeCode.Single
-                    or TypeCode.Double
-                    or TypeCode.Decimal,
-            TypeCode.Int16 => to
-                is TypeCode.Int32
-                    or TypeCode.Int64
-                    or TypeCode.Single
-                    or TypeCode.Double
-                    or TypeCode.Decimal,
-            TypeCode.UInt16 => to
-                is TypeCode.Int32
-                    or TypeCode.UInt32
-                    or TypeCode.Int64
-                    or TypeCode.UInt64
-                    or TypeCode.Single
-                    or TypeCode.Double
-                    or TypeCode.Decimal,
-            TypeCode.Int32 => to is TypeCode.Int64 or TypeCode.Double or TypeCode.Decimal,
-            TypeCode.UInt32 => to is TypeCode.Int64 or TypeCode.UInt64 or TypeCode.Double or TypeCode.Decimal,
-            TypeCode.Int64 or TypeCode.UInt64 => to is TypeCode.Decimal,
-            TypeCode.Single => to is TypeCode.Double,
+                    or TypeCode.UInt32,
+            TypeCode.Single => from <= TypeCode.UInt16,
+            TypeCode.Double => from is <= TypeCode.UInt32 or TypeCode.Single,
+            TypeCode.Decimal => from <= TypeCode.UInt64,
             _ => false,
         };
 }

@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -9,53 +7,19 @@ namespace Paxtor.Processes;
 /// </summary>
 internal static class WireTypeNames
 {
-    public static string Of(Type type)
+    public static string Of(Type type) =>
+        type.IsArray ? $"{Of(type.GetElementType()!)}[{new string(',', type.GetArrayRank() - 1)}]"
+        : type.IsGenericParameter || type.IsByRef || type.IsPointer ? type.Name
+        : OfNamed(type, type.GetGenericArguments());
+
+    // The arguments of a nested type begin with those of the types around it, which reflection shows only as open.
+    private static string OfNamed(Type type, Type[] arguments)
     {
-        StringBuilder text = new();
-        Append(text, type);
-        return text.ToString();
-    }
-
-    private static void Append(StringBuilder text, Type type)
-    {
-        if (type.IsArray)
-        {
-            Append(text, type.GetElementType()!);
-            text.Append('[').Append(',', type.GetArrayRank() - 1).Append(']');
-            return;
-        }
-
-        if (type.IsGenericParameter || type.IsByRef || type.IsPointer)
-        {
-            text.Append(type.Name);
-            return;
-        }
-
-        if (type.Namespace is { Length: > 0 } space)
-            text.Append(space).Append('.');
-        Type[] arguments = type.GetGenericArguments();
-        List<Type> chain = [type];
-        while (chain[^1].DeclaringType is { } outer)
-            chain.Add(outer);
-        int used = 0;
-        for (int i = chain.Count - 1; i >= 0; i--)
-        {
-            string name = chain[i].Name;
-            int tick = name.IndexOf('`', StringComparison.Ordinal);
-            text.Append(tick < 0 ? name : name[..tick]);
-            int count = chain[i].GetGenericArguments().Length;
-            if (count > used)
-            {
-                text.Append('<');
-                for (; used < count; used++)
-                {
-                    Append(text, arguments[used]);
-                    text.Append(used < count - 1 ? "," : ">");
-                }
-            }
-
-            if (i > 0)
-                text.Append('.');
-        }
+        int inherited = type.DeclaringType?.GetGenericArguments().Length ?? 0;
+        Type[] own = [.. arguments.Take(type.GetGenericArguments().Length).Skip(inherited)];
+        string? prefix = type.DeclaringType is { } outer ? OfNamed(outer, arguments) : type.Namespace;
+        return (string.IsNullOrEmpty(prefix) ? "" : prefix + ".")
+            + type.Name.Split('`')[0]
+            + (own.Length == 0 ? "" : $"<{string.Join(',', own.Select(Of))}>");
     }
 }
