@@ -98,13 +98,11 @@ internal sealed class DashboardActions(PaxtorNode node)
     public static Task RefuseAsync(HttpContext context, int status, string message)
     {
         context.Response.StatusCode = status;
-        return context.Response.WriteAsJsonAsync(
-            new Refusal(message),
-            DashboardFeed.FormatOf<Refusal>(),
-            contentType: null,
-            context.RequestAborted
-        );
+        return WriteAsync(context, new Refusal(message));
     }
+
+    public static Task WriteAsync<T>(HttpContext context, T answer) =>
+        context.Response.WriteAsJsonAsync(answer, DashboardFeed.FormatOf<T>(), null, context.RequestAborted);
 
     /// <summary>The HTTP status for an error that the page can show, or null for any other.</summary>
     public static int? StatusOf(Exception error) =>
@@ -122,37 +120,18 @@ internal sealed class DashboardActions(PaxtorNode node)
     /// <summary>Returns the role that an action needs. Null if there is no such action.</summary>
     private static DashboardRole? RoleFor(string action) => Array.Find(All, a => a.Names.Contains(action)).Role;
 
-    /// <summary>Records an action and does it. Jobs record their changes themselves.</summary>
-    private Task PerformAsync(string action, ActionRequest request, string user, CancellationToken cancellationToken)
+    /// <summary>Records an action and does it.</summary>
+    private async Task PerformAsync(string action, ActionRequest request, string user, CancellationToken cancellation)
     {
-        IScheduledJobs jobs = node.Admin.Jobs.As(user);
-        return action switch
-        {
-            "run-job" => jobs.RunNowAsync(Key(), cancellationToken),
-            "pause-job" => jobs.PauseAsync(Key(), cancellationToken),
-            "resume-job" => jobs.ResumeAsync(Key(), cancellationToken),
-            _ => RunStepAsync(action, request, user, cancellationToken),
-        };
-
-        LockKey Key() => LockKey.Parse(Given(request.Key, "key"));
-    }
-
-    private async Task RunStepAsync(
-        string action,
-        ActionRequest request,
-        string user,
-        CancellationToken cancellationToken
-    )
-    {
-        Step step = await PrepareAsync(action, request, cancellationToken).ConfigureAwait(false);
-        await node
-            .Admin.Audit(user)
-            .RunAsync(step.Change, (AccessRole)RoleFor(action)!, MakeAsync, cancellationToken)
-            .ConfigureAwait(false);
+        Step step = await PrepareAsync(action, request, user, cancellation).ConfigureAwait(false);
+        Task done = step.Change is null
+            ? MakeAsync()
+            : node.Admin.Audit(user).RunAsync(step.Change, (AccessRole)RoleFor(action)!, MakeAsync, cancellation);
+        await done.ConfigureAwait(false);
 
         async Task<bool> MakeAsync()
         {
-            await step.RunAsync(cancellationToken).ConfigureAwait(false);
+            await step.RunAsync(cancellation).ConfigureAwait(false);
             return true;
         }
     }
@@ -161,14 +140,21 @@ internal sealed class DashboardActions(PaxtorNode node)
     /// <exception cref="ArgumentException">Something is missing in the request.</exception>
     /// <exception cref="FormatException">The key is no key.</exception>
     /// <exception cref="InvalidOperationException">What the user saw has changed meanwhile.</exception>
-    private async Task<Step> PrepareAsync(string action, ActionRequest request, CancellationToken cancellationToken)
+    private async Task<Step> PrepareAsync(string action, ActionRequest request, string user, CancellationToken stop)
     {
+        LockKey Key() => LockKey.Parse(Given(request.Key, "key"));
         switch (action)
         {
+            case "run-job":
+                return new(null, c => node.Admin.Jobs.As(user).RunNowAsync(Key(), c));
+            case "pause-job":
+                return new(null, c => node.Admin.Jobs.As(user).PauseAsync(Key(), c));
+            case "resume-job":
+                return new(null, c => node.Admin.Jobs.As(user).ResumeAsync(Key(), c));
             case "release-lock":
-                LockKey released = LockKey.Parse(Given(request.Key, "key"));
+                LockKey released = Key();
                 IReadOnlyList<LockQueueEntry> queue = await node
-                    .Locks.GetQueueAsync(released, cancellationToken)
+                    .Locks.GetQueueAsync(released, stop)
                     .ConfigureAwait(false);
                 LockQueueEntry owner = queue.FirstOrDefault(e => e.IsHolder && e.Token == request.Token)
                     ?? throw new InvalidOperationException("That owner no longer holds the lock.");
@@ -178,14 +164,12 @@ internal sealed class DashboardActions(PaxtorNode node)
                         throw new InvalidOperationException("That owner no longer holds the lock.");
                 });
             case "end-process":
-                LockKey name = LockKey.Parse(Given(request.Key, "key"));
-                Pid? pid = await node
-                    .NameService.Public.HolderAsync(name, null, cancellationToken)
-                    .ConfigureAwait(false);
+                LockKey name = Key();
+                Pid? pid = await node.NameService.Public.HolderAsync(name, null, stop).ConfigureAwait(false);
                 if (pid is not { } running || running.ToString() != request.Pid)
                     throw new InvalidOperationException("That activation of the actor is no longer current.");
                 // The request to exit has no reply. Without a connection to the node of the process, it would be lost.
-                if (!await node.Processes.IsAliveAsync(running, cancellationToken).ConfigureAwait(false))
+                if (!await node.Processes.IsAliveAsync(running, stop).ConfigureAwait(false))
                     throw new InvalidOperationException("That actor has already exited.");
                 return new($"ask the actor {name} ({running}) to exit", _ =>
                 {
@@ -193,7 +177,7 @@ internal sealed class DashboardActions(PaxtorNode node)
                     return Task.CompletedTask;
                 });
             case "remove-name":
-                LockKey removed = LockKey.Parse(Given(request.Key, "key"));
+                LockKey removed = Key();
                 return new($"remove the permanent actor {removed}", async c =>
                 {
                     if (!await node.Names.RemoveAsync(removed, c).ConfigureAwait(false))
@@ -223,9 +207,9 @@ internal sealed class DashboardActions(PaxtorNode node)
         string.IsNullOrEmpty(value) ? throw new ArgumentException($"'{name}' is missing from the request.") : value;
 
     /// <summary>What an action does.</summary>
-    /// <param name="Change">See <see cref="Node.OperatorAudit"/>.</param>
+    /// <param name="Change">See <see cref="Node.OperatorAudit"/>. Null for jobs, which record their own changes.</param>
     /// <param name="RunAsync">Does it.</param>
-    private sealed record Step(string Change, Func<CancellationToken, Task> RunAsync);
+    private sealed record Step(string? Change, Func<CancellationToken, Task> RunAsync);
 
     /// <summary>What the page sends with an action.</summary>
     internal sealed record ActionRequest(

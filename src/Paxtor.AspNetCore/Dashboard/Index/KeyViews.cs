@@ -30,7 +30,8 @@ internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
     private readonly Lock gate = new();
     private Task<Lists>? opening;
     private Lists? lists;
-    private bool isOpen;
+
+    /// <summary>Drops the lists when they are idle. Null exactly while they are closed.</summary>
     private ITimer? timer;
     private long usedAt;
 
@@ -66,14 +67,7 @@ internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
     }
 
     /// <summary>Whether the lists follow the store.</summary>
-    public bool IsOpen
-    {
-        get
-        {
-            lock (gate)
-                return isOpen;
-        }
-    }
+    public bool IsOpen => Volatile.Read(ref timer) is not null;
 
     /// <summary>The lists, if they are there. Otherwise begins to read them.</summary>
     private Lists? Now
@@ -198,7 +192,6 @@ internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
             usedAt = time.GetTimestamp();
             if (opening is { IsFaulted: false })
                 return opening;
-            isOpen = true;
             using (ExecutionContext.SuppressFlow())
                 timer ??= time.CreateTimer(_ => DropUnused(), null, IdleTime / 3, IdleTime / 3);
             return opening = OpenAsync();
@@ -214,7 +207,7 @@ internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
             lists?.Dispose();
             lists = made;
             // They may have been dropped meanwhile.
-            if (!isOpen)
+            if (!IsOpen)
                 Drop();
         }
 
@@ -232,7 +225,6 @@ internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
 
     private void Drop()
     {
-        isOpen = false;
         timer?.Dispose();
         timer = null;
         lists?.Dispose();

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Paxtor.AspNetCore.Dashboard;
 
 /// <summary>
@@ -8,26 +10,17 @@ internal sealed class SortedEntries
 {
     private const int BlockSize = 512;
 
-    private readonly List<Block> blocks = [];
+    /// <summary>In order. Each has from 1 to <see cref="BlockSize"/> entries.</summary>
+    private readonly List<List<Entry>> blocks = [];
 
     public int Count { get; private set; }
 
     /// <summary>All entries, in order.</summary>
-    public IEnumerable<Entry> All
-    {
-        get
-        {
-            foreach (Block block in blocks)
-            {
-                for (int i = 0; i < block.Count; i++)
-                    yield return block.Items[i];
-            }
-        }
-    }
+    public IEnumerable<Entry> All => blocks.SelectMany(static b => b);
 
     /// <summary>Finds an entry.</summary>
     public Entry? Find(ReadOnlySpan<byte> text, byte kind) =>
-        Locate(text, kind, out int block, out int index) ? blocks[block].Items[index] : null;
+        Locate(text, kind, out int block, out int index) ? blocks[block][index] : null;
 
     /// <summary>Adds an entry, if it is not in the list.</summary>
     public void Add(Entry entry)
@@ -36,16 +29,15 @@ internal sealed class SortedEntries
             return;
         Count++;
         if (blocks.Count == 0)
-            blocks.Add(new Block(BlockSize));
-        Block block = blocks[at];
+            blocks.Add(new(BlockSize));
+        List<Entry> block = blocks[at];
         if (block.Count == BlockSize)
         {
             // Entries often come in order. Then full blocks remain full.
             int kept = at == blocks.Count - 1 && index == BlockSize ? BlockSize : BlockSize / 2;
-            Block next = new(BlockSize) { Count = BlockSize - kept };
-            Array.Copy(block.Items, kept, next.Items, 0, next.Count);
-            Array.Clear(block.Items, kept, next.Count);
-            block.Count = kept;
+            List<Entry> next = new(BlockSize);
+            next.AddRange(block.Skip(kept));
+            block.RemoveRange(kept, next.Count);
             blocks.Insert(at + 1, next);
             if (index >= kept)
             {
@@ -54,9 +46,7 @@ internal sealed class SortedEntries
             }
         }
 
-        Array.Copy(block.Items, index, block.Items, index + 1, block.Count - index);
-        block.Items[index] = entry;
-        block.Count++;
+        block.Insert(index, entry);
     }
 
     /// <summary>Removes an entry, if it is in the list.</summary>
@@ -65,72 +55,38 @@ internal sealed class SortedEntries
         if (!Locate(entry.Text, entry.Kind, out int at, out int index))
             return;
         Count--;
-        Block block = blocks[at];
-        block.Count--;
-        Array.Copy(block.Items, index + 1, block.Items, index, block.Count - index);
-        block.Items[block.Count] = default;
-        if (block.Count == 0)
+        blocks[at].RemoveAt(index);
+        if (blocks[at].Count == 0)
             blocks.RemoveAt(at);
     }
 
     /// <summary>Returns the entries from a position on, at most a number of them.</summary>
     public Entry[] Read(int offset, int count)
     {
-        Entry[] read = new Entry[Math.Clamp(Count - offset, 0, count)];
-        int filled = 0;
-        foreach (Block block in blocks)
-        {
-            if (filled == read.Length)
-                break;
-            int taken = Math.Clamp(block.Count - offset, 0, read.Length - filled);
-            if (taken > 0)
-                Array.Copy(block.Items, offset, read, filled, taken);
-            filled += taken;
-            offset = Math.Max(0, offset - block.Count);
-        }
-
-        return read;
+        int first = 0;
+        while (first < blocks.Count && offset >= blocks[first].Count)
+            offset -= blocks[first++].Count;
+        return [.. blocks.Skip(first).SelectMany(static b => b).Skip(offset).Take(count)];
     }
 
     /// <summary>Finds the place of a text: that of its entry, or that where it belongs.</summary>
     private bool Locate(ReadOnlySpan<byte> text, byte kind, out int block, out int index)
     {
+        Probe probe = new(text, kind);
         // The last block that begins at or before the text.
-        int low = 1;
-        for (int high = blocks.Count - 1; low <= high; )
-        {
-            int middle = (low + high) / 2;
-            if (Entry.Compare(text, kind, blocks[middle].Items[0]) < 0)
-                high = middle - 1;
-            else
-                low = middle + 1;
-        }
-
-        block = low - 1;
-        index = 0;
-        for (int high = blocks.Count == 0 ? -1 : blocks[block].Count - 1; index <= high; )
-        {
-            int middle = (index + high) / 2;
-            int order = Entry.Compare(text, kind, blocks[block].Items[middle]);
-            if (order == 0)
-            {
-                index = middle;
-                return true;
-            }
-
-            if (order < 0)
-                high = middle - 1;
-            else
-                index = middle + 1;
-        }
-
-        return false;
+        block = CollectionsMarshal.AsSpan(blocks).BinarySearch(probe);
+        block = block >= 0 ? block : Math.Max(0, ~block - 1);
+        int found = blocks.Count == 0 ? ~0 : CollectionsMarshal.AsSpan(blocks[block]).BinarySearch(probe);
+        index = found >= 0 ? found : ~found;
+        return found >= 0;
     }
 
-    private sealed class Block(int size)
+    private readonly ref struct Probe(ReadOnlySpan<byte> text, byte kind) : IComparable<Entry>, IComparable<List<Entry>>
     {
-        public Entry[] Items { get; } = new Entry[size];
+        private readonly ReadOnlySpan<byte> text = text;
 
-        public int Count { get; set; }
+        public int CompareTo(Entry other) => Entry.Compare(text, kind, other);
+
+        public int CompareTo(List<Entry>? other) => CompareTo(other![0]);
     }
 }
