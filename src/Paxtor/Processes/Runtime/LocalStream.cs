@@ -74,7 +74,7 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
         protected override void OnItem(TItem item)
         {
             ProcessRuntime runtime = Cell!.Runtime;
-            int credits = CreditsOf(MessageSize.Of(item));
+            int credits = CreditsOf(MessageSize.OfItem(item));
             Spend(credits);
             consumer.Add(new(runtime.CopiesMessages ? LocalCopies.CopyValue(runtime, item) : item, credits));
         }

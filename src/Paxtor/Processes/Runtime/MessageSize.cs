@@ -1,22 +1,23 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Reflection.Emit;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Paxtor.Foundation;
+using Paxtor.Serialization;
 using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
 
 /// <summary>
 /// Estimates the memory that a message within the node keeps alive. Its arguments are passed by reference, so there are
-/// no serialized bytes to count. The estimate reads fields only, and allocates nothing after the first use of a type.
+/// no serialized bytes to count.
 /// </summary>
 /// <remarks>
-/// Strings and arrays of plain values count exactly. The time is bounded: long arrays are sampled, and at most
-/// <see cref="MaxObjects"/> objects are visited.
+/// Strings and arrays of plain values count exactly. The time is bounded: long collections are sampled, and at most
+/// <see cref="MaxObjects"/> objects are visited. Objects, structs, byte slices and lists are read without allocating.
+/// Other collections need an enumerator, and items that are structs with references are boxed.
 /// </remarks>
 internal struct MessageSize
 {
@@ -28,16 +29,9 @@ internal struct MessageSize
     private const int MaxSamples = 64;
     private const int MaxDepth = 16;
     private const int LargeBytes = 4096;
-    private const int RecentShapes = 509;
-
-    private const BindingFlags OwnFields =
-        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     /// <summary>Weak, so that assemblies can be unloaded.</summary>
     private static readonly WeakCache<Type, Shape> Shapes = new();
-
-    /// <summary>A cache before <see cref="Shapes"/>, whose lookup takes longer than the visit of an object.</summary>
-    private static readonly Shape?[] Recent = new Shape?[RecentShapes];
 
     /// <summary>Types whose objects lead to the whole program, not to data of the message.</summary>
     private static readonly Type[] Opaque =
@@ -45,28 +39,32 @@ internal struct MessageSize
         typeof(Delegate),
         typeof(MemberInfo),
         typeof(Task),
+        typeof(CancellationToken),
         typeof(IServiceProvider),
         typeof(IProcessRegistry),
         typeof(ProcessEndpoint),
         typeof(JsonSerializerOptions),
     ];
 
-    private double bytes;
     private int visited;
     private int depth;
-    private int cuts;
-    private Ancestors ancestors;
+
+    /// <summary>The first <see cref="depth"/> are being visited. A reference to one of them is a cycle.</summary>
+    private InlineArray16<object?> ancestors;
 
     /// <summary>The items of a list often share one large object, which must not count for each of them.</summary>
     private object? lastLarge;
 
-    private delegate void Visit<T>(ref T value, ref MessageSize size);
-
     /// <summary>Returns the bytes of a message with these arguments.</summary>
-    public static int Of<T>(in T arguments) =>
+    public static int Of<T>(in T arguments)
+        where T : struct =>
         Overhead
         + Unsafe.SizeOf<T>()
-        + (RuntimeHelpers.IsReferenceOrContainsReferences<T>() ? Referenced(ref Unsafe.AsRef(in arguments)) : 0);
+        + (RuntimeHelpers.IsReferenceOrContainsReferences<T>() ? Box<T>.Measure(arguments) : 0);
+
+    /// <summary>Returns the bytes of an item of a stream.</summary>
+    [DynamicDependency("Item1", typeof(ValueTuple<>))]
+    public static int OfItem<T>(in T item) => Of(new ValueTuple<T>(item));
 
     /// <summary>Returns the bytes of a message from another node. It visits nothing: it runs on the loop.</summary>
     /// <param name="unread">The bytes of its arguments, if they are not read yet. Short ones are read at once.</param>
@@ -75,235 +73,177 @@ internal struct MessageSize
         + Unsafe.SizeOf<T>()
         + (unread ?? (RuntimeHelpers.IsReferenceOrContainsReferences<T>() ? LoopDecodableTypes.MostBytes : 0));
 
-    /// <summary>Whether objects of a type lead to the whole program.</summary>
-    public static bool IsOpaque(Type type) => Array.Exists(Opaque, type.IsAssignableTo);
-
-    private static int Referenced<T>(ref T value)
+    /// <param name="value">The object.</param>
+    /// <param name="isInline">Whether it is the boxed copy of a struct whose own bytes its holder has counted.</param>
+    private double OfObject(object? value, bool isInline)
     {
-        MessageSize size = default;
-        if (ProgramCode.IsDynamic)
-            AddValue(ref value, ref size);
-        else
-            size.bytes = ReflectedSize.Of(value);
-        return (int)Math.Min(size.bytes, Array.MaxLength / 2);
+        if (value is null || ReferenceEquals(value, lastLarge))
+            return 0;
+        double bytes = value switch
+        {
+            string text => HeaderBytes + (2.0 * text.Length),
+            byte[] array => HeaderBytes + (double)array.Length,
+            JsonElement json => OfJson(json),
+            _ => depth < MaxDepth && visited < MaxObjects ? Visit(value, isInline) : 0,
+        };
+        if (bytes >= LargeBytes)
+            lastLarge = value;
+        return bytes;
     }
 
-    private static void AddValue<T>(ref T value, ref MessageSize size)
-    {
-        if (typeof(T).IsValueType)
-            Struct<T>.Fields?.Invoke(ref value, ref size);
-        else
-            AddObject(value, ref size);
-    }
-
-    private static void AddObject(object? value, ref MessageSize size)
-    {
-        if (value is null || ReferenceEquals(value, size.lastLarge))
-            return;
-        double before = size.bytes;
-        if (value is string text)
-            size.bytes += HeaderBytes + (2.0 * text.Length);
-        else if (value.GetType() == typeof(byte[]))
-            size.bytes += HeaderBytes + (double)Unsafe.As<byte[]>(value).Length;
-        else
-            size.Enter(value);
-        if (size.bytes - before >= LargeBytes)
-            size.lastLarge = value;
-    }
-
-    private void Enter(object value)
+    private double Visit(object value, bool isInline)
     {
         for (int i = 0; i < depth; i++)
         {
             if (ReferenceEquals(ancestors[i], value))
-                return;
+                return 0;
         }
 
-        if (depth == MaxDepth || visited == MaxObjects)
-        {
-            cuts++;
-            return;
-        }
-
-        Shape shape = Find(value.GetType());
-        (double bytesBefore, int visitedBefore, int cutsBefore) = (bytes, visited, cuts);
+        Shape shape = Shapes.GetOrAdd(value.GetType(), ShapeOf);
         visited++;
-        bytes += shape.Bytes;
         ancestors[depth++] = value;
-        shape.Fields?.Invoke(ref value, ref this);
+        double parts = shape.Items is { } items ? OfItems(value, items) : OfFields(value, shape.Parts);
         depth--;
-        // A tree or a linked list cannot be sampled. Its other nodes are assumed to be like those that were visited.
-        if (cuts > cutsBefore && shape.IsCollection)
-            bytes = bytesBefore + ((bytes - bytesBefore) * Math.Max(1, Share(value, visited - visitedBefore)));
+        return isInline ? parts : parts + shape.Bytes;
     }
 
-    private static Shape Find(Type type)
+    private double OfFields(object owner, Part[] parts)
     {
-        ref Shape? recent = ref Recent[(uint)((ulong)type.TypeHandle.Value >> 3) % RecentShapes];
-        if (recent is { } known && ReferenceEquals(known.Type, type))
-            return known;
-        Shape shape = Shapes.GetOrAdd(type, ShapeOf);
-        if (!type.IsCollectible)
-            recent = shape;
-        return shape;
+        double bytes = 0;
+        foreach (Part part in parts)
+            bytes += part.Direct is { } field
+                ? OfObject(field.GetValue(owner), isInline: false)
+                : OfNested(owner, part);
+        return bytes;
     }
 
-    private static double Share(object collection, int seen) => ((ICollection)collection).Count / (double)seen;
-
-    private static void AddArray<T>(ref object value, ref MessageSize size)
+    /// <summary>Takes several times as long as <c>GetValue</c>, which would box each struct on the path.</summary>
+    private double OfNested(object owner, Part part)
     {
-        Array array = (Array)value;
-        size.AddItems(
-            MemoryMarshal.CreateReadOnlySpan(
-                ref Unsafe.As<byte, T>(ref MemoryMarshal.GetArrayDataReference(array)),
-                array.Length
-            )
-        );
+        TypedReference field = TypedReference.MakeTypedReference(owner, part.Path);
+        return part.Type == typeof(ReadOnlyMemory<byte>) ? __refvalue(field, ReadOnlyMemory<byte>).Length
+            : part.Type == typeof(Memory<byte>) ? __refvalue(field, Memory<byte>).Length
+            : part.Type == typeof(ArraySegment<byte>) ? __refvalue(field, ArraySegment<byte>).Count
+            : part.Type == typeof(JsonElement) ? OfJson(__refvalue(field, JsonElement))
+            : OfObject(TypedReference.ToObject(field), part.Type.IsValueType);
     }
 
-    // Slices count with their own length, because many messages may refer to parts of one large buffer.
+    private double OfItems(object collection, ItemShape item)
+    {
+        (int count, int taken, double sampled) = (0, 0, 0);
+        try
+        {
+            count = (collection as ICollection)?.Count ?? (int)item.Count!.GetValue(collection)!;
+            int samples = item.HasReferences && collection is IEnumerable ? Math.Min(count, MaxSamples) : 0;
+            IList? list = collection is Array { Rank: > 1 } ? null : collection as IList;
+            IEnumerator? rest = list is null && samples > 0 ? ((IEnumerable)collection).GetEnumerator() : null;
+            using IDisposable? pooled = rest as IDisposable;
+            for (; taken < samples && (taken == 0 || visited < MaxObjects) && rest?.MoveNext() != false; taken++)
+            {
+                object? sample = list is null ? rest!.Current : list[(int)((long)taken * count / samples)];
+                sampled += OfObject(sample, item.IsStruct);
+            }
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // A default ImmutableArray, or a collection that another thread changes, which can throw anything. The
+            // handler meets the same if it reads the collection, so the estimate makes do with the samples so far.
+        }
 
-    private static void AddMemory<T>(ref Memory<T> value, ref MessageSize size) =>
-        size.bytes += (double)value.Length * Unsafe.SizeOf<T>();
+        return count * (item.Bytes + (sampled / Math.Max(1, taken)));
+    }
 
-    private static void AddReadOnlyMemory<T>(ref ReadOnlyMemory<T> value, ref MessageSize size) =>
-        size.bytes += (double)value.Length * Unsafe.SizeOf<T>();
-
-    private static void AddSegment<T>(ref ArraySegment<T> value, ref MessageSize size) => size.AddItems<T>(value);
-
-    private static void AddJson(ref JsonElement value, ref MessageSize size)
+    private static double OfJson(JsonElement json)
     {
         try
         {
-            if (value.ValueKind != JsonValueKind.Undefined)
-                size.bytes += JsonMarshal.GetRawUtf8Value(value).Length;
+            return json.ValueKind == JsonValueKind.Undefined ? 0 : JsonMarshal.GetRawUtf8Value(json).Length;
         }
         catch (ObjectDisposedException)
         {
             // Its document has returned its memory. The handler gets this exception if it reads the element.
+            return 0;
         }
     }
 
-    private void AddItems<T>(ReadOnlySpan<T> items)
-    {
-        bytes += (double)items.Length * Unsafe.SizeOf<T>();
-        if (!RuntimeHelpers.IsReferenceOrContainsReferences<T>() || items.IsEmpty)
-            return;
-        (double bytesBefore, int cutsBefore) = (bytes, cuts);
-        int samples = Math.Min(items.Length, MaxSamples);
-        int taken = 0;
-        do
-        {
-            AddValue(ref Unsafe.AsRef(in items[(int)((long)taken * items.Length / samples)]), ref this);
-        } while (++taken < samples && visited < MaxObjects);
-
-        bytes = bytesBefore + ((bytes - bytesBefore) * items.Length / taken);
-        cuts = cutsBefore;
-    }
-
+    [DynamicDependency("Length", typeof(Memory<>))]
+    [DynamicDependency("Length", typeof(ReadOnlyMemory<>))]
+    [DynamicDependency("Count", typeof(ArraySegment<>))]
+    [DynamicDependency("Count", typeof(HashSet<>))]
     private static Shape ShapeOf(Type type)
     {
-        if (type.IsArray)
-        {
-            Type item = type.GetElementType()!;
-            return new Shape(
-                type,
-                HeaderBytes,
-                Bind<object>(nameof(AddArray), item.IsValueType ? item : Reference(item))
-            );
-        }
-
-        if (IsOpaque(type))
-            return new Shape(type, HeaderBytes, null);
-        return new Shape(
-            type,
-            HeaderBytes + FieldsOf(type).Sum(static f => RuntimeHelpers.SizeOf(f.FieldType.TypeHandle)),
-            Compile<object>(type),
-            // The Count of other collections would be code of the application.
-            type is { IsValueType: false, Namespace: "System.Collections.Generic" or "System.Collections.Immutable" }
-                && type.IsAssignableTo(typeof(ICollection))
+        int bytes = HeaderBytes + FieldsOf(type).Sum(static f => RuntimeHelpers.SizeOf(f.FieldType.TypeHandle));
+        if (ItemOf(type) is not { } item)
+            return new Shape(bytes, [.. FieldsOf(type).SelectMany(static f => PartsOf(f.FieldType, [f]))], null);
+        bool hasNodes = !type.IsArray && !type.IsValueType && type.Name is not ("List`1" or "Queue`1" or "Stack`1");
+        ItemShape items = new(
+            RuntimeHelpers.SizeOf(item.TypeHandle) + (hasNodes ? HeaderBytes : 0),
+            item.IsValueType,
+            PartsOf(item, []).Any(),
+            Array.Find(KeptTypes.Members(type).GetProperties(), static p => p.Name is "Count" or "Length")
         );
+        return new Shape(bytes, [], items);
+    }
 
-        static Type Reference(Type item) => IsAddress(item) ? typeof(nint) : typeof(object);
+    /// <summary>Returns the type of the items, if these are sampled instead of the fields being read.</summary>
+    private static Type? ItemOf(Type type)
+    {
+        if (IsSlice(type) || KeptTypes.Definition(type) == typeof(HashSet<>))
+            return type.GenericTypeArguments[0];
+        // Other collections may take locks or wrap code of the application, but trimming leaves no other way in.
+        bool isSampled = ProgramCode.IsUntrimmed
+            ? type.Namespace is "System.Collections.Generic" or "System.Collections.Immutable"
+            : DataField.IsLibrary(type);
+        return type.GetElementType()
+            ?? (isSampled && type.IsAssignableTo(typeof(ICollection)) ? CollectionType.Of(type).Item : null);
+    }
+
+    /// <summary>Slices count with their own length, because many messages may share one large buffer.</summary>
+    private static bool IsSlice(Type type) =>
+        type is { Namespace: "System", Name: "Memory`1" or "ReadOnlyMemory`1" or "ArraySegment`1" };
+
+    /// <summary>Extends the path to a field through its nested structs, to each part that may refer to more.</summary>
+    private static IEnumerable<Part> PartsOf(Type type, FieldInfo[] path)
+    {
+        if (type.IsPrimitive || type.IsEnum || type.IsPointer || type.IsFunctionPointer)
+            return [];
+        return !type.IsValueType || IsSlice(type) || type == typeof(JsonElement) || !KeptTypes.Has(type)
+            ? [new Part(type, path)]
+            : FieldsOf(type).SelectMany(f => PartsOf(f.FieldType, [.. path, f]));
     }
 
     private static IEnumerable<FieldInfo> FieldsOf(Type? type) =>
-        type is null ? [] : KeptTypes.Members(type).GetFields(OwnFields).Concat(FieldsOf(type.BaseType));
+        type is null || Array.Exists(Opaque, type.IsAssignableTo)
+            ? []
+            : KeptTypes.Members(type).GetFields(DataField.Declared).Concat(FieldsOf(type.BaseType));
 
-    private static bool IsAddress(Type type) => type.IsPointer || type.IsFunctionPointer;
+    private sealed record Shape(int Bytes, Part[] Parts, ItemShape? Items);
 
-    private static bool HasReferences(Type type) =>
-        type.IsValueType
-            ? !type.IsPrimitive && FieldsOf(type).Any(static f => HasReferences(f.FieldType))
-            : !IsAddress(type);
-
-    [RequiresUnreferencedCode("Finds a method by its name.")]
-    [RequiresDynamicCode("Makes a generic method.")]
-    private static MethodInfo Method(string name, params Type[] arguments)
+    private sealed record Part(Type Type, FieldInfo[] Path)
     {
-        MethodInfo method = typeof(MessageSize).GetMethod(name, BindingFlags.Static | BindingFlags.NonPublic)!;
-        return arguments.Length == 0 ? method : method.MakeGenericMethod(arguments);
+        /// <summary>The field, if it is a reference in the object itself.</summary>
+        public FieldInfo? Direct { get; } = Path is [var only] && !Type.IsValueType ? only : null;
     }
 
-    private static Visit<T>? Bind<T>(string name, params Type[] arguments) =>
-        ProgramCode.IsDynamic ? Method(name, arguments).CreateDelegate<Visit<T>>() : null;
+    private sealed record ItemShape(int Bytes, bool IsStruct, bool HasReferences, PropertyInfo? Count);
 
-    /// <summary>Makes the code that visits the fields of a type. Reflection would box the structs among them.</summary>
-    private static Visit<T>? Compile<T>(Type type)
+    /// <summary>Holds the arguments while they are measured, since reflection reads only objects on the heap.</summary>
+    private static class Box<T>
+        where T : struct
     {
-        if (!ProgramCode.IsDynamic || (type.IsValueType && !HasReferences(type)))
-            return null;
-        Type[] parameters = [typeof(object), typeof(T).MakeByRefType(), typeof(MessageSize).MakeByRefType()];
-        DynamicMethod method = new("Fields", null, parameters, restrictedSkipVisibility: true);
-        ILGenerator code = method.GetILGenerator();
-        // Null stands for the struct in a box.
-        FieldInfo?[] fields =
-            type.IsValueType && !typeof(T).IsValueType
-                ? [null]
-                : [.. FieldsOf(type).Where(static f => HasReferences(f.FieldType))];
-        foreach (FieldInfo? field in fields)
+        private static readonly Part[] Parts = ShapeOf(typeof(T)).Parts;
+
+        /// <summary>No other code sees this box, so it may be overwritten. Empty between estimates.</summary>
+        [ThreadStatic]
+        private static object? current;
+
+        public static int Measure(in T arguments)
         {
-            code.Emit(OpCodes.Ldarg_1);
-            if (!typeof(T).IsValueType)
-                code.Emit(OpCodes.Ldind_Ref);
-            Type held = field?.FieldType ?? type;
-            if (field is null)
-                code.Emit(OpCodes.Unbox, type);
-            else
-                code.Emit(held.IsValueType ? OpCodes.Ldflda : OpCodes.Ldfld, field);
-            code.Emit(OpCodes.Ldarg_2);
-            code.Emit(OpCodes.Call, held.IsValueType ? Method(nameof(AddValue), held) : Method(nameof(AddObject)));
+            object box = current ??= default(T);
+            Unsafe.Unbox<T>(box) = arguments;
+            double bytes = default(MessageSize).OfFields(box, Parts);
+            Unsafe.Unbox<T>(box) = default;
+            return (int)Math.Min(bytes, Array.MaxLength / 2);
         }
-
-        code.Emit(OpCodes.Ret);
-        // A delegate with a target is called without a stub that shifts the arguments.
-        return method.CreateDelegate<Visit<T>>(null);
-    }
-
-    private sealed record Shape(Type Type, int Bytes, Visit<object>? Fields, bool IsCollection = false);
-
-    private static class Struct<T>
-    {
-        public static readonly Visit<T>? Fields = (
-            typeof(T).IsGenericType ? typeof(T).GetGenericTypeDefinition() : typeof(T)
-        ) switch
-        {
-            var t when t == typeof(Memory<>) => Bind<T>(nameof(AddMemory), typeof(T).GenericTypeArguments),
-            var t when t == typeof(ReadOnlyMemory<>) => Bind<T>(
-                nameof(AddReadOnlyMemory),
-                typeof(T).GenericTypeArguments
-            ),
-            var t when t == typeof(ArraySegment<>) => Bind<T>(nameof(AddSegment), typeof(T).GenericTypeArguments),
-            var t when t == typeof(JsonElement) => Bind<T>(nameof(AddJson)),
-            var t when t == typeof(CancellationToken) => null,
-            _ => Compile<T>(typeof(T)),
-        };
-    }
-
-    /// <summary>The objects through which the present one was reached. A reference to one of them is a cycle.</summary>
-    [InlineArray(MaxDepth)]
-    private struct Ancestors
-    {
-        private object? first;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Paxtor.Processes;
@@ -18,20 +19,24 @@ public sealed class MessageSizeTests
         using JsonDocument json = JsonDocument.Parse($"\"{new string('a', MiB)}\"");
         Dictionary<string, int> sizes = new()
         {
-            ["bytes"] = MessageSize.Of((1, new byte[MiB])),
-            ["text"] = MessageSize.Of(new string('a', MiB / 2)),
-            ["numbers"] = MessageSize.Of(new double[MiB / 64, 8]),
-            ["slice"] = MessageSize.Of((1, new ReadOnlyMemory<byte>(new byte[8 * MiB], 0, MiB))),
-            ["nullable"] = MessageSize.Of<(int, string)?>((1, new string('a', MiB / 2))),
-            ["boxed"] = MessageSize.Of<object[]>([1, (2, new byte[MiB]), DayOfWeek.Monday]),
-            ["list"] = MessageSize.Of(Pages().ToList()),
-            ["dictionary"] = MessageSize.Of(Pages().Index().ToDictionary()),
-            ["tree"] = MessageSize.Of(Pages().ToImmutableList()),
-            ["linked"] = MessageSize.Of(new LinkedList<string>(Pages())),
-            ["immutable array"] = MessageSize.Of(Pages().ToImmutableArray()),
-            ["cycle"] = MessageSize.Of(family),
-            ["repeated"] = MessageSize.Of(Enumerable.Repeat(new byte[MiB], 50).ToArray()),
-            ["json"] = MessageSize.Of(json.RootElement),
+            ["bytes"] = MessageSize.OfItem((1, new byte[MiB])),
+            ["text"] = MessageSize.OfItem(new string('a', MiB / 2)),
+            ["numbers"] = MessageSize.OfItem(new double[MiB / 64, 8]),
+            ["slice"] = MessageSize.OfItem((1, new ReadOnlyMemory<byte>(new byte[8 * MiB], 0, MiB))),
+            ["nullable"] = MessageSize.OfItem<(int, string)?>((1, new string('a', MiB / 2))),
+            ["boxed"] = MessageSize.OfItem<object[]>([1, (2, new byte[MiB]), DayOfWeek.Monday]),
+            ["list"] = MessageSize.OfItem(Pages().ToList()),
+            ["dictionary"] = MessageSize.OfItem(Pages().Index().ToDictionary()),
+            ["tree"] = MessageSize.OfItem(Pages().ToImmutableList()),
+            ["linked"] = MessageSize.OfItem(new LinkedList<string>(Pages())),
+            ["immutable array"] = MessageSize.OfItem(Pages().ToImmutableArray()),
+            ["cycle"] = MessageSize.OfItem(family),
+            ["repeated"] = MessageSize.OfItem(Enumerable.Repeat(new byte[MiB], 50).ToArray()),
+            ["set"] = MessageSize.OfItem(Pages().Index().ToHashSet()),
+            ["concurrent"] = MessageSize.OfItem(new ConcurrentQueue<string>(Pages())),
+            ["slice of numbers"] = MessageSize.OfItem(new float[MiB].AsMemory(0, MiB / 4)),
+            ["segment"] = MessageSize.OfItem(new ArraySegment<string>([.. Pages()])),
+            ["json"] = MessageSize.OfItem(json.RootElement),
         };
         Assert.All(sizes, static size => Assert.InRange(size.Value, MiB / 3, 3 * MiB));
     }
@@ -42,6 +47,24 @@ public sealed class MessageSizeTests
         byte[] captured = new byte[MiB];
         var arguments = (new Child(new Family([]), "a"), (Func<int>)(() => captured.Length), default(JsonElement));
         Assert.InRange(MessageSize.Of(arguments), 1, MailboxBudget.LargeBytes - 1);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        MessageSize.Of(arguments);
+        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+    }
+
+    [Fact]
+    public void UsualArguments_AreEstimatedWithoutAllocating()
+    {
+        var arguments = (
+            (LockKey)"a",
+            (Pid?)default(Pid),
+            new ReadOnlyMemory<byte>([1]),
+            ImmutableArray.Create("a"),
+            ImmutableList.Create("a"),
+            new Family([new Child(null!, "a")]),
+            new Dictionary<Guid, decimal> { [Guid.Empty] = 1 }
+        );
+        MessageSize.Of(arguments);
         long before = GC.GetAllocatedBytesForCurrentThread();
         MessageSize.Of(arguments);
         Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
@@ -65,7 +88,7 @@ public sealed class MessageSizeTests
             ProcessRef.Named("a"),
             (LockKey)"a",
         ];
-        Assert.All(values, static value => Assert.InRange(MessageSize.Of(value), 80, MiB));
+        Assert.All(values, static value => Assert.InRange(MessageSize.OfItem(value), 80, MiB));
     }
 
     private sealed record Family(List<Child> Children);
