@@ -207,7 +207,7 @@ internal sealed class DashboardActions(PaxtorNode node)
         string.IsNullOrEmpty(value) ? throw new ArgumentException($"'{name}' is missing from the request.") : value;
 
     /// <summary>What an action does.</summary>
-    /// <param name="Change">See <see cref="Node.OperatorAudit"/>. Null for jobs, which record their own changes.</param>
+    /// <param name="Change">See <see cref="Node.OperatorAudit"/>. Null for jobs, which record it themselves.</param>
     /// <param name="RunAsync">Does it.</param>
     private sealed record Step(string? Change, Func<CancellationToken, Task> RunAsync);
 

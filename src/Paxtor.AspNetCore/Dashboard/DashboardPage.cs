@@ -29,6 +29,7 @@ internal sealed class DashboardPage(
         ("dashboard.js", "text/javascript; charset=utf-8"),
         ("icon.svg", "image/svg+xml"),
         ("jobs.js", "text/javascript; charset=utf-8"),
+        ("page.js", "text/javascript; charset=utf-8"),
         ("states.js", "text/javascript; charset=utf-8"),
     ];
 
@@ -145,14 +146,7 @@ internal sealed class DashboardPage(
         {
             // Null for a lock without an owner. It is no error, and browsers log each 404 as one.
             T found = await answer.ConfigureAwait(false);
-            await context
-                .Response.WriteAsJsonAsync(
-                    found,
-                    DashboardFeed.FormatOf<T>(),
-                    contentType: null,
-                    context.RequestAborted
-                )
-                .ConfigureAwait(false);
+            await DashboardActions.WriteAsync(context, found).ConfigureAwait(false);
         }
         catch (Exception e) when (!context.Response.HasStarted && DashboardActions.StatusOf(e) is { } status)
         {
@@ -167,7 +161,7 @@ internal sealed class DashboardPage(
         IQueryCollection query = context.Request.Query;
         return new RowQuery(
             int.TryParse(query["offset"], out int offset) ? Math.Max(0, offset) : 0,
-            int.TryParse(query["count"], out int count) ? Math.Clamp(count, 0, 100) : 50,
+            int.TryParse(query["count"], out int count) ? Math.Clamp(count, 0, RowQuery.MaxRows) : 50,
             query["search"].ToString() is { Length: > 0 } search ? search : null,
             query["node"].ToString() is { Length: > 0 } node ? node : null,
             query["waiting"] == "1"

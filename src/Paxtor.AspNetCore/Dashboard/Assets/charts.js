@@ -1,5 +1,5 @@
 // The charts of the overview: what all nodes have done in the last minutes.
-import { count, h, list, shortName, state } from './dashboard.js';
+import { count, h, list, shortName, state } from './page.js';
 
 /**
  * Each series has a value for each step, the latest last, and null where there is none.

@@ -2,18 +2,15 @@
 // page is drawn from it. Lists of locks and names fetch the rows in view.
 // @ts-nocheck
 
-// These import from this file in turn, and may use that only within functions.
 import { drawCharts } from './charts.js';
 import { drawJobs, jobDetail } from './jobs.js';
+import {
+  $, ago, at, button, buttons, clock, count, detailLink, draw, empty, facts, h, here, isDatabase, link, list, lockLink,
+  nodeLink, number, once, onDraw, patch, patchFocused, place, plain, request, shortName, span, state, table, unknown,
+  unreadable, until,
+} from './page.js';
 import { storedActors, storedState } from './states.js';
 
-export {
-  ago, button, buttons, count, draw, empty, facts, h, here, list, lockLink, nodeLink, now, number, plain, shortName,
-  span, state, table, unknown, unreadable, until,
-};
-
-/** @type {Record<string, any>} */
-const state = {}; // now, you, cluster, members, nodes, keys, services, pools, events, activity
 const views = {
   overview: ['Overview', drawOverview],
   locks: ['Locks', (query) => drawList(locks, query)],
@@ -23,90 +20,10 @@ const views = {
   pools: ['Pools', drawPools],
   events: ['Events', () => [h('h1', null, 'Events'), eventList(state.events, true)]],
 };
-const $ = (selector) => document.querySelector(selector);
-const svg = 'http://www.w3.org/2000/svg';
-
-// ── Drawing ─────────────────────────────────────────────────────────────────────────────────────────────────────────
-
-/** Describes an element. A property `key` finds the same element again, `made` is called once with the new element. */
-const h = (tag, props, ...children) => ({ tag, props: props ?? {}, children });
-
-/** Makes the children of an element what they should be, and touches only what differs. So focus and scroll stay. */
-function patch(parent, wanted) {
-  const items = [wanted].flat(Infinity).filter((item) => item !== null && item !== undefined && item !== false && item !== '');
-  const keys = new Set(items.map((item) => item.props?.key));
-  const keyed = new Map();
-  for (const child of [...parent.childNodes]) {
-    if (child.key === undefined) continue;
-    // An element without a key is found only at its place. So those that have gone are removed first.
-    if (keys.has(child.key)) keyed.set(child.key, child);
-    else child.remove();
-  }
-  let at = parent.firstChild;
-  for (const item of items) {
-    let node;
-    if (typeof item !== 'object') {
-      node = at?.nodeType === Node.TEXT_NODE ? at : document.createTextNode('');
-      if (node.data !== String(item)) node.data = item;
-    } else {
-      const { tag, props, children } = item;
-      node = props.key !== undefined ? keyed.get(props.key) : at?.key === undefined ? at : null;
-      if (node?.localName !== tag) {
-        node = tag === 'svg' || tag === 'path' ? document.createElementNS(svg, tag) : document.createElement(tag);
-        node.key = props.key;
-        props.made?.(node);
-      }
-      setProperties(node, props);
-      if (!props.made) patch(node, children);
-    }
-    if (node === at) at = at.nextSibling;
-    else parent.insertBefore(node, at);
-  }
-  while (at) {
-    const next = at.nextSibling;
-    at.remove();
-    at = next;
-  }
-}
-
-/** Does the same, and moves the focus to another element if the one that had it has gone. */
-function patchFocused(parent, wanted, another) {
-  const hadFocus = parent.contains(document.activeElement);
-  patch(parent, wanted);
-  if (hadFocus && !parent.contains(document.activeElement)) another()?.focus({ preventScroll: true });
-}
-
-function setProperties(node, props) {
-  const before = node.props ?? {};
-  for (const name of Object.keys(before)) if (!(name in props)) setProperty(node, name, null);
-  for (const [name, value] of Object.entries(props)) if (before[name] !== value) setProperty(node, name, value);
-  node.props = props;
-}
-
-function setProperty(node, name, value) {
-  if (name === 'key' || name === 'made') return;
-  if (name.startsWith('on')) node[name] = value;
-  else if (name === 'top') node.style.top = value + 'px';
-  else if (name === 'width') node.style.width = value * 100 + '%';
-  else if (name === 'checked') node.checked = !!value;
-  else if (name === 'value' && node.localName === 'input') node.value !== value && (node.value = value);
-  else if (value === null || value === undefined || value === false) node.removeAttribute(name);
-  else node.setAttribute(name, value === true && !name.startsWith('aria-') ? '' : value);
-}
-
-let drawing = false;
-/** Draws the page soon, once for all changes until then. */
-function draw() {
-  if (drawing) return;
-  drawing = true;
-  requestAnimationFrame(() => {
-    drawing = false;
-    drawPage();
-  });
-}
 
 function drawPage() {
-  const { view, query } = place();
+  const { view: asked, query } = place();
+  const view = Object.hasOwn(views, asked) ? asked : 'overview';
   document.title = `${views[view][0]} · ${state.cluster?.cluster ?? 'Paxtor'}`;
   const isUseful = { pools: state.pools?.length > 0, nodes: allNodes().length > longTable };
   patch($('nav'), Object.entries(views).filter(([name]) => (isUseful[name] ?? true) || name === view).map(
@@ -122,7 +39,6 @@ function drawPage() {
   }
   patch(main, state.cluster || connection.lost ? views[view][1](query) : h('p', { class: 'soft' }, 'Connecting …'));
   drawDetail(query);
-  if ($('dialog').open) drawQuestion();
 }
 
 function badge(view) {
@@ -140,81 +56,9 @@ function connectionProblem() {
     : 'The server is unreachable. Retrying …';
 }
 
-// ── Places: #view?query ─────────────────────────────────────────────────────────────────────────────────────────────
-
-function place() {
-  const [view, query] = location.hash.slice(1).split('?');
-  return { view: Object.hasOwn(views, view) ? view : 'overview', query: new URLSearchParams(query) };
-}
-
-function link(view, query = {}) {
-  const text = new URLSearchParams(Object.entries(query).filter(([, value]) => value)).toString();
-  return `#${view}${text && '?' + text}`;
-}
-
-/** Returns the link to this place with another query. */
-function here(change) {
-  const { view, query } = place();
-  return link(view, { ...Object.fromEntries(query), ...change });
-}
-
-const nodeLink = (name) => name && h('a', { href: here({ node_: name, lock_: '', name_: '' }) }, shortName(name));
-
-/** The name of a node without its host, unless another node has the same. */
-function shortName(name) {
-  const parts = name.split('@');
-  return parts.length === 2 && (fullNames().get(parts[0]) ?? name) === name ? parts[0] : name;
-}
-
-/** Returns a function that computes something from parts of the state, once for each state. There may be 1,000 nodes. */
-function once(names, compute) {
-  let seen = [], result;
-  return () => {
-    if (seen.length === 0 || names.some((name, i) => state[name] !== seen[i])) result = compute(...(seen = names.map((name) => state[name])));
-    return result;
-  };
-}
-
-const fullNames = once(['nodes'], (nodes = []) => {
-  const all = new Map();
-  for (const { name } of nodes) all.set(name.split('@')[0], all.has(name.split('@')[0]) ? '' : name);
-  return all;
-});
-const knownNodes = once(['nodes', 'cluster', 'events'], (nodes, cluster, events = []) => // also those that have left
-  new Set([...allNodes(), ...events.map((event) => ({ name: event.node }))].map((node) => node.name)));
-
-// ── Words and figures ───────────────────────────────────────────────────────────────────────────────────────────────
-
-// Made once, since `toLocaleString` makes one each time, which is slow.
-const numbers = new Intl.NumberFormat('en');
-const clocks = new Intl.DateTimeFormat([], { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' });
 const days = new Intl.DateTimeFormat([], { dateStyle: 'full' });
-const moments = new Intl.DateTimeFormat([], { dateStyle: 'medium', timeStyle: 'medium' });
-const number = (value) => numbers.format(value);
-const count = (value, one, many = one + 's') => `${number(value)} ${value === 1 ? one : many}`;
-const clock = (time) => clocks.format(new Date(time));
-const now = () => Date.now() + (state.ahead ?? 0);
-
-function span(milliseconds) {
-  const seconds = Math.max(0, Math.round(milliseconds / 1000));
-  if (seconds < 120) return `${seconds} s`;
-  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
-  if (seconds < 172800) return `${Math.floor(seconds / 3600)} h`;
-  return `${number(Math.floor(seconds / 86400))} days`;
-}
-
-const ago = (time) => time && h('time', { datetime: time, title: moments.format(new Date(time)) }, span(now() - new Date(time)));
-const until = (time) => time && h('time', { datetime: time, title: moments.format(new Date(time)) }, `in ${span(new Date(time) - now())}`);
-const at = (time) => h('time', { datetime: time, title: moments.format(new Date(time)) }, clock(time));
-const list = (words) => new Intl.ListFormat('en').format(words);
 const either = (words) => new Intl.ListFormat('en', { type: 'disjunction' }).format(words);
 const hidden = (text) => h('span', { class: 'hidden' }, text);
-const empty = (title, ...text) => h('p', { class: 'empty' }, h('b', null, title), text);
-/** Whether the store is one database server, which has neither votes nor a leader. */
-const isDatabase = (cluster) => cluster?.engine === 'PostgreSQL';
-/** Stands where something is not known yet. */
-const unknown = () => (state.cluster?.hasQuorum ? 'Loading …'
-  : `Unavailable without ${isDatabase(state.cluster) ? 'the database' : 'a quorum'}`);
 
 // ── Overview ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -304,12 +148,6 @@ const allNodes = once(['nodes', 'cluster'], (nodes = [], cluster) => {
   return [...all.values()].sort((a, b) => !a.voter - !b.voter || byName.compare(a.name, b.name));
 });
 
-/** A table. A column is [title, class], a row [key, ...cells]. */
-const table = (label, columns, rows) => h('table', { 'aria-label': label },
-  h('thead', null, h('tr', null, columns.map(([title, type]) => h('th', { class: type }, title)))),
-  h('tbody', null, rows.map(([key, ...cells]) => h('tr', { key },
-    cells.map((content, i) => h(i === 0 ? 'th' : 'td', { class: columns[i][1], scope: i === 0 && 'row' }, content))))));
-
 /** Shows the members of etcd. They are no nodes. */
 const drawServers = ({ engine, servers }) => h('section', { key: 'servers' }, h('h2', null, `${engine} members`),
   table(`${engine} members`, [['Member'], ['Endpoint', 'wide'], ['Role'], ['State']], servers.map((server) =>
@@ -372,12 +210,6 @@ function deadlocks(most = Infinity) {
     all.length > most && h('a', { href: '#locks' }, `${all.length - most} more`));
 }
 
-const lockLink = (key) => h('a', { href: here({ lock_: key, name_: '', node_: '' }) }, h('code', null, plain(key)));
-
-/** A key that is a text, without its quotes. Characters that would turn the text around them are named instead. */
-const plain = (key) => (/^"([^"\\]+)"$/.exec(key)?.[1] ?? key)
-  .replace(/[\u200e\u200f\u202a-\u202e\u2066-\u2069]/g, (turn) => '\\u' + turn.charCodeAt(0).toString(16));
-
 /** The key of a named process without its class, which the list shows beside it. */
 const plainName = (name) => {
   const start = `("${name.class}", `;
@@ -401,15 +233,12 @@ function eventList(events, hasDays) {
   return h('ol', { class: 'events' }, rows);
 }
 
+const knownNodes = once(['nodes', 'cluster', 'events'], (nodes, cluster, events = []) => // also those that have left
+  new Set([...allNodes(), ...events.map((event) => ({ name: event.node }))].map((node) => node.name)));
+
 /** Makes links of the nodes that are named in a text. */
 function withLinks(text) {
   return text.split(/([^\s,;:()"]+@[^\s,;()"]*[\w\]])/).map((part) => (knownNodes().has(part) ? nodeLink(part) : part));
-}
-
-function unreadable(records, command) {
-  return records > 0 && h('p', { key: 'unreadable', class: 'bad' },
-    `The list omits ${count(records, 'unreadable record')}. For details, run `,
-    h('code', null, `paxtor ${command}`), '.');
 }
 
 function drawPools() {
@@ -481,28 +310,19 @@ class Rows {
     }
     this.fetching = true;
     const { filter } = this;
-    try {
-      const shown = Math.ceil((this.element?.clientHeight ?? 800) / this.rowHeight);
-      const from = Math.max(0, Math.floor(this.top / this.rowHeight) - Math.max(0, Math.floor((100 - shown) / 2)));
-      const answer = await fetch(`api/${this.path}?offset=${from}&count=100&${filter}`);
-      if (filter !== this.filter) return;
-      if (!answer.ok) {
-        this.problem = (await answer.json().catch(() => null))?.message ?? `The server returned HTTP ${answer.status}.`;
-        return;
-      }
-      const { total, offset, rows } = await answer.json();
-      if (filter === this.filter) this.take(total, offset, rows);
-    } catch {
-      this.problem = 'The server is unreachable.';
-    } finally {
-      this.fetching = false;
-      this.retryAt = Date.now() + 2000;
-      if (this.again || filter !== this.filter) {
-        this.again = false;
-        this.fetch();
-      }
-      draw();
+    const shown = Math.ceil((this.element?.clientHeight ?? 800) / this.rowHeight);
+    const from = Math.max(0, Math.floor(this.top / this.rowHeight) - Math.max(0, Math.floor((100 - shown) / 2)));
+    const { value, problem } = await request(`api/${this.path}?offset=${from}&count=100&${filter}`);
+    this.fetching = false;
+    this.retryAt = Date.now() + 2000;
+    if (filter !== this.filter) this.again = true;
+    else if (problem) this.problem = problem;
+    else this.take(value.total, value.offset, value.rows);
+    if (this.again) {
+      this.again = false;
+      this.fetch();
     }
+    draw();
   }
 
   /** Takes new rows. The active one stays active if it has moved. */
@@ -597,7 +417,7 @@ class Rows {
   }
 
   open(row) {
-    location.hash = here({ lock_: '', name_: '', node_: '', [this.parameter]: row.key });
+    location.hash = detailLink({ [this.parameter]: row.key });
   }
 }
 
@@ -722,7 +542,7 @@ function drawDetail(query) {
   if (isNew) panel.querySelector('h2').focus();
 }
 
-const close = () => { location.hash = here({ node_: '', lock_: '', name_: '', job_: '' }); };
+const close = () => { location.hash = detailLink({ job_: '' }); };
 
 let detailTurns = 0; // An answer may overtake the one before it.
 
@@ -730,17 +550,14 @@ async function fetchDetail(version) {
   detail.version = version;
   const { kind, key } = detail;
   const turn = ++detailTurns;
-  const answer = await fetch(`api/${kind.slice(0, -1)}?key=${encodeURIComponent(key)}`).catch(() => null);
-  const value = await answer?.json().catch(() => ({ message: `The server returned HTTP ${answer.status}.` }));
+  const { value, problem, isReached } = await request(`api/${kind.slice(0, -1)}?key=${encodeURIComponent(key)}`);
   if (detail.kind !== kind || detail.key !== key || turn < detail.shown) return;
   detail.shown = turn;
-  if (!answer?.ok) setTimeout(() => { detail.version = null; }, 2000); // The next drawing asks again.
-  if (answer?.ok || detail.value === undefined) detail.value = value;
+  if (problem) setTimeout(() => { detail.version = null; }, 2000); // The next drawing asks again.
+  if (!problem) detail.value = value;
+  else if (isReached && detail.value === undefined) detail.value = { message: problem };
   draw();
 }
-
-const facts = (...pairs) => h('dl', null, pairs.filter(([, value]) => value !== undefined && value !== null && value !== false && value !== '')
-  .map(([name, value]) => [h('dt', null, name), h('dd', null, value)]));
 
 function nodeDetail(name) {
   const node = allNodes().find((one) => one.name === name);
@@ -808,13 +625,6 @@ function nameDetail(key, name) {
 
 // ── Actions ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-const roles = ['viewer', 'member', 'operator'];
-const buttons = (...items) => items.some((item) => item) && h('div', { class: 'buttons' }, items);
-
-/** A button for users who have at least this role. */
-const button = (role, text, action) =>
-  roles.indexOf(state.you?.role) >= roles.indexOf(role) && h('button', { onclick: () => ask(text, action) }, text);
-
 const release = (key, owner) => ({
   action: 'release-lock', body: { key, token: owner.token }, question: `Release the lock ${plain(key)}?`,
   text: `The owner on ${owner.node} is notified that it has lost the lock, and the next waiter acquires it.`,
@@ -858,66 +668,6 @@ const replaceVoter = (voter) => () => {
     choices: willing.map((node) => node.name), needsChoice: true, done: `${voter} is being replaced.`,
   };
 };
-
-/** Draws the question that is open. */
-let drawQuestion = () => {};
-
-/** Asks whether to do something, and does it. A function as action is called whenever the state has changed. */
-function ask(verb, wanted) {
-  const dialog = $('dialog');
-  let chosen, isWorking, problem;
-  const drawMine = drawQuestion = () => {
-    const { action, body, question, text, choices = [], needsChoice, done } = typeof wanted === 'function' ? wanted() : wanted;
-    const by = choices.includes(chosen) ? chosen : choices[0];
-    patch(dialog, [
-      h('h2', { id: 'question' }, question),
-      h('p', null, text),
-      choices.length > 0 && h('label', { key: 'by' }, 'Replace with ',
-        h('select', { onchange: (event) => { chosen = event.target.value; drawQuestion(); } }, choices.map((name) => h('option', { key: name, selected: name === by }, name)))),
-      problem && h('p', { key: 'problem', class: 'bad', role: 'alert' }, problem),
-      h('div', { key: 'buttons', class: 'buttons' },
-        h('button', { autofocus: true, onclick: () => dialog.close() }, 'Cancel'),
-        h('button', {
-          // A disabled button would lose the focus.
-          class: 'main', 'aria-disabled': isWorking, disabled: needsChoice && choices.length === 0,
-          onclick: async () => {
-            if (isWorking) return;
-            [isWorking, problem] = [true, null];
-            drawQuestion();
-            problem = await send(action, choices.length > 0 ? { ...body, by } : body);
-            isWorking = false;
-            if (!dialog.open || drawQuestion !== drawMine) return tell(problem ?? done); // It was closed meanwhile.
-            if (problem) return drawQuestion();
-            dialog.close();
-            tell(done);
-          },
-        }, isWorking ? 'Working …' : verb)),
-    ]);
-  };
-  dialog.replaceChildren();
-  drawQuestion();
-  dialog.showModal();
-}
-
-/** Sends an action. Returns what went wrong, or null. */
-async function send(action, body) {
-  try {
-    const answer = await fetch(`api/actions/${action}`, {
-      method: 'POST', headers: { 'Content-Type': 'application/json', 'Paxtor-Action': action }, body: JSON.stringify(body),
-    });
-    return answer.ok ? null
-      : ((await answer.json().catch(() => null))?.message ?? `The server returned HTTP ${answer.status}.`);
-  } catch {
-    return 'The server is unreachable. The outcome of the action is unknown.';
-  }
-}
-
-let telling;
-function tell(text) {
-  $('.done').textContent = text;
-  clearTimeout(telling);
-  telling = setTimeout(() => { $('.done').textContent = ''; }, 6000);
-}
 
 // ── The feed ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -970,5 +720,6 @@ setInterval(() => {
   if (Date.now() - Math.max(connection.since, connection.heard ?? 0) > 40_000) follow();
   draw(); // ages
 }, 1000);
+onDraw(drawPage);
 follow();
 draw();

@@ -1,8 +1,8 @@
 // Scheduled jobs: their list, and the history and actions of one.
 import {
-  ago, button, buttons, empty, facts, h, here, lockLink, nodeLink, now, plain, span, state, table, unknown, unreadable,
-  until,
-} from './dashboard.js';
+  ago, button, buttons, detailLink, empty, facts, h, lockLink, nodeLink, now, plain, span, state, table, unknown,
+  unreadable, until,
+} from './page.js';
 
 /**
  * @typedef {{ begun?: string, ended?: string, outcome?: 'running' | 'succeeded' | 'failed' | 'interrupted' }} Attempt
@@ -27,7 +27,7 @@ export function drawJobs() {
         '. It runs on exactly one node each time it is due.')
       : table('Schedules', columns, jobs.map((job) => [
         job.key,
-        h('a', { href: here({ job_: job.key, lock_: '', name_: '', node_: '' }) }, h('code', null, plain(job.key))),
+        h('a', { href: detailLink({ job_: job.key }) }, h('code', null, plain(job.key))),
         job.schedule, outcomeOf(job), nextRun(job), leaderOf(job)])),
   ];
 }

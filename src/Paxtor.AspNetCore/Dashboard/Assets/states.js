@@ -1,5 +1,7 @@
 // The stored states and reminders of actors. They are application data, and are read only when the user asks.
-import { buttons, count, draw, empty, facts, h, here, now, number, plain, state, until } from './dashboard.js';
+import {
+  buttons, count, detailLink, draw, empty, facts, h, now, number, plain, request, state, until,
+} from './page.js';
 
 /**
  * @typedef {{ format: string, text: string, bytes: number, shownBytes: number, version: number }} StateText
@@ -24,12 +26,8 @@ async function read(reading, path, prepare = (answer) => answer) {
   if (reading.isLoading) return;
   reading.isLoading = true;
   draw();
-  const response = await fetch(path).catch(() => null);
-  const body = await response?.json().catch(() => null);
-  reading.isLoading = false;
-  reading.answer = response?.ok && body ? prepare(body) : undefined;
-  reading.problem = reading.answer ? undefined
-    : body?.message ?? (response ? `The server returned HTTP ${response.status}.` : 'The server is unreachable.');
+  const { value, problem } = await request(path);
+  Object.assign(reading, { isLoading: false, answer: problem ? undefined : prepare(value), problem });
   draw();
 }
 
@@ -126,6 +124,6 @@ export function storedActors(search) {
       problemOf(lookup),
       h('p', { class: 'soft', role: 'status' }, summary),
       answer && h('ul', null, answer.keys.map((key) => h('li', { key },
-        h('a', { href: here({ name_: key, lock_: '', node_: '' }) }, h('code', null, plain(key))))))),
+        h('a', { href: detailLink({ name_: key }) }, h('code', null, plain(key))))))),
   ];
 }
