@@ -125,13 +125,8 @@ public sealed class FenceAnalyzer : DiagnosticAnalyzer
         {
             IPropertyReferenceOperation member => OtherMembers.Contains(member.Property.Name),
             IInvocationOperation member => OtherMembers.Contains(member.TargetMethod.Name),
-            IIsPatternOperation
-            {
-                Pattern: IConstantPatternOperation or INegatedPatternOperation { Pattern: IConstantPatternOperation }
-            } => true,
-            IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals } => true,
             IConditionalAccessOperation or IUsingOperation => true,
-            _ => false,
+            _ => LockAnalyzer.IsCompared(handle),
         };
     }
 
@@ -189,16 +184,7 @@ public sealed class FenceAnalyzer : DiagnosticAnalyzer
             || method.Name.StartsWith("Append", StringComparison.Ordinal)
         ) && KnownTypes.Is(method.ContainingType, "System.IO.File");
 
-    private static bool Derives(IMethodSymbol method, string type)
-    {
-        for (INamedTypeSymbol? at = method.ContainingType; at is not null; at = at.BaseType)
-        {
-            if (KnownTypes.Is(at, type))
-                return true;
-        }
-
-        return false;
-    }
+    private static bool Derives(IMethodSymbol method, string type) => KnownTypes.Derives(method.ContainingType, type);
 
     /// <summary>Returns the name of a write for the message, such as <c>File.WriteAllText</c>.</summary>
     private static string Name(IOperation write) =>

@@ -12,7 +12,7 @@ namespace Paxtor.Generators;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class HandlerAnalyzer : DiagnosticAnalyzer
 {
-    private static readonly HashSet<string> BlockingMethods = new(StringComparer.Ordinal)
+    private static readonly HashSet<string> BlockingMembers = new(StringComparer.Ordinal)
     {
         "System.Threading.Tasks.Task.Wait",
         "System.Threading.Tasks.Task.WaitAll",
@@ -30,10 +30,6 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
         "System.Runtime.CompilerServices.TaskAwaiter<TResult>.GetResult",
         "System.Runtime.CompilerServices.ValueTaskAwaiter.GetResult",
         "System.Runtime.CompilerServices.ValueTaskAwaiter<TResult>.GetResult",
-    };
-
-    private static readonly HashSet<string> BlockingProperties = new(StringComparer.Ordinal)
-    {
         "System.Threading.Tasks.Task<TResult>.Result",
         "System.Threading.Tasks.ValueTask<TResult>.Result",
     };
@@ -67,7 +63,7 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
     private static void Property(OperationAnalysisContext context)
     {
         IPropertySymbol property = ((IPropertyReferenceOperation)context.Operation).Property;
-        if (property.Name == "Result" && BlockingProperties.Contains(Name(property)))
+        if (property.Name == "Result" && BlockingMembers.Contains(Name(property)))
             Report(context, Rules.Blocking, "." + property.Name, context.ContainingSymbol.ContainingType?.Name ?? "");
     }
 
@@ -76,7 +72,7 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
         IInvocationOperation call = (IInvocationOperation)context.Operation;
         IMethodSymbol method = call.TargetMethod;
         INamedTypeSymbol? process = context.ContainingSymbol.ContainingType;
-        if (BlockingMethods.Contains(Name(method)))
+        if (BlockingMembers.Contains(Name(method)))
             Report(context, Rules.Blocking, method.Name + "()", process?.Name ?? "");
         else if (
             method.Name == "ConfigureAwait"
@@ -118,12 +114,8 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
         );
 
     private static bool HasAttribute(ISymbol symbol) =>
-        symbol
-            .GetAttributes()
-            .Any(static a =>
-                KnownTypes.Is(a.AttributeClass, "Paxtor.ReentrantAttribute")
-                || KnownTypes.Is(a.AttributeClass, "Paxtor.AlwaysInterleaveAttribute")
-            );
+        KnownTypes.Attribute(symbol, "Paxtor.ReentrantAttribute") is not null
+        || KnownTypes.Attribute(symbol, "Paxtor.AlwaysInterleaveAttribute") is not null;
 
     private static bool IsStream(ISymbol symbol) =>
         symbol

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
@@ -8,9 +9,13 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Paxtor.Generators;
 
 /// <summary>
-/// Reports states and messages that the default serializer does not restore. It reports at the end of the compilation,
-/// because any method may fill a member or replace the serializer.
+/// Reports states and messages that the default serializer is certain not to restore. It reports at the end of the
+/// compilation, because any method may replace the serializer.
 /// </summary>
+/// <remarks>
+/// Whether a private field or a comparer is lost depends on the value, which the node verifies. A guess from the code
+/// would break the builds of correct programs.
+/// </remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class RoundTripAnalyzer : DiagnosticAnalyzer
 {
@@ -21,7 +26,7 @@ public sealed class RoundTripAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
     {
-        // The generated part of a class may restore a member.
+        // Generated code may replace the serializer too.
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.Analyze);
         context.EnableConcurrentExecution();
         context.RegisterCompilationStartAction(Start);
@@ -35,19 +40,17 @@ public sealed class RoundTripAnalyzer : DiagnosticAnalyzer
         if (types.Any(t => t.AllInterfaces.Contains(serializer, SymbolEqualityComparer.Default)))
             return;
         PayloadGraph graph = new(context.Compilation.Assembly, types, context.CancellationToken);
-        if (graph.Violations.Count + graph.Hidden.Count + graph.StateTypes.Count == 0)
+        if (graph.Violations.Count + graph.StateTypes.Count == 0)
             return;
-        MemberUses uses = new(graph);
-        StateValues values = new(graph);
+        ConcurrentQueue<Diagnostic> findings = new(graph.Violations);
         bool isReplaced = false;
-        if (graph.Hidden.Count + graph.StateMembers.Count > 0)
-            context.RegisterOperationBlockAction(c => uses.Add(c.OwningSymbol, c.OperationBlocks));
         context.RegisterOperationAction(
             c =>
             {
                 if (ReplacesSerializer(c.Operation))
                     isReplaced = true;
-                values.Add(c.Operation);
+                if (FindDerivedSave(c.Operation, graph) is { } found)
+                    findings.Enqueue(found);
             },
             OperationKind.SimpleAssignment,
             OperationKind.Argument
@@ -56,7 +59,7 @@ public sealed class RoundTripAnalyzer : DiagnosticAnalyzer
         {
             if (isReplaced)
                 return;
-            foreach (Diagnostic found in graph.Violations.Concat(uses.FindLost()).Concat(values.FindLost(uses)))
+            foreach (Diagnostic found in findings)
                 end.ReportDiagnostic(found);
         });
     }
@@ -66,6 +69,26 @@ public sealed class RoundTripAnalyzer : DiagnosticAnalyzer
             ? space.GetMembers().SelectMany(TypesOf)
             : container.GetTypeMembers().SelectMany(TypesOf).Prepend((INamedTypeSymbol)container);
 
+    /// <summary>Reports <c>state.SaveAsync(new Derived())</c> for a state that declares no derived types.</summary>
+    private static Diagnostic? FindDerivedSave(IOperation operation, PayloadGraph graph) =>
+        operation is IArgumentOperation { Parameter: { ContainingSymbol.Name: "SaveAsync" } state } argument
+        && StateRules.IsState(state.ContainingType)
+        && graph.StateTypes.Contains(state.Type.OriginalDefinition)
+        && Plain(argument.Value) is IObjectCreationOperation { Type: { } actual } creation
+        && PayloadRules.WithBases(actual.BaseType).Contains(state.Type, SymbolEqualityComparer.Default)
+            ? Diagnostic.Create(
+                Rules.LostData,
+                creation.Syntax.GetLocation(),
+                $"This {PayloadRules.Short(actual)} would be read back as {state.Type.Name}",
+                "saving the state fails",
+                $"mark {state.Type.Name} with [JsonDerivedType(typeof({PayloadRules.Short(actual)}), \"…\")]"
+            )
+            : null;
+
+    /// <summary>Returns an expression without its built-in conversions.</summary>
+    private static IOperation Plain(IOperation value) =>
+        value is IConversionOperation { OperatorMethod: null } conversion ? Plain(conversion.Operand) : value;
+
     // A JsonPayloadSerializer with options counts, since they may have converters or another resolver.
     private static bool ReplacesSerializer(IOperation operation) =>
         operation
@@ -74,6 +97,6 @@ public sealed class RoundTripAnalyzer : DiagnosticAnalyzer
                 Target: IPropertyReferenceOperation { Property: { Name: "Serializer" } property }
             } assignment
         && KnownTypes.Is(property.Type, "Paxtor.IPayloadSerializer")
-        && Values.Plain(assignment.Value)
+        && Plain(assignment.Value)
             is not IObjectCreationOperation { Type.Name: "JsonPayloadSerializer", Arguments.IsEmpty: true };
 }

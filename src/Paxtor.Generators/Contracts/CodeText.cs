@@ -1,44 +1,23 @@
-using System.Text;
+using System.Collections.Generic;
+using System.Linq;
 
 namespace Paxtor.Generators;
 
-/// <summary>Source text with its indentation.</summary>
-internal sealed class CodeText
+/// <summary>Fills the templates of generated code.</summary>
+internal static class CodeText
 {
-    private readonly StringBuilder text = new();
-    private int depth;
+    /// <summary>Joins parts for a hole that stands alone on its line, at a depth of indentation.</summary>
+    public static string Lines(int depth, IEnumerable<string> parts, string separator = "\n") =>
+        string.Join(
+            "\n",
+            Split(string.Join(separator, parts))
+                .Select((line, i) => i == 0 || line.Length == 0 ? line : new string(' ', 4 * depth) + line)
+        );
 
-    public CodeText Line(string line = "")
-    {
-        if (line.Length > 0)
-            text.Append(' ', 4 * depth).Append(line);
-        text.Append('\n');
-        return this;
-    }
+    /// <summary>Removes the lines of empty holes, which consist of their indentation.</summary>
+    public static string Finish(string code) =>
+        string.Join("\n", Split(code).Where(static line => line.Length == 0 || line.Trim().Length > 0)) + "\n";
 
-    public CodeText Open(string? line = null)
-    {
-        if (line is not null)
-            Line(line);
-        Line("{");
-        depth++;
-        return this;
-    }
-
-    public CodeText Close()
-    {
-        depth--;
-        return Line("}");
-    }
-
-    /// <summary>Adds a line that continues the one before.</summary>
-    public CodeText Continued(string line)
-    {
-        depth++;
-        Line(line);
-        depth--;
-        return this;
-    }
-
-    public override string ToString() => text.ToString();
+    // A template has the line breaks of the checkout.
+    private static string[] Split(string code) => code.Replace("\r", "").Split('\n');
 }

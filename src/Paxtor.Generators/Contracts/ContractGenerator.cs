@@ -10,23 +10,24 @@ namespace Paxtor.Generators;
 [Generator(LanguageNames.CSharp)]
 public sealed class ContractGenerator : IIncrementalGenerator
 {
-    /// <summary>The name of the step that creates the models. Tests use it to see what is generated again.</summary>
+    /// <summary>The name of the step that writes the files. Tests use it to see what is generated again.</summary>
     public const string ModelStep = "PaxtorContracts";
 
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
-        IncrementalValuesProvider<ContractModel> contracts = context
+        // Text holds no objects of the compiler, and compares equal while the contract is unchanged.
+        IncrementalValuesProvider<(string Name, string Code)> files = context
             .SyntaxProvider.ForAttributeWithMetadataName(
                 KnownTypes.ContractAttribute,
                 static (node, _) => node is InterfaceDeclarationSyntax,
-                static (c, token) => ContractReader.Read((INamedTypeSymbol)c.TargetSymbol, token)
+                static (c, token) =>
+                    ContractWriter.For((INamedTypeSymbol)c.TargetSymbol, token) is { } writer
+                        ? (Name: writer.Holder + ".g.cs", Code: writer.Write())
+                        : default
             )
-            .Where(static m => m is not null)
-            .Select(static (m, _) => m!)
+            .Where(static file => file.Name is not null)
             .WithTrackingName(ModelStep);
-        context.RegisterSourceOutput(contracts, static (output, model) =>
-            output.AddSource(model.Holder + ".g.cs", ContractWriter.Write(model))
-        );
+        context.RegisterSourceOutput(files, static (output, file) => output.AddSource(file.Name, file.Code));
     }
 }

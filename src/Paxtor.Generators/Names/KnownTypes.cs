@@ -18,6 +18,10 @@ internal static class KnownTypes
     public static bool Is(ITypeSymbol? type, string fullName) =>
         type is INamedTypeSymbol && TypeNames.Of(type.OriginalDefinition) == fullName;
 
+    /// <summary>Whether a type is the named one, or derives from it.</summary>
+    public static bool Derives(ITypeSymbol? type, string fullName) =>
+        type is not null && (Is(type, fullName) || Derives(type.BaseType, fullName));
+
     public static AttributeData? Attribute(ISymbol symbol, string fullName) =>
         symbol.GetAttributes().FirstOrDefault(a => Is(a.AttributeClass, fullName));
 

@@ -16,32 +16,16 @@ internal static class MethodNames
     {
         string?[] given = [.. methods.Select(KnownTypes.GivenName)];
         string[] names = [.. methods.Select((m, i) => given[i] ?? m.Name)];
-        Distinguish(methods, given, names, static m => Signature(m));
-        Distinguish(methods, given, names, static m => $"{TypeNames.Of(m.ContainingType)}.{Signature(m)}");
+        Distinguish(Signature);
+        Distinguish(static m => $"{TypeNames.Of(m.ContainingType)}.{Signature(m)}");
         return names;
+
+        void Distinguish(Func<IMethodSymbol, string> longer) =>
+            names = [
+                .. names.Select((n, i) => given[i] is null && names.Count(o => o == n) > 1 ? longer(methods[i]) : n),
+            ];
     }
 
     private static string Signature(IMethodSymbol method) =>
         $"{method.Name}({string.Join(",", method.Parameters.Select(static p => TypeNames.Of(p.Type)))})";
-
-    private static void Distinguish(
-        IReadOnlyList<IMethodSymbol> methods,
-        string?[] given,
-        string[] names,
-        Func<IMethodSymbol, string> longer
-    )
-    {
-        HashSet<string> twice =
-        [
-            .. names
-                .GroupBy(static n => n, StringComparer.Ordinal)
-                .Where(static g => g.Skip(1).Any())
-                .Select(static g => g.Key),
-        ];
-        for (int i = 0; i < names.Length; i++)
-        {
-            if (given[i] is null && twice.Contains(names[i]))
-                names[i] = longer(methods[i]);
-        }
-    }
 }

@@ -63,15 +63,15 @@ internal static class ContractRules
             yield return new(Rules.Member, method, name, "protected");
         if (method.IsGenericMethod)
             yield return new(Rules.GenericMethod, method, name);
-        if (ReturnShapes.Of(method) is not { } shape)
+        if (ReturnShape.Of(method) is not { } shape)
         {
             yield return new(Rules.Result, method, name, method.ReturnType.ToDisplayString());
         }
-        else if (ReturnShapes.HasResult(shape))
+        else if (shape.Result is { } result)
         {
             if (KnownTypes.Attribute(method, KnownTypes.OneWayAttribute) is not null)
                 yield return new(Rules.OneWayResult, method, name);
-            if (PayloadRules.Check(((INamedTypeSymbol)method.ReturnType).TypeArguments[0]) is { } reason)
+            if (PayloadRules.Check(result) is { } reason)
                 yield return new(Rules.Payload, method, name + " result", reason);
         }
 

@@ -7,8 +7,8 @@ using Microsoft.CodeAnalysis;
 namespace Paxtor.Generators;
 
 /// <summary>
-/// The types that the states and messages of an assembly consist of, and what their declarations show. All symbols
-/// are original definitions. Nothing changes after the constructor, so any thread may read.
+/// Walks the types that the states and messages of an assembly consist of, and finds what their declarations prove
+/// wrong. Nothing changes after the constructor, so any thread may read.
 /// </summary>
 internal sealed class PayloadGraph
 {
@@ -22,10 +22,25 @@ internal sealed class PayloadGraph
         "ProtoContractAttribute",
     };
 
+    // Written as arrays, and refused when they are read.
+    private static readonly HashSet<string> Unreadable = new(StringComparer.Ordinal)
+    {
+        "ArraySegment",
+        "BlockingCollection",
+        "IGrouping",
+        "ILookup",
+        "IOrderedEnumerable",
+        "IOrderedQueryable",
+        "IQueryable",
+        "KeyCollection",
+        "Lookup",
+        "ReadOnlyObservableCollection",
+        "ValueCollection",
+    };
+
     private readonly IAssemblySymbol assembly;
     private readonly HashSet<ISymbol> converted = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> seen = new(SymbolEqualityComparer.Default);
-    private readonly HashSet<ISymbol> exposed = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> reported = new(SymbolEqualityComparer.Default);
 
     public PayloadGraph(IAssemblySymbol assembly, INamedTypeSymbol[] types, CancellationToken cancellationToken)
@@ -46,27 +61,15 @@ internal sealed class PayloadGraph
                 add(type);
             }
         }
-
-        foreach (ISymbol member in exposed)
-            Hidden.Remove(member);
     }
 
     /// <summary>What is wrong whatever the code does.</summary>
     public List<Diagnostic> Violations { get; } = [];
 
-    /// <summary>The types of this assembly that the serializer constructs.</summary>
-    public HashSet<INamedTypeSymbol> Types { get; } = new(SymbolEqualityComparer.Default);
-
-    /// <summary>The members that the serializer leaves out, each with what to report if it gets data.</summary>
-    public Dictionary<ISymbol, Diagnostic> Hidden { get; } = new(SymbolEqualityComparer.Default);
-
     /// <summary>The classes of this assembly in states that do not declare derived types.</summary>
     public HashSet<ISymbol> StateTypes { get; } = new(SymbolEqualityComparer.Default);
 
-    /// <summary>The public fields and automatic properties in states.</summary>
-    public HashSet<ISymbol> StateMembers { get; } = new(SymbolEqualityComparer.Default);
-
-    public bool IsOurs(ISymbol symbol) => SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, assembly);
+    private bool IsOurs(ISymbol symbol) => SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, assembly);
 
     private static IEnumerable<IParameterSymbol> Parameters(INamedTypeSymbol type) =>
         type is { TypeKind: TypeKind.Class, IsAbstract: false }
@@ -80,12 +83,7 @@ internal sealed class PayloadGraph
             if (parameter.Type.Name != "DurableState" || !StateRules.IsState(parameter.Type))
                 continue;
             ITypeSymbol state = ((INamedTypeSymbol)parameter.Type).TypeArguments[0];
-            HashSet<ITypeSymbol> versions = new(SymbolEqualityComparer.Default);
-            for (
-                ITypeSymbol? type = state;
-                type is not null && versions.Add(type);
-                type = PayloadRules.TypesIn(type, "StateFromAttribute").FirstOrDefault()
-            )
+            foreach (ITypeSymbol type in StateRules.Versions(state))
             {
                 if (PayloadRules.Check(type, t => IsConverted(t) || MayHideConstructor(t)) is { } reason)
                     Violations.Add(new Violation(Rules.StateType, parameter, owner.Name, reason).ToDiagnostic(owner));
@@ -114,11 +112,8 @@ internal sealed class PayloadGraph
             string name = $"{method.ContainingType.Name}.{method.Name}";
             foreach (IParameterSymbol parameter in method.Parameters)
                 Walk(parameter.Type, parameter, new(owner, $"sending the arguments of {name} fails"));
-            if (ReturnShapes.Of(method) is { } shape && ReturnShapes.HasResult(shape))
-            {
-                ITypeSymbol result = ((INamedTypeSymbol)method.ReturnType).TypeArguments[0];
+            if (ReturnShape.Of(method)?.Result is { } result)
                 Walk(result, method, new(owner, $"sending the result of {name} fails"));
-            }
         }
     }
 
@@ -146,7 +141,7 @@ internal sealed class PayloadGraph
             Walk(array.ElementType, holder, root);
         if (type is not INamedTypeSymbol { TypeKind: not (TypeKind.Enum or TypeKind.Error) } named)
             return;
-        if (JsonMembers.IsUnreadable(named))
+        if (Unreadable.Contains(named.Name) && PayloadRules.IsLibrary(named) && PayloadRules.IsCollection(named))
         {
             // Null reads back.
             if (holder is not null && type.NullableAnnotation == NullableAnnotation.NotAnnotated)
@@ -160,35 +155,10 @@ internal sealed class PayloadGraph
         }
         else if (seen.Add(named) && UnsendableSymbols.Reason(named) is null && !PayloadRules.IsBuiltIn(named))
         {
-            if (PayloadRules.IsCollection(named))
-                WalkCollection(named, holder, root);
-            else
+            if (!PayloadRules.IsCollection(named))
                 WalkObject(named, root);
-        }
-    }
-
-    private void WalkCollection(INamedTypeSymbol type, ISymbol? holder, Root root)
-    {
-        foreach (INamedTypeSymbol one in type.AllInterfaces)
-        {
-            if (one.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T)
-                Walk(one.TypeArguments[0], holder, root);
-        }
-
-        // In a collection that is written from scratch, the fields hold the elements.
-        if (!PayloadRules.WithBases(type).Any(static t => PayloadRules.IsLibrary(t) && PayloadRules.IsCollection(t)))
-            return;
-        if (IsOurs(type))
-            Types.Add(type.OriginalDefinition);
-        exposed.UnionWith(PayloadRules.DataMembers(type).Where(JsonMembers.IsIgnored).SelectMany(JsonMembers.Returned));
-        foreach (ISymbol member in PayloadRules.DataMembers(type).Where(m => IsOurs(m) && JsonMembers.HoldsData(m)))
-        {
-            AddHidden(
-                member,
-                "is not stored, because only the elements of a collection are",
-                "use a class with this member and the collection as properties, or mark it with [JsonIgnore]",
-                root
-            );
+            else if (TypeParts.ItemOf(named) is { } item)
+                Walk(item, holder, root);
         }
     }
 
@@ -199,81 +169,39 @@ internal sealed class PayloadGraph
             Walk(one, null, root);
         if (type.IsAbstract)
             return;
-        if (IsOurs(type))
-            Types.Add(type.OriginalDefinition);
         if (IsOurs(type) && root.IsState && derived.Length == 0)
             StateTypes.Add(type.OriginalDefinition);
         HashSet<ISymbol> stored = new(PayloadRules.Stored(type), SymbolEqualityComparer.Default);
         foreach (ISymbol member in PayloadRules.DataMembers(type))
         {
-            if (JsonMembers.IsIgnored(member))
-            {
-                exposed.UnionWith(JsonMembers.Returned(member));
-            }
-            else if (stored.Contains(member) || PayloadRules.Has(member, "JsonIncludeAttribute"))
-            {
-                exposed.UnionWith(JsonMembers.Returned(member));
-                WalkMember(type, member, root);
-            }
-            else if (IsOurs(member) && JsonMembers.IsHidden(member) && JsonMembers.HoldsData(member))
-            {
-                AddHidden(member, "holds data that the serializer does not restore", JsonMembers.Remedy(member), root);
-            }
+            bool isWritten = stored.Contains(member) || PayloadRules.Has(member, "JsonIncludeAttribute");
+            if (!isWritten || PayloadRules.MayBeIgnored(member) || PayloadRules.HasConverter(member))
+                continue;
+            // A computed property is written and never read, so its type loses nothing.
+            if (
+                member is IFieldSymbol or IPropertySymbol { SetMethod.DeclaredAccessibility: Accessibility.Public }
+                || PayloadRules.IsParameter(type, member)
+            )
+                Walk(PayloadRules.TypeOf(member), member, root);
+            else if (member is IPropertySymbol { SetMethod: not null })
+                Walk(PayloadRules.TypeOf(member), null, root);
         }
-    }
-
-    private void WalkMember(INamedTypeSymbol type, ISymbol member, Root root)
-    {
-        if (PayloadRules.HasConverter(member))
-            return;
-        // A generic type also holds values that are no part of a state.
-        if (root.IsState && IsOurs(member) && !member.ContainingType.IsGenericType && JsonMembers.HoldsData(member))
-            StateMembers.Add(member.OriginalDefinition);
-        // A computed property is written and never read, so its type loses nothing.
-        if (
-            member is IFieldSymbol or IPropertySymbol { SetMethod.DeclaredAccessibility: Accessibility.Public }
-            || PayloadRules.IsParameter(type, member)
-        )
-            Walk(PayloadRules.TypeOf(member), member, root);
-        else if (member is IPropertySymbol { SetMethod: not null } || JsonMembers.Returned(member).Any())
-            Walk(PayloadRules.TypeOf(member), null, root);
-    }
-
-    private void AddHidden(ISymbol member, string problem, string remedy, Root root)
-    {
-        if (!Hidden.ContainsKey(member.OriginalDefinition))
-            Hidden[member.OriginalDefinition] = root.Lost(member, $"{JsonMembers.Name(member)} {problem}", remedy);
     }
 
     private void ReportUnreadable(INamedTypeSymbol type, ISymbol holder, Root root)
     {
         if (!reported.Add(holder.OriginalDefinition))
             return;
-        string name = holder is IParameterSymbol ? $"'{holder.Name}'" : JsonMembers.Name(holder);
-        Violations.Add(
-            root.Lost(
-                holder,
-                $"The serializer cannot read the {PayloadRules.Short(type)} in {name}",
-                "use an array, a list, a set or a dictionary"
-            )
-        );
+        string name = holder is IParameterSymbol ? $"'{holder.Name}'" : $"{holder.ContainingType.Name}.{holder.Name}";
+        string problem = $"The serializer cannot read the {PayloadRules.Short(type)} in {name}";
+        const string Remedy = "use an array, a list, a set or a dictionary";
+        ISymbol where = IsOurs(holder) ? holder : root.Where;
+        Violations.Add(new Violation(Rules.LostData, where, problem, root.Failure, Remedy).ToDiagnostic(root.Where));
     }
 
     /// <summary>A state or message.</summary>
     /// <param name="Where">Where to report what is not in the source.</param>
     /// <param name="Failure">What fails if it loses data.</param>
     /// <param name="IsState">Whether it is a state.</param>
-    private sealed record Root(ISymbol Where, string Failure, bool IsState = false)
-    {
-        public Diagnostic Lost(ISymbol symbol, string problem, string remedy) =>
-            new Violation(
-                Rules.LostData,
-                SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, Where.ContainingAssembly)
-                    ? symbol
-                    : Where,
-                problem,
-                Failure,
-                remedy
-            ).ToDiagnostic(Where);
-    }
+    private sealed record Root(ISymbol Where, string Failure, bool IsState = false);
 }

@@ -43,13 +43,9 @@ internal static class PayloadRules
         }
 
         ITypeSymbol[] derived = [.. TypesIn(named, "JsonDerivedTypeAttribute")];
-        if (derived.Length > 0)
+        foreach (ITypeSymbol one in derived)
         {
-            string? bad = derived
-                .Where(t => !SymbolEqualityComparer.Default.Equals(t, type))
-                .Select(t => Walk(t, $"{path}, derived {Short(t)}", enter))
-                .FirstOrDefault(static p => p is not null);
-            if (bad is not null)
+            if (Walk(one, $"{path}, derived {Short(one)}", enter) is { } bad)
                 return bad;
         }
 
@@ -79,22 +75,18 @@ internal static class PayloadRules
         {
             ITypeSymbol inner = TypeOf(member);
             string where = $"{path}.{member.Name}: {Short(inner)}";
+            bool isNeverSet = member is IPropertySymbol { SetMethod: null } && !IsParameter(type, member);
+            // The serializer leaves out a computed property that it cannot write.
+            if (isNeverSet && !BackingFields(member).Any())
+                continue;
             if (
-                !IsParameter(type, member)
-                && member is IPropertySymbol { SetMethod: null } property
-                && IsAutomatic(property)
+                isNeverSet
                 && !Has(member, "JsonObjectCreationHandlingAttribute")
                 && !Has(member, "JsonExtensionDataAttribute")
             )
                 return $"{where}: it would be written but not read back; add an init or set accessor, make it a "
                     + "constructor parameter, or mark it with [JsonIgnore]";
-            // The serializer leaves out a computed property that it cannot write.
-            bool isComputed =
-                member is IPropertySymbol { SetMethod: null } getter
-                && !IsParameter(type, member)
-                && !IsAutomatic(getter)
-                && !JsonMembers.Returned(member).Any(JsonMembers.IsHidden);
-            if (!isComputed && !HasConverter(member) && Walk(inner, where, enter) is { } bad)
+            if (!HasConverter(member) && Walk(inner, where, enter) is { } bad)
                 return bad;
         }
 
@@ -148,7 +140,7 @@ internal static class PayloadRules
             bool isOpen =
                 member.DeclaredAccessibility == Accessibility.Public
                 && member is IFieldSymbol or IPropertySymbol { GetMethod.DeclaredAccessibility: Accessibility.Public };
-            if (isOpen && !Ignored(member) && names.Add(member.Name))
+            if (isOpen && !IsIgnored(member) && names.Add(member.Name))
                 yield return member;
             else if (isOpen && member.IsOverride)
                 names.Add(member.Name);
@@ -191,7 +183,7 @@ internal static class PayloadRules
         || (type is INamedTypeSymbol named && named.TypeArguments.Any(a => IsEndless(a, depth + 1)))
         || (type is INamedTypeSymbol { ContainingType: { } outer } && IsEndless(outer, depth));
 
-    private static bool Ignored(ISymbol member) =>
+    public static bool IsIgnored(ISymbol member) =>
         member
             .GetAttributes()
             .Any(static a =>
@@ -199,11 +191,19 @@ internal static class PayloadRules
                 && a.NamedArguments.All(static n => n.Key != "Condition" || n.Value.Value is 1)
             );
 
-    public static bool IsAutomatic(IPropertySymbol property) =>
-        property
+    /// <summary>Whether a member, or the field behind it, tells any serializer that it need not survive.</summary>
+    public static bool MayBeIgnored(ISymbol member) =>
+        BackingFields(member)
+            .Prepend(member)
+            .SelectMany(static m => m.GetAttributes())
+            .Any(static a =>
+                a.AttributeClass?.Name is { } name && (name.Contains("Ignore") || name == "NonSerializedAttribute")
+            );
+
+    public static IEnumerable<ISymbol> BackingFields(ISymbol member) =>
+        member
             .ContainingType.GetMembers()
-            .OfType<IFieldSymbol>()
-            .Any(f => SymbolEqualityComparer.Default.Equals(f.AssociatedSymbol, property));
+            .Where(m => m is IFieldSymbol f && SymbolEqualityComparer.Default.Equals(f.AssociatedSymbol, member));
 
     public static bool IsCollection(INamedTypeSymbol type) =>
         type.AllInterfaces.Any(static i => i.SpecialType == SpecialType.System_Collections_IEnumerable);

@@ -30,16 +30,9 @@ internal static class ProcessClassRules
         ];
         if (
             constructors.Length > 1
-            && constructors.Count(static c =>
-                c.GetAttributes().Any(static a => a.AttributeClass?.Name == "ActivatorUtilitiesConstructorAttribute")
-            ) != 1
+            && constructors.Count(static c => PayloadRules.Has(c, "ActivatorUtilitiesConstructorAttribute")) != 1
         )
-            yield return new(
-                Rules.Constructors,
-                type,
-                type.Name,
-                constructors.Length.ToString(System.Globalization.CultureInfo.InvariantCulture)
-            );
+            yield return new(Rules.Constructors, type, type.Name, Literals.Of(constructors.Length));
         foreach (
             IParameterSymbol parameter in constructors
                 .SelectMany(static c => c.Parameters)

@@ -23,6 +23,18 @@ internal static class StateRules
     /// <summary>Whether a type is a <c>DurableState</c>.</summary>
     public static bool IsState(ITypeSymbol? type) => KnownTypes.Is(type, "Paxtor.DurableState<T>");
 
+    /// <summary>Returns the type of a state, and then the older ones that <c>[StateFrom]</c> leads to.</summary>
+    public static IEnumerable<ITypeSymbol> Versions(ITypeSymbol? type)
+    {
+        HashSet<ITypeSymbol> seen = new(SymbolEqualityComparer.Default);
+        for (
+            ;
+            type is not null && seen.Add(type);
+            type = PayloadRules.TypesIn(type, "StateFromAttribute").FirstOrDefault()
+        )
+            yield return type;
+    }
+
     /// <summary>Returns the first part of a type that can be changed in place. Null if none was found.</summary>
     public static string? FindChangeable(ITypeSymbol type) => Walk(type, null, new(SymbolEqualityComparer.Default));
 
@@ -53,25 +65,19 @@ internal static class StateRules
                         or IFieldSymbol { IsReadOnly: false }
             )
                 return $"{name} has a setter";
-            if (Walk(member is IPropertySymbol p ? p.Type : ((IFieldSymbol)member).Type, name, seen) is { } found)
+            if (Walk(PayloadRules.TypeOf(member), name, seen) is { } found)
                 return found;
         }
 
         return null;
     }
 
-    private static bool IsCollectionThatChanges(INamedTypeSymbol type)
-    {
-        for (INamedTypeSymbol? t = type; t is not null; t = t.BaseType)
-        {
-            if (
+    private static bool IsCollectionThatChanges(INamedTypeSymbol type) =>
+        PayloadRules
+            .WithBases(type)
+            .Any(static t =>
                 CollectionsThatChange.Contains(t.ContainingNamespace?.ToDisplayString() ?? "")
                 && !t.Name.Contains("ReadOnly")
                 && t.AllInterfaces.Add(t).Any(static i => i.Name == "ICollection" || i.Name == "JsonNode")
-            )
-                return true;
-        }
-
-        return false;
-    }
+            );
 }

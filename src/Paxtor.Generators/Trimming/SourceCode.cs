@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
@@ -82,7 +83,7 @@ internal sealed class SourceCode(Compilation compilation)
             IConversionOperation cast => cast.OperatorMethod is null
                 && (cast.Conversion.IsIdentity || cast.Type?.IsReferenceType == true),
             IInvocationOperation { TargetMethod: var method } => method is { IsStatic: true, ReturnsVoid: true }
-                || PayloadRules.IsLibrary(method.ContainingType) && JsonMembers.IsView(method.Name),
+                || PayloadRules.IsLibrary(method.ContainingType) && IsView(method.Name),
             IObjectCreationOperation wrapper => wrapper.Type?.ContainingNamespace?.Name == "ObjectModel",
             // For these, [.. items] is compiled to ToArray or ToList.
             ICollectionExpressionOperation copy => copy.Type is IArrayTypeSymbol or { MetadataName: "List`1" }
@@ -91,6 +92,10 @@ internal sealed class SourceCode(Compilation compilation)
             ISpreadOperation spread => spread.Operand.Type?.IsReferenceType == true,
             _ => Is(step, field),
         } && step.ChildOperations.All(s => Returns(s, field));
+
+    private static bool IsView(string method) =>
+        method is "AsReadOnly" or "AsEnumerable" or "ToArray" or "ToList"
+        || method.StartsWith("ToImmutable", StringComparison.Ordinal);
 
     // A parameter of a primary constructor that a member uses becomes the field "<name>P".
     private static bool Is(IOperation step, IFieldSymbol field) =>

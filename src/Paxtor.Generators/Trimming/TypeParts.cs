@@ -49,15 +49,14 @@ internal sealed class TypeParts(Compilation compilation)
     {
         if (NameOf(type) is not { } name || !seen.Add(type!) || UnsendableSymbols.Reason(type!) is not null)
             return;
-        if (type!.IsValueType)
-            Lines.Add($"AddValue<{name}>();");
+        AddValue(type!);
         if (type is IArrayTypeSymbol array)
         {
             Add(array.ElementType);
             Lines.Add($"KeepInterfaces(typeof({name}));");
             Lines.Add($"AddJson<{name}>(static o => CreateArrayInfo<{NameOf(array.ElementType)}>(o, new()));");
         }
-        else if (type.TypeKind == TypeKind.Enum)
+        else if (type!.TypeKind == TypeKind.Enum)
         {
             if (!PayloadRules.HasConverter(type))
                 Lines.Add($"AddEnum<{name}>();");
@@ -78,7 +77,7 @@ internal sealed class TypeParts(Compilation compilation)
     private static bool IsSystem(ITypeSymbol type) =>
         (type.ContainingNamespace.ToDisplayString() + ".").StartsWith("System.", StringComparison.Ordinal);
 
-    private static ITypeSymbol? ItemOf(ITypeSymbol type) =>
+    public static ITypeSymbol? ItemOf(ITypeSymbol type) =>
         type
             .AllInterfaces.Concat(new[] { type }.OfType<INamedTypeSymbol>())
             .FirstOrDefault(static i =>
@@ -178,14 +177,15 @@ internal sealed class TypeParts(Compilation compilation)
         foreach (ISymbol member in PayloadRules.DataMembers(type))
         {
             ITypeSymbol held = PayloadRules.TypeOf(member);
-            bool isHidden = JsonMembers.IsHidden(member);
+            bool isHidden =
+                ((member as IPropertySymbol)?.GetMethod ?? member).DeclaredAccessibility != Accessibility.Public;
             AddValue(held);
-            if (isHidden ? JsonMembers.HoldsData(member) : !IsAlwaysIgnored(member))
+            if (isHidden ? HoldsData(member) : !PayloadRules.IsIgnored(member))
                 Add(held);
             if (isHidden && member is IFieldSymbol field)
                 AddField(type, field);
             if (held.Name.EndsWith("Stack", StringComparison.Ordinal) && source.TurnsStack(type, member) is { } turns)
-                Lines.Add($"AddStack(typeof({name}), {ContractWriter.Text(member.Name)}, {Text(turns)});");
+                Lines.Add($"AddStack(typeof({name}), {Literals.Of(member.Name)}, {Literals.Of(turns)});");
         }
 
         // The fields of properties, and the parameters of a primary constructor that a member uses.
@@ -193,19 +193,25 @@ internal sealed class TypeParts(Compilation compilation)
         {
             if (field is not { IsImplicitlyDeclared: true, IsStatic: false })
                 continue;
-            if (field.AssociatedSymbol is null && JsonMembers.HoldsData(field))
+            if (field.AssociatedSymbol is null && HoldsData(field))
                 Add(field.Type);
             if (field.AssociatedSymbol is not IPropertySymbol owner || source.Reads(owner, field))
                 AddField(type, field);
         }
     }
 
-    private static string Text(bool value) => value ? "true" : "false";
+    /// <summary>Whether a member has storage for a value that must survive, as opposed to code or a lock.</summary>
+    private static bool HoldsData(ISymbol member) =>
+        (member is IFieldSymbol || PayloadRules.BackingFields(member).Any())
+        && !PayloadRules.MayBeIgnored(member)
+        && !IsLocal(PayloadRules.TypeOf(member));
 
-    private static bool IsAlwaysIgnored(ISymbol member) =>
-        member
-            .GetAttributes()
-            .Any(static a => a is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.IsEmpty: true });
+    private static bool IsLocal(ITypeSymbol type) =>
+        UnsendableSymbols.Reason(type) is not null
+        || type.Name is "ILogger" or "WeakReference"
+        || TypeNames.Of(type).StartsWith("System.Threading.", StringComparison.Ordinal)
+        || (type is IArrayTypeSymbol array && IsLocal(array.ElementType))
+        || (type is INamedTypeSymbol named && named.TypeArguments.Any(IsLocal));
 
     private void AddValue(ITypeSymbol type)
     {
@@ -222,12 +228,12 @@ internal sealed class TypeParts(Compilation compilation)
         if (views.Any(v => !SymbolEqualityComparer.Default.Equals(v.Type, field.Type)))
             AddBuilder(field.Type);
         Lines.Add(
-            $"AddField(typeof({Formats.Open(field.ContainingType)}), {ContractWriter.Text(field.Name)}, "
-                + $"{Text(source.IsConstant(field))}, {Text(source.IsComputed(field))}, "
+            $"AddField(typeof({Formats.Open(field.ContainingType)}), {Literals.Of(field.Name)}, "
+                + $"{Literals.Of(source.IsConstant(field))}, {Literals.Of(source.IsComputed(field))}, "
                 + $"{List(views)}, {List(readers.Where(r => Array.IndexOf(views, r) < 0))});"
         );
 
         static string List(IEnumerable<IPropertySymbol> properties) =>
-            $"new string[] {{ {string.Join(", ", properties.Select(static p => ContractWriter.Text(p.Name)))} }}";
+            $"new string[] {{ {string.Join(", ", properties.Select(static p => Literals.Of(p.Name)))} }}";
     }
 }

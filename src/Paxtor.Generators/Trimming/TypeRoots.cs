@@ -54,23 +54,20 @@ internal sealed class TypeRoots(Compilation compilation)
         {
             foreach (IParameterSymbol parameter in method.Parameters)
                 parts.Add(parameter.Type);
-            if (ReturnShapes.Of(method) is { } shape && ReturnShapes.HasResult(shape))
-                parts.Add(((INamedTypeSymbol)method.ReturnType).TypeArguments[0]);
+            parts.Add(ReturnShape.Of(method)?.Result);
         }
 
         if (
             !SymbolEqualityComparer.Default.Equals(contract.ContainingAssembly, compilation.Assembly)
             || !KnownTypes.IsContract(contract)
-            || ContractReader.Read(contract.OriginalDefinition, CancellationToken.None) is not { } model
+            || ContractWriter.For(contract.OriginalDefinition, CancellationToken.None) is not { } writer
         )
             return;
-        string holder = $"global::Paxtor.Generated.{model.Holder}";
-        string open = model.TypeParameters.Count == 0 ? "" : $"<{new string(',', model.TypeParameters.Count - 1)}>";
         // The size of a waiting message is estimated from the fields of its request.
-        Lines.AddRange(model.Methods.Select(m => $"Keep(typeof({holder}{open}.{m.Request}));"));
+        Lines.AddRange(writer.Requests.Select(r => $"Keep(typeof({writer.OpenHolder}.{r.Name}));"));
         string arguments = string.Join(", ", TypeParts.Arguments(contract).Select(parts.NameOf));
-        if (open.Length > 0 && parts.NameOf(contract) is not null)
-            Lines.Add($"AddContract<{holder}<{arguments}>.Definition>();");
+        if (contract.IsGenericType && parts.NameOf(contract) is not null)
+            Lines.Add($"AddContract<global::Paxtor.Generated.{writer.Holder}<{arguments}>.Definition>();");
     }
 
     public void AddArgument(ITypeSymbol? type)
@@ -83,18 +80,14 @@ internal sealed class TypeRoots(Compilation compilation)
     /// <summary>Keeps the fields of an exception, and the type itself in a program that only catches it.</summary>
     public void AddException(ISymbol? symbol)
     {
-        const string Analysis = "global::System.Diagnostics.CodeAnalysis";
-        const string Members = Analysis + ".DynamicallyAccessedMemberTypes";
         if (
             symbol is INamedTypeSymbol type
-            && PayloadRules
-                .WithBases(type)
-                .Any(static t => t is { Name: "Exception", ContainingNamespace.Name: "System" })
+            && KnownTypes.Derives(type, "System.Exception")
             && parts.NameOf(type) is { } name
         )
             Lines.Add(
-                $"[{Analysis}.DynamicDependency({Members}.PublicFields | {Members}.NonPublicFields | "
-                    + $"{Members}.PublicConstructors, typeof({name}))]"
+                $"[{Formats.Dependency}({Formats.Members}.PublicFields | {Formats.Members}.NonPublicFields | "
+                    + $"{Formats.Members}.PublicConstructors, typeof({name}))]"
             );
     }
 
@@ -114,15 +107,14 @@ internal sealed class TypeRoots(Compilation compilation)
 
     private void AddState(ITypeSymbol state)
     {
-        HashSet<ITypeSymbol> versions = new(SymbolEqualityComparer.Default);
-        for (ITypeSymbol? type = state; parts.NameOf(type) is { } name && versions.Add(type!); )
+        foreach (ITypeSymbol type in StateRules.Versions(state))
         {
+            if (parts.NameOf(type) is not { } name)
+                return;
             parts.Add(type);
             Lines.Add($"AddState<{name}>();");
-            bool hasFrom = !type!.GetMembers("From").IsEmpty;
-            type = PayloadRules.TypesIn(type, "StateFromAttribute").FirstOrDefault();
-            if (type is not null && hasFrom)
-                Lines.Add($"[global::System.Diagnostics.CodeAnalysis.DynamicDependency(\"From\", typeof({name}))]");
+            if (PayloadRules.Has(type, "StateFromAttribute") && !type.GetMembers("From").IsEmpty)
+                Lines.Add($"[{Formats.Dependency}(\"From\", typeof({name}))]");
         }
     }
 }

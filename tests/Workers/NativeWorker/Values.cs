@@ -74,9 +74,7 @@ public sealed record Card : Payment
 public sealed class Basket
 {
     private readonly List<Line> lines = [];
-#pragma warning disable PAX043 // The node must refuse it too.
     private int secret;
-#pragma warning restore PAX043
 
     public IReadOnlyList<Line> Lines => lines;
 

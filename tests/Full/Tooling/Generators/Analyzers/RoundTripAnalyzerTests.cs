@@ -5,10 +5,10 @@ using Microsoft.CodeAnalysis;
 
 namespace Paxtor.Generators.Tests;
 
-/// <summary>States and messages that the serializer does not restore are reported, and no others.</summary>
+/// <summary>Where and when the analyzer reports. <see cref="JsonShapeTests"/> has the shapes of states.</summary>
 public sealed class RoundTripAnalyzerTests
 {
-    private const string Usings = """
+    internal const string Usings = """
         using System.Collections.Concurrent;
         using System.Collections.ObjectModel;
         using System.Linq;
@@ -16,33 +16,8 @@ public sealed class RoundTripAnalyzerTests
 
         """;
 
-    private const string Owner = " class P(DurableState<S> state);";
-    private const string Lossy = "public class S { int x; void F() => x++; }";
-
-    // One compilation with a file and a namespace for each case is much cheaper than one for each.
-    private static readonly Lazy<Task<ILookup<string, Diagnostic>>> Findings = new(AnalyzeCasesAsync);
-
-    public static TheoryData<string, string, string> Reported =>
-        [
-            .. RoundTripCases.Lost.Select(static c => (c.Source, "PAX043", c.Message)),
-            .. RoundTripCases.Refused.Select(static c => (c.Source, "PAX044", c.Message)),
-        ];
-
-    public static TheoryData<string> Tolerated => [.. RoundTripCases.Tolerated];
-
-    [Theory]
-    [MemberData(nameof(Reported))]
-    public async Task State_ThatDoesNotComeBack_IsReported(string source, string id, string message)
-    {
-        Diagnostic found = Assert.Single((await Findings.Value)[source]);
-        Assert.Equal(id, found.Id);
-        Assert.Contains(message, found.GetMessage(), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [MemberData(nameof(Tolerated))]
-    public async Task State_ThatMayComeBack_IsNotReported(string source) =>
-        Assert.Empty((await Findings.Value)[source]);
+    internal const string Owner = " class P(DurableState<S> state);";
+    private const string Lossy = "public record S(ILookup<int, int> x);";
 
     [Theory]
     [InlineData("[ProcessContract] public interface IC { Task F(S s); Task G(S s); }", "the arguments of IC.F")]
@@ -105,21 +80,7 @@ public sealed class RoundTripAnalyzerTests
             )
         );
 
-    private static async Task<ILookup<string, Diagnostic>> AnalyzeCasesAsync()
-    {
-        string[] cases =
-        [
-            .. RoundTripCases.Lost.Concat(RoundTripCases.Refused).Select(static c => c.Source),
-            .. RoundTripCases.Tolerated,
-        ];
-        Diagnostic[] found = await AnalyzeAsync([.. cases.Select(static (c, i) => $"namespace N{i}; {c}{Owner}")]);
-        Dictionary<string, string> byFile = cases
-            .Index()
-            .ToDictionary(static c => $"Source{c.Index}.cs", static c => c.Item);
-        return found.ToLookup(d => byFile[d.Location.SourceTree!.FilePath]);
-    }
-
-    private static async Task<Diagnostic[]> AnalyzeAsync(params string[] sources)
+    internal static async Task<Diagnostic[]> AnalyzeAsync(params string[] sources)
     {
         sources = [.. sources.Select(static s => Usings + s)];
         Assert.DoesNotContain(Compiled.From(sources).Problems, static d => d.Severity == DiagnosticSeverity.Error);

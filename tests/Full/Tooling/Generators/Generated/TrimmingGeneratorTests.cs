@@ -129,21 +129,20 @@ public sealed class TrimmingGeneratorTests
         );
         string code = Generate(compiled.Compilation);
         Type type = compiled.Load().GetType("State")!;
-        ConstructorInfo constructor = type.GetConstructors()[0];
 
         Assert.Equal(
-            DataField
-                .Of(type)
-                .Select(f =>
-                    $"\"{f.Field.Name}\", {Text(f.IsConstant())}, "
-                    + $"{Text(f.Field.IsInitOnly && f.IsComputedBy(constructor))}, "
-                    + $"{List(f.Views)}, {List(f.Readers)}"
-                )
-                .Order(StringComparer.Ordinal),
+            DataField.Of(type).Select(f => Describe(f, type.GetConstructors()[0])).Order(StringComparer.Ordinal),
             code.Split('\n')
                 .Where(static l => l.Contains("AddField", StringComparison.Ordinal))
                 .Select(static l => l[l.IndexOf('"', StringComparison.Ordinal)..^2])
         );
+    }
+
+    /// <summary>Returns what the IL says of a field, as the arguments of the generated <c>AddField</c>.</summary>
+    internal static string Describe(DataField f, ConstructorInfo? constructor)
+    {
+        return $"\"{f.Field.Name}\", {Text(f.IsConstant())}, "
+            + $"{Text(f.Field.IsInitOnly && f.IsComputedBy(constructor))}, {List(f.Views)}, {List(f.Readers)}";
 
         static string Text(bool value) => value ? "true" : "false";
         static string List(PropertyInfo[] all) =>
@@ -189,7 +188,7 @@ public sealed class TrimmingGeneratorTests
     }
 
     /// <summary>Returns the generated code, which must compile without a warning.</summary>
-    private static string Generate(Compilation compilation)
+    internal static string Generate(Compilation compilation)
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         GeneratorRunResult result = CSharpGeneratorDriver
