@@ -80,22 +80,8 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
         CancellationToken cancellationToken = default
     )
     {
-        Jobs = new JobDispatcher(
-            node,
-            load.Balancer,
-            load.Queue,
-            resources with
-            {
-                Slots = load.Queue.Cores,
-            },
-            code ?? CodeSources.For(node),
-            () => this,
-            output,
-            node.Loggers.CreateLogger("Paxtor.Pool")
-        );
-        node.Services.Add(Jobs);
-        node.Services.Add(Jobs.Runner);
-        node.Services.Add(Jobs.Outputs);
+        WorkerResources own = resources with { Slots = load.Queue.Cores };
+        Jobs = new JobDispatcher(this, own, code ?? CodeSources.For(node), output);
         try
         {
             await Jobs.StartProcessesAsync(cancellationToken).ConfigureAwait(false);
@@ -144,7 +130,7 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(other);
         cancellationToken.ThrowIfCancellationRequested();
-        PoolMemberInfo? member = node.Members.FirstOrDefault(m => m.Node == other);
+        PoolMemberInfo? member = node.Find(other);
         if (node.Control is { } control)
             control.Drain(other);
         else if (member is not null && node.Limits.MasterFailover)

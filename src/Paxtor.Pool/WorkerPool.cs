@@ -6,7 +6,6 @@ using Paxtor.Pool.Files;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Workers;
 using Paxtor.Processes;
-using Paxtor.Transport;
 
 namespace Paxtor;
 
@@ -221,102 +220,4 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
             + "confined to this machine. Set PoolOptions.FilesDirectory."
     )]
     private static partial void LogDefaultFiles(ILogger log);
-}
-
-/// <summary>Checks the settings of a pool.</summary>
-internal static class PoolOptionsValidator
-{
-    private const int MaxNameChars = 40;
-
-    /// <exception cref="PoolException">A setting is wrong. The message names it.</exception>
-    public static void Check(PoolOptions options)
-    {
-        Require(
-            NodeName.IsValid(options.Name + "@host") && options.Name.Length <= MaxNameChars,
-            "Name",
-            options.Name,
-            $"expected 1 to {MaxNameChars} ASCII letters, digits, '-', '_' or '.'"
-        );
-        Require(
-            options.Host is null || NodeName.IsValid("x@" + options.Host),
-            "Host",
-            options.Host,
-            "expected a host name or an address"
-        );
-        Require(
-            !string.IsNullOrWhiteSpace(options.RemoteShell),
-            "RemoteShell",
-            options.RemoteShell,
-            "expected the name or path of a program"
-        );
-        Require(
-            options.ReportInterval >= TimeSpan.FromMilliseconds(10) && options.ReportInterval <= TimeSpan.FromHours(1),
-            "ReportInterval",
-            options.ReportInterval,
-            "it must be between 10 ms and 1 hour"
-        );
-        Require(
-            options.MasterGrace >= TimeSpan.FromSeconds(1) && options.MasterGrace <= TimeSpan.FromHours(1),
-            "MasterGrace",
-            options.MasterGrace,
-            "it must be between 1 s and 1 hour"
-        );
-        Require(
-            !options.MasterFailover || options.MasterGrace >= TimeSpan.FromSeconds(10),
-            "MasterGrace",
-            options.MasterGrace,
-            "with MasterFailover, workers need at least 10 s to find the next master"
-        );
-        Require(
-            options.StartTimeout > TimeSpan.Zero && options.StartTimeout <= TimeSpan.FromDays(1),
-            "StartTimeout",
-            options.StartTimeout,
-            "it must be greater than zero and at most 1 day"
-        );
-        Require(
-            options.JobExitTimeout >= TimeSpan.Zero && options.JobExitTimeout <= TimeSpan.FromDays(1),
-            "JobExitTimeout",
-            options.JobExitTimeout,
-            "it must be between zero and 1 day"
-        );
-        Require(
-            options.Arguments.All(static a => a is not null && !a.Contains('\0', StringComparison.Ordinal)),
-            "Arguments",
-            "invalid",
-            "no argument may be null or contain a null character"
-        );
-        Require(
-            options.WorkingDirectory is null || options.WorkingDirectory.StartsWith('/'),
-            "WorkingDirectory",
-            options.WorkingDirectory,
-            "expected an absolute path"
-        );
-        foreach ((string name, string value) in options.Environment)
-            Require(
-                WorkerEnvironment.IsName(name) && value?.Contains('\0', StringComparison.Ordinal) == false,
-                $"Environment[\"{name}\"]",
-                "invalid",
-                "the name must consist of ASCII letters, digits and '_', and the value must not be null "
-                    + "or contain a null character"
-            );
-        Require(
-            options.FilesDirectory is null || Directory.Exists(options.FilesDirectory),
-            "FilesDirectory",
-            options.FilesDirectory,
-            "expected an existing directory"
-        );
-        Require(options.FileBytesMax >= 0, "FileBytesMax", options.FileBytesMax, "it cannot be negative");
-        Require(
-            options.Hosts is null || options.HostsFile is null,
-            "Hosts",
-            "set together with HostsFile",
-            "only one of them can be set"
-        );
-    }
-
-    private static void Require(bool holds, string setting, object? value, string expected)
-    {
-        if (!holds)
-            throw new PoolException($"PoolOptions.{setting} is {value ?? "null"}: {expected}.");
-    }
 }

@@ -14,53 +14,37 @@ namespace Paxtor.Pool.Code;
 /// The runtime and the worker's own program (Paxtor and what it needs) are not among them. Neither are data files,
 /// which jobs read through the master.
 /// </summary>
-internal sealed class ApplicationFiles
+internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(CodeFile File, string Path)> files)
 {
     private static readonly Lazy<ApplicationFiles> Current = new(Collect);
-    private readonly Dictionary<string, string> paths = new(StringComparer.Ordinal);
 
-    private ApplicationFiles(CodeManifest manifest, IEnumerable<(string Hash, string Path)> paths)
-    {
-        Manifest = manifest;
-        foreach ((string hash, string path) in paths)
-            this.paths[hash] = path;
-    }
+    public CodeManifest Manifest => manifest;
 
-    public CodeManifest Manifest { get; }
+    /// <summary>The files that this host has, with their paths here.</summary>
+    public IReadOnlyList<(CodeFile File, string Path)> Files => files;
 
     /// <exception cref="PoolException">This process has no files to send.</exception>
     public static ApplicationFiles OfThisProcess() => Current.Value;
 
-    /// <summary>
-    /// Fetches all files of the program that started a pool, so that this process can give them to others when it has
-    /// become the master.
-    /// </summary>
+    /// <summary>Fetches files of the program that started a pool from its master.</summary>
     /// <param name="node">A member of the pool.</param>
     /// <param name="cache">Keeps the files.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="choose">Returns the files to fetch.</param>
     public static async Task<ApplicationFiles> FetchAsync(
         PoolNode node,
         CodeCache cache,
-        CancellationToken cancellationToken
+        Func<CodeManifest, IReadOnlyList<CodeFile>> choose
     )
     {
         IMasterCode source = node.GetNamed<IMasterCode>(IMasterCode.Name, node.Master, TimeSpan.FromMinutes(2));
-        CodeManifest manifest = await source
-            .GetManifestAsync()
-            .AsTask()
-            .WaitAsync(cancellationToken)
-            .ConfigureAwait(false);
-        IReadOnlyList<(CodeFile File, string Path)> files = await cache
-            .BringAsync(manifest.Hash, manifest.Files, source.ReadAsync, cancellationToken)
-            .ConfigureAwait(false);
-        return new ApplicationFiles(manifest, files.Select(static f => (f.File.Hash, f.Path)));
+        CodeManifest all = await source.GetManifestAsync().ConfigureAwait(false);
+        return new(all, await cache.BringAsync(all.Hash, choose(all), source.ReadAsync, default).ConfigureAwait(false));
     }
 
     /// <exception cref="PoolException">There is no such file.</exception>
     public string PathOf(string hash) =>
-        paths.TryGetValue(hash, out string? path)
-            ? path
-            : throw new PoolException("The master's application has no file with this content hash.");
+        files.LastOrDefault(f => f.File.Hash == hash).Path
+        ?? throw new PoolException("The master's application has no file with this content hash.");
 
     /// <summary>
     /// The operating system and processor of this process, as a runtime identifier. Native files are chosen by it.
@@ -117,7 +101,7 @@ internal sealed class ApplicationFiles
             Entry = Assembly.GetEntryAssembly()?.GetName().Name ?? "",
             Files = [.. found.Select(static f => f.File)],
         };
-        return new ApplicationFiles(manifest, found.Select(static f => (f.File.Hash, f.Path)));
+        return new ApplicationFiles(manifest, found);
 
         void Add(CodeFileKind kind, string relative, string path, string platform)
         {

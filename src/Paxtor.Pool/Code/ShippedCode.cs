@@ -12,7 +12,6 @@ namespace Paxtor.Pool.Code;
 /// <param name="localCode">The code of the member's own program. It is preferred if it is the same build.</param>
 internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode localCode) : CodeSource
 {
-    private static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(200);
     private readonly Lock gate = new();
     private Task<CodeContext>? bringing;
@@ -104,7 +103,11 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         {
             try
             {
-                return await FetchAsync().ConfigureAwait(false);
+                ApplicationFiles fetched = await ApplicationFiles
+                    .FetchAsync(node, cache, FilesForThisHost)
+                    .ConfigureAwait(false);
+                entry = fetched.Manifest.Entry;
+                return context = new CodeContext($"code of {node.Master}", fetched.Files);
             }
             catch (Exception e)
                 when (node.Limits.MasterFailover
@@ -126,22 +129,11 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         }
     }
 
-    private async Task<CodeContext> FetchAsync()
+    private static CodeFile[] FilesForThisHost(CodeManifest manifest)
     {
-        IMasterCode source = node.GetNamed<IMasterCode>(IMasterCode.Name, node.Master, LongTimeout);
-        CodeManifest manifest = await source.GetManifestAsync().ConfigureAwait(false);
         string platform = ApplicationFiles.PlatformOfThisProcess;
-        if (Misfit(manifest, Environment.Version, platform) is { } misfit)
-            throw new JobCodeException(misfit);
-        CodeFile[] wanted = [.. manifest.Files.Where(f => Fits(f.Platform, platform))];
-        CodeContext made = new(
-            $"code of {node.Master}",
-            await cache
-                .BringAsync(manifest.Hash, wanted, source.ReadAsync, CancellationToken.None)
-                .ConfigureAwait(false)
-        );
-        entry = manifest.Entry;
-        context = made;
-        return made;
+        return Misfit(manifest, Environment.Version, platform) is { } misfit
+            ? throw new JobCodeException(misfit)
+            : [.. manifest.Files.Where(f => Fits(f.Platform, platform))];
     }
 }

@@ -81,6 +81,20 @@ internal sealed class FileRoot
 /// <summary>Turns the errors of calls to the master's files into the exceptions that local files would throw.</summary>
 internal static class FileErrors
 {
+    /// <summary>Makes a call about a file of the master. The token only ends the wait.</summary>
+    public static async Task<T> CallAsync<T>(string path, Func<ValueTask<T>> call, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        try
+        {
+            return await call().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (Of(e, path) is { } local)
+        {
+            throw local;
+        }
+    }
+
     /// <summary>Returns the exception to throw instead. Null if the error itself says enough.</summary>
     public static Exception? Of(Exception error, string path)
     {

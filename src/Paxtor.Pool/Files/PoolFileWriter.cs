@@ -51,15 +51,7 @@ public sealed class PoolFileWriter : Stream
         ObjectDisposedException.ThrowIf(disposed, this);
         if (complete)
             return;
-        try
-        {
-            await target.CompleteAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (FileErrors.Of(e, path) is not null)
-        {
-            throw FileErrors.Of(e, path)!;
-        }
-
+        await FileErrors.CallAsync(path, target.CompleteAsync, cancellationToken).ConfigureAwait(false);
         complete = true;
     }
 

@@ -94,27 +94,16 @@ public sealed class PoolFiles
         CancellationToken cancellationToken = default
     )
     {
-        ArgumentException.ThrowIfNullOrEmpty(path);
-        try
+        StartOptions there = new()
         {
-            Pid pid = await processes
-                .StartAsync(
-                    ProcessSpec.For<MasterFileWriterProcess>(path, append),
-                    new StartOptions
-                    {
-                        Node = master,
-                        Link = true,
-                        Timeout = TimeSpan.FromMinutes(1),
-                    },
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
-            return new PoolFileWriter(processes, pid, path);
-        }
-        catch (Exception e) when (FileErrors.Of(e, path) is not null)
-        {
-            throw FileErrors.Of(e, path)!;
-        }
+            Node = master,
+            Link = true,
+            Timeout = TimeSpan.FromMinutes(1),
+        };
+        ValueTask<Pid> StartAsync() =>
+            new(processes.StartAsync(ProcessSpec.For<MasterFileWriterProcess>(path, append), there, cancellationToken));
+        Pid pid = await FileErrors.CallAsync(path, StartAsync, CancellationToken.None).ConfigureAwait(false);
+        return new PoolFileWriter(processes, pid, path);
     }
 
     /// <summary>Writes a whole file.</summary>
@@ -146,18 +135,8 @@ public sealed class PoolFiles
     /// <param name="path">The file.</param>
     /// <param name="cancellationToken">Ends the call.</param>
     /// <returns>False if the file did not exist.</returns>
-    public async Task<bool> DeleteAsync(string path, CancellationToken cancellationToken = default)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(path);
-        try
-        {
-            return await files.DeleteAsync(path).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (FileErrors.Of(e, path) is not null)
-        {
-            throw FileErrors.Of(e, path)!;
-        }
-    }
+    public Task<bool> DeleteAsync(string path, CancellationToken cancellationToken = default) =>
+        FileErrors.CallAsync(path, () => files.DeleteAsync(path), cancellationToken);
 
     /// <summary>Lists the files of a directory, as paths for the other methods.</summary>
     /// <param name="directory">The directory. <c>.</c> is the shared directory itself.</param>
@@ -198,16 +177,6 @@ public sealed class PoolFiles
         }
     }
 
-    private async Task<long?> LengthAsync(string path, CancellationToken cancellationToken)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(path);
-        try
-        {
-            return await files.GetLengthAsync(path).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (FileErrors.Of(e, path) is not null)
-        {
-            throw FileErrors.Of(e, path)!;
-        }
-    }
+    private Task<long?> LengthAsync(string path, CancellationToken cancellationToken) =>
+        FileErrors.CallAsync(path, () => files.GetLengthAsync(path), cancellationToken);
 }

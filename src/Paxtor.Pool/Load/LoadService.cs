@@ -89,15 +89,10 @@ internal sealed partial class LoadService : IAsyncDisposable
             .ToDictionary(static k => k.Node, StringComparer.Ordinal);
         return
         [
-            .. pool.Members.Select(m =>
-                view.TryGetValue(m.Node, out MemberLoadView? load)
-                    ? (
-                        new PoolMember(m.Node, KindOf(m), load.Report?.Ready, load.RunQueue, load.ReportedAt),
-                        load.Report,
-                        m.IsDraining
-                    )
-                    : (new PoolMember(m.Node, KindOf(m), null, null, null), null, m.IsDraining)
-            ),
+            .. from m in pool.Members
+            let load = view.GetValueOrDefault(m.Node)
+            let member = new PoolMember(m.Node, KindOf(m), load?.Report?.Ready, load?.RunQueue, load?.ReportedAt)
+            select (member, load?.Report, m.IsDraining),
         ];
     }
 
@@ -157,7 +152,7 @@ internal sealed partial class LoadService : IAsyncDisposable
                 .Select(static k => new KeyValuePair<string, LoadReport>(k.Node, k.Report!)),
         ]);
         foreach (PoolMemberInfo joined in change.Joined)
-            Send(joined.Node, all);
+            Send(joined.Node, to => to.Share(all));
     }
 
     private void SetMembers()
@@ -172,7 +167,7 @@ internal sealed partial class LoadService : IAsyncDisposable
     private void ReportLocal()
     {
         // The master accepts reports of members only.
-        if (!pool.Members.Any(m => string.Equals(m.Node, pool.Name, StringComparison.Ordinal)))
+        if (pool.Find(pool.Name) is null)
             return;
         LoadReport report = Queue.Report();
         lock (gate)
@@ -189,14 +184,7 @@ internal sealed partial class LoadService : IAsyncDisposable
         }
 
         Balancer.Report(pool.Name, report);
-        try
-        {
-            LoadsOf(pool.Master).Report(pool.Name, report);
-        }
-        catch (Exception e) when (e is LimitReachedException or ProcessException or ObjectDisposedException)
-        {
-            LogNotTold(log, e, pool.Master);
-        }
+        Send(pool.Master, to => to.Report(pool.Name, report));
     }
 
     private void Share()
@@ -214,15 +202,15 @@ internal sealed partial class LoadService : IAsyncDisposable
         foreach (PoolMemberInfo member in pool.Members)
         {
             if (!string.Equals(member.Node, pool.Name, StringComparison.Ordinal))
-                Send(member.Node, news);
+                Send(member.Node, to => to.Share(news));
         }
     }
 
-    private void Send(string node, LoadReportBatch loads)
+    private void Send(string node, Action<ILoadReports> send)
     {
         try
         {
-            LoadsOf(node).Share(loads);
+            send(pool.Processes.Get<ILoadReports>(ProcessRef.Named(LoadProcess.LocalName, node)));
         }
         catch (Exception e) when (e is LimitReachedException or ProcessException or ObjectDisposedException)
         {
@@ -230,9 +218,6 @@ internal sealed partial class LoadService : IAsyncDisposable
             LogNotTold(log, e, node);
         }
     }
-
-    private ILoadReports LoadsOf(string node) =>
-        pool.Processes.Get<ILoadReports>(ProcessRef.Named(LoadProcess.LocalName, node));
 
     [LoggerMessage(
         EventId = 570,

@@ -21,14 +21,14 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
     private readonly Dictionary<string, (long Incarnation, WorkerEnd How)> seen = new(StringComparer.Ordinal);
 
     private readonly HashSet<string> goingOn = new(StringComparer.Ordinal);
-    private readonly CancellationTokenSource closing = new();
+    private bool isClosed;
 
     /// <summary>Records that a member was removed now.</summary>
     public void Begin(PoolMemberInfo member)
     {
         lock (gate)
         {
-            if (closing.IsCancellationRequested)
+            if (isClosed)
                 return;
             // A master that was only paused goes on, too.
             if (member.Role.IsAttached() || member.Role == PoolRole.Master)
@@ -114,52 +114,39 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
     /// <summary>Completes when all incarnations of a node that have been removed by now have ended.</summary>
     /// <returns>The way in which the last one ended. Null if it is unknown.</returns>
     /// <exception cref="PoolException">The node was attached.</exception>
-    public async Task<WorkerEnd?> WhenEndedAsync(string node, CancellationToken cancellationToken)
-    {
-        await Ended(node, null).WaitAsync(cancellationToken).ConfigureAwait(false);
-        lock (gate)
-            return seen.TryGetValue(node, out (long, WorkerEnd How) last) ? last.How : null;
-    }
+    public Task<WorkerEnd?> WhenEndedAsync(string node, CancellationToken cancellationToken) =>
+        WhenEndedAsync(node, incarnation: null, cancellationToken);
 
-    /// <summary>Completes when one incarnation of a node has ended, which has been removed.</summary>
-    /// <returns>The way in which it ended. Null if it is unknown.</returns>
-    /// <exception cref="PoolException">The node was attached.</exception>
-    public async Task<WorkerEnd?> WhenEndedAsync(string node, long incarnation, CancellationToken cancellationToken)
+    /// <summary>The same for one incarnation that has been removed, or with null for all.</summary>
+    public async Task<WorkerEnd?> WhenEndedAsync(string node, long? incarnation, CancellationToken cancellationToken)
     {
-        await Ended(node, incarnation).WaitAsync(cancellationToken).ConfigureAwait(false);
-        lock (gate)
-        {
-            return seen.TryGetValue(node, out (long Incarnation, WorkerEnd How) last) && last.Incarnation == incarnation
-                ? last.How
-                : null;
-        }
-    }
-
-    private Task Ended(string node, long? incarnation)
-    {
+        Task all;
         lock (gate)
         {
             if (goingOn.Contains(node))
-                return Task.FromException(
-                    new PoolException(
-                        $"{node} was an attached node and keeps running without the pool, so it is "
-                            + "unknown when its jobs finish."
-                    )
+                throw new PoolException(
+                    $"{node} was an attached node and keeps running without the pool, so it is "
+                        + "unknown when its jobs finish."
                 );
-            return Task.WhenAll(
+            all = Task.WhenAll(
                 ending
-                    .Where(e => string.Equals(e.Key.Node, node, StringComparison.Ordinal))
-                    .Where(e => incarnation is null || e.Key.Incarnation == incarnation)
+                    .Where(e => e.Key.Node == node && IsMeant(e.Key.Incarnation))
                     .Select(static e => e.Value.Ended.Task)
             );
         }
+
+        await all.WaitAsync(cancellationToken).ConfigureAwait(false);
+        lock (gate)
+            return seen.TryGetValue(node, out var last) && IsMeant(last.Incarnation) ? last.How : null;
+
+        bool IsMeant(long other) => incarnation is null || other == incarnation;
     }
 
     public void Dispose()
     {
         lock (gate)
         {
-            closing.Cancel();
+            isClosed = true;
             foreach (Ending known in ending.Values)
             {
                 known.Timer.Dispose();
@@ -173,8 +160,6 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
 
             ending.Clear();
         }
-
-        closing.Dispose();
     }
 
     /// <param name="member">The node.</param>

@@ -256,8 +256,9 @@ internal sealed partial class PoolMaster
             foreach (PoolMemberInfo member in missing)
             {
                 Strike(member.Node, member.Incarnation);
-                while (Node.Table.Read() is var (members, changed) && members.Contains(member))
-                    await changed.WaitAsync(stopping.Token).ConfigureAwait(false);
+                await Node
+                    .Table.WhenAsync(member.Node, member.Incarnation, isMember: false, stopping.Token)
+                    .ConfigureAwait(false);
                 // Its jobs can run again at once. One that did have contact lives on for a while.
                 lock (gate)
                 {

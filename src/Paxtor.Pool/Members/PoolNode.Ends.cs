@@ -47,10 +47,7 @@ internal sealed partial class PoolNode
     /// <returns>The way in which it ended. Null if only the passing of time shows its end.</returns>
     public async Task<WorkerEnd?> WhenEndedAsync(string node, long incarnation, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource until = CancellationTokenSource.CreateLinkedTokenSource(
-            cancellationToken,
-            leaving.Token
-        );
+        using CancellationTokenSource until = OrLeaving(cancellationToken);
         await Table.WhenAsync(node, incarnation, isMember: false, until.Token).ConfigureAwait(false);
         AskForEnds(node);
         return await ends.WhenEndedAsync(node, incarnation, until.Token).ConfigureAwait(false);
@@ -63,20 +60,10 @@ internal sealed partial class PoolNode
     {
         try
         {
-            if (member.Role.IsAttached())
-            {
-                using CancellationTokenSource until = CancellationTokenSource.CreateLinkedTokenSource(
-                    cancellationToken,
-                    leaving.Token
-                );
-                await Table
-                    .WhenAsync(member.Node, member.Incarnation, isMember: false, until.Token)
-                    .ConfigureAwait(false);
-            }
-            else
-            {
+            using CancellationTokenSource until = OrLeaving(cancellationToken);
+            await Table.WhenAsync(member.Node, member.Incarnation, isMember: false, until.Token).ConfigureAwait(false);
+            if (!member.Role.IsAttached())
                 await WhenEndedAsync(member.Node, member.Incarnation, cancellationToken).ConfigureAwait(false);
-            }
         }
         catch (Exception e)
             when (e is OperationCanceledException or ObjectDisposedException
@@ -98,6 +85,9 @@ internal sealed partial class PoolNode
         foreach (long incarnation in ends.TakeUnasked(node))
             _ = AskForEndAsync(node, incarnation);
     }
+
+    private CancellationTokenSource OrLeaving(CancellationToken token) =>
+        CancellationTokenSource.CreateLinkedTokenSource(token, leaving.Token);
 
     private async Task AskForEndAsync(string node, long incarnation)
     {

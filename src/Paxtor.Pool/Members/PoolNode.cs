@@ -37,25 +37,18 @@ internal sealed partial class PoolNode : IAsyncDisposable
     private int disposed;
     private bool isDraining;
 
-    private PoolNode(
-        string pool,
-        PoolRole role,
-        long incarnation,
-        string master,
-        PoolLimits limits,
-        ILoggerFactory loggers
-    )
+    private PoolNode(JoinCredentials credentials, PoolRole role, ILoggerFactory loggers)
     {
-        PoolName = pool;
+        PoolName = credentials.Pool;
         Role = role;
-        Incarnation = incarnation;
-        followed = master;
-        Limits = limits;
+        Incarnation = credentials.Incarnation;
+        followed = credentials.Master;
+        Limits = credentials.Limits;
         Services = new PoolServices(loggers);
         Loggers = GuardedLoggerFactory.Of(loggers);
         log = Loggers.CreateLogger("Paxtor.Pool");
-        ends = new MemberEndTimes(Time, limits.MasterGrace);
-        lost = new ExpectedWorkers(Time, limits.StartTimeout);
+        ends = new MemberEndTimes(Time, Limits.MasterGrace);
+        lost = new ExpectedWorkers(Time, Limits.StartTimeout);
         Table = new MemberTable(OnLeaving, OnChanged);
         Roster = Table;
         Services.Add(this);
@@ -186,34 +179,33 @@ internal sealed partial class PoolNode : IAsyncDisposable
         CancellationToken cancellationToken = default
     )
     {
+        PoolNode node = new(credentials, role, loggers);
         PaxtorOptions options = new()
         {
             Name = name,
             Cluster = credentials.Network,
-            Listen = ListenOn(NodeName.HostOf(name)),
+            Listen = ListenOn(name.Split('@', 2)[^1]),
             Secret = credentials.Secret,
             IsLoopbackOnly = credentials.IsLoopbackOnly,
+            StopTimeout = StopTimeout,
+            OnFatal = error => node.LoseMaster($"The pool's node has failed: {error.Message}"),
+            SurvivePauses = false, // the deadlines of workers count in real time
         };
-        if (role == PoolRole.Standby)
+        if (role is PoolRole.Master or PoolRole.Standby)
         {
             options.Durability = DurabilityMode.Memory;
-            options.EndsWithItsVoter = options.JoinsVoters = true;
-            options.Found = false;
-            options.SessionTimeToLive = credentials.Limits.MasterSession;
+            options.EndsWithItsVoter = true;
+            if (credentials.Limits.MasterFailover)
+                options.SessionTimeToLive = credentials.Limits.MasterSession;
         }
 
-        options.Quorum.Add(
-            $"{credentials.Master[..credentials.Master.IndexOf('@', StringComparison.Ordinal)]}@{credentials.Endpoint}"
-        );
-        PoolNode node = new(
-            credentials.Pool,
-            role,
-            credentials.Incarnation,
-            credentials.Master,
-            credentials.Limits,
-            loggers
-        );
-        await node.StartAsync(options, declare, cancellationToken).ConfigureAwait(false);
+        if (role == PoolRole.Standby)
+            (options.JoinsVoters, options.Found) = (true, false);
+        string master = $"{credentials.Master.Split('@')[0]}@{credentials.Endpoint}";
+        options.Quorum.Add(role == PoolRole.Master ? PaxtorOptions.SingleQuorum : master);
+        declare(options.Processes.Add<MembersProcess>().Add<MasterProcess>());
+        node.Node = new PaxtorNode(NodeSettings.Read(options), node.Loggers, node.Services);
+        await node.Node.StartAsync(cancellationToken).ConfigureAwait(false);
         return node;
     }
 
@@ -228,6 +220,9 @@ internal sealed partial class PoolNode : IAsyncDisposable
         membership = FollowAsync(joined);
         await joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Returns the member with a name, or null. Thread-safe.</summary>
+    public PoolMemberInfo? Find(string node) => Members.FirstOrDefault(m => m.Node == node);
 
     /// <summary>Starts one of the pool's own processes on this node, under a local name.</summary>
     public Task<Pid> StartNamedAsync<T>(string name, CancellationToken cancellationToken)
@@ -276,21 +271,6 @@ internal sealed partial class PoolNode : IAsyncDisposable
         await Node.DisposeAsync().ConfigureAwait(false);
         ends.Dispose();
         leaving.Dispose();
-    }
-
-    private async Task StartAsync(
-        PaxtorOptions options,
-        Action<ProcessOptions> declare,
-        CancellationToken cancellationToken
-    )
-    {
-        options.StopTimeout = StopTimeout;
-        options.Processes.Add<MembersProcess>().Add<MasterProcess>();
-        declare(options.Processes);
-        options.OnFatal = error => masterLost.TrySetResult($"The pool's node has failed: {error.Message}");
-        options.SurvivePauses = false; // the deadlines of workers count in real time
-        Node = new PaxtorNode(NodeSettings.Read(options), Loggers, Services);
-        await Node.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
     // Called before the list without them can be seen. Otherwise a thread that sees the list, and asks when they have
@@ -350,7 +330,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
         lock (following)
         {
             now = followed;
-            until = CancellationTokenSource.CreateLinkedTokenSource(leaving.Token, moved.Token);
+            until = OrLeaving(moved.Token);
         }
 
         using (until)
@@ -458,24 +438,27 @@ internal sealed partial class PoolNode : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        string network =
-            $"pool-{pool[..Math.Min(pool.Length, 40)]}-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8))}";
-        string secret = ClusterSecret.New().Reveal();
-        PaxtorOptions options = new()
+        string id = RandomNumberGenerator.GetHexString(16, lowercase: true);
+        JoinCredentials credentials = new()
         {
-            Name = $"{pool}-master@{host}",
-            Cluster = network,
-            Listen = ListenOn(host),
-            Durability = DurabilityMode.Memory,
-            EndsWithItsVoter = true,
-            Secret = secret,
+            Pool = pool,
+            Network = $"pool-{pool[..Math.Min(pool.Length, 40)]}-{id}",
+            Master = $"{pool}-master@{host}",
+            Endpoint = "", // until the node listens
+            Secret = ClusterSecret.New().Reveal(),
             IsLoopbackOnly = isLoopbackOnly,
+            LifelinePort = 0,
+            Limits = limits,
         };
-        if (limits.MasterFailover)
-            options.SessionTimeToLive = limits.MasterSession;
-        options.Quorum.Add(PaxtorOptions.SingleQuorum);
-        PoolNode node = new(pool, PoolRole.Master, 0, options.Name, limits, loggers);
-        await node.StartAsync(options, declare, cancellationToken).ConfigureAwait(false);
+        PoolNode node = await JoinAsync(
+                credentials,
+                credentials.Master,
+                PoolRole.Master,
+                declare,
+                loggers,
+                cancellationToken
+            )
+            .ConfigureAwait(false);
         try
         {
             node.Table.Add(new PoolMemberInfo(node.Name, PoolRole.Master));
@@ -487,18 +470,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
             throw;
         }
 
-        JoinCredentials credentials = new()
-        {
-            Pool = pool,
-            Network = network,
-            Master = node.Name,
-            Endpoint = EndpointOf(node.Node, host),
-            Secret = secret,
-            IsLoopbackOnly = isLoopbackOnly,
-            LifelinePort = 0,
-            Limits = limits,
-        };
-        return (node, credentials);
+        return (node, credentials with { Master = node.Name, Endpoint = EndpointOf(node.Node, host) });
     }
 
     /// <summary>Begins to keep the list of the members, on the master.</summary>

@@ -44,7 +44,7 @@ internal sealed partial class Standby : IDisposable
             try
             {
                 node.Application = await ApplicationFiles
-                    .FetchAsync(node, cache, CancellationToken.None)
+                    .FetchAsync(node, cache, static all => all.Files)
                     .ConfigureAwait(false);
                 return;
             }

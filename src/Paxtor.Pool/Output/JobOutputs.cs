@@ -20,12 +20,11 @@ internal sealed partial class JobOutputs(PaxtorNode node, TextWriter? localOut, 
     private long lastNumber = afterNumber;
 
     /// <summary>Opens a separate output for a job, on this member.</summary>
-    /// <returns>The number of the output. Release it with <see cref="Close"/>.</returns>
-    public long Open(TextWriter? output, TextWriter? error)
+    public OutputTarget Open(TextWriter? output, TextWriter? error)
     {
         long number = Interlocked.Increment(ref lastNumber);
         writers[number] = (Plain(output ?? LocalOut), Plain(error ?? output ?? LocalError));
-        return number;
+        return new OutputTarget(node.Name, number, this);
     }
 
     /// <summary>Closes an output. Later text for it is shown in the member's own output.</summary>
@@ -38,8 +37,7 @@ internal sealed partial class JobOutputs(PaxtorNode node, TextWriter? localOut, 
     {
         if (string.Equals(target, node.Name, StringComparison.Ordinal))
             return new LocalOutput(this, target, number);
-        OutputPipe pipe = pipes.TryGetValue(target, out OutputPipe? known) ? known : pipes.GetOrAdd(target, MakePipe);
-        return new RemoteOutput(pipe, target, number);
+        return new RemoteOutput(pipes.GetOrAdd(target, static (to, own) => own.MakePipe(to), this), target, number);
     }
 
     public void Show(IReadOnlyList<OutputPiece> pieces)
@@ -95,6 +93,15 @@ internal sealed partial class JobOutputs(PaxtorNode node, TextWriter? localOut, 
         Message = "A job's output writer threw an exception; {Count} characters were lost."
     )]
     private static partial void LogWriterThrew(ILogger log, Exception error, int count);
+}
+
+/// <summary>Where the output of a job is shown. Disposal closes it, if it has an owner.</summary>
+/// <param name="Node">The member that shows it.</param>
+/// <param name="Number">The number of the output there. 0 for the member's own.</param>
+/// <param name="Owner">Set only if the output was opened for this job.</param>
+internal readonly record struct OutputTarget(string Node, long Number, JobOutputs? Owner = null) : IDisposable
+{
+    public void Dispose() => Owner?.Close(Number);
 }
 
 /// <summary>The output of a job that was started on the member where it runs.</summary>

@@ -23,7 +23,7 @@ internal sealed class ShellProcess : IAsyncDisposable
     private readonly Queue<string> lines = new();
     private readonly TaskCompletionSource<string?> verdict = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task reading;
-    private readonly Task begun;
+    private readonly Task begun = Task.CompletedTask;
     private int worker;
     private int exitCode;
     private string? writeError;
@@ -33,7 +33,8 @@ internal sealed class ShellProcess : IAsyncDisposable
     private ShellProcess(Process process, string? id, string begin)
     {
         this.process = process;
-        begun = begin.Length == 0 ? Task.CompletedTask : WriteAsync(begin);
+        if (begin.Length > 0)
+            begun = WriteAsync(input => input.WriteAsync(Encoding.UTF8.GetBytes(begin)).AsTask(), isLast: false);
         Id = id;
         reading = ReadAsync();
     }
@@ -134,7 +135,7 @@ internal sealed class ShellProcess : IAsyncDisposable
     /// <summary>
     /// Writes the shell's standard input. A shell that has ended does not read it. The way in which it ended says why.
     /// </summary>
-    public async Task WriteAsync(Func<Stream, Task> write)
+    public async Task WriteAsync(Func<Stream, Task> write, bool isLast = true)
     {
         await begun.ConfigureAwait(false);
         try
@@ -142,7 +143,8 @@ internal sealed class ShellProcess : IAsyncDisposable
             Stream input = process.StandardInput.BaseStream;
             await write(input).ConfigureAwait(false);
             await input.FlushAsync().ConfigureAwait(false);
-            process.StandardInput.Close();
+            if (isLast)
+                process.StandardInput.Close();
         }
         catch (IOException e)
         {
@@ -177,21 +179,6 @@ internal sealed class ShellProcess : IAsyncDisposable
         {
             disposed = true;
             process.Dispose();
-        }
-    }
-
-    private async Task WriteAsync(string text)
-    {
-        try
-        {
-            Stream input = process.StandardInput.BaseStream;
-            await input.WriteAsync(Encoding.UTF8.GetBytes(text)).ConfigureAwait(false);
-            await input.FlushAsync().ConfigureAwait(false);
-        }
-        catch (IOException e)
-        {
-            lock (gate)
-                writeError = e.Message;
         }
     }
 

@@ -58,28 +58,17 @@ internal static class ShellScript
     /// Starts the worker, and stays to watch it. However the worker ends, its process group and all other processes
     /// that it started are killed. The worker reads its settings from standard input.
     /// </summary>
-    /// <param name="hash">The hash of the program.</param>
-    /// <param name="host">The host, as it stands in the node's name.</param>
+    /// <param name="location">The worker.</param>
     /// <param name="id">
     /// Identifies this worker and the processes that it starts, by an environment variable. Not secret.
     /// </param>
-    /// <param name="home">The home directory there. Null if the shell must find it.</param>
     /// <param name="dotNet">The <c>dotnet</c> program. Null to search for it.</param>
     /// <param name="options">The other settings of the worker.</param>
-    /// <param name="isStandby">
-    /// Whether it is a standby. If that has become the master, the processes that it has started are workers, and go on
-    /// without it.
-    /// </param>
-    public static string Start(
-        string hash,
-        string host,
-        string id,
-        string? home,
-        string? dotNet,
-        PoolOptions options,
-        bool isStandby
-    )
+    public static string Start(WorkerLocation location, string id, string? dotNet, PoolOptions options)
     {
+        string hash = WorkerFiles.OfThisProcess().Hash;
+        string host = location.FileHost;
+        string? home = location.IsHere ? UserHome.Directory() : null;
         StringBuilder script = new();
         // Signals are caught, not ignored: the programs that jobs start would inherit an ignored signal.
         script.Append("trap : HUP INT TERM QUIT PIPE; ");
@@ -128,7 +117,8 @@ internal static class ShellScript
         script.Append($" <&3 3<&- 2>>\"$o\" 4>&- & p=$!; exec 3<&- </dev/null 2>/dev/null; echo {Mark} {Runs} $p; ");
         // A signal ends the wait, not the worker.
         script.Append("wait $p; c=$?; while kill -0 $p 2>/dev/null; do wait $p; c=$?; done; ");
-        if (!isStandby)
+        // If a standby has become the master, the processes that it has started are workers, and go on without it.
+        if (!location.IsStandby)
             script
                 .Append(KillRest(id))
                 .Append($"e=\"${{d%/worker/*}}/{EndsFile}\"; ")

@@ -19,10 +19,27 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
     /// <summary>The first shell of each start that is under way.</summary>
     private readonly ConcurrentDictionary<string, ShellProcess> underWay = new(StringComparer.Ordinal);
 
-    private readonly PrestartedShells shells = new(early, location => RunHere(options, location));
+    /// <summary>
+    /// The shells that were started with the master's node, and that no start has taken yet. Their workers load the
+    /// program meanwhile, and wait for their settings, or for this process to exit. The taker gets any error.
+    /// </summary>
+    private readonly ConcurrentDictionary<string, Task<ShellProcess>> prestarted = new(
+        early.Select(one => KeyValuePair.Create(one.Node, Task.Run(() => RunHere(options, one)))),
+        StringComparer.Ordinal
+    );
 
     /// <summary>Ends workers whose shells were started early, and which are not needed.</summary>
-    public ValueTask DisposeAsync() => shells.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        foreach (string node in prestarted.Keys)
+        {
+            if (!prestarted.TryRemove(node, out Task<ShellProcess>? shell))
+                continue;
+            await ((Task)shell).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (shell.IsCompletedSuccessfully)
+                await EndAsync(await shell.ConfigureAwait(false)).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Whether a worker is being started, and the shell on its host has answered.</summary>
     public bool HasAnswered(WorkerLocation location) =>
@@ -51,8 +68,9 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         };
         try
         {
-            shell = await shells.TakeAsync(location.Node).ConfigureAwait(false)
-                ?? (location.IsHere ? RunHere(options, location) : RunThere(location));
+            shell = prestarted.TryRemove(location.Node, out Task<ShellProcess>? begun)
+                ? await begun.ConfigureAwait(false)
+                : Run(location);
             underWay[location.Node] = shell;
             string? verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             if (verdict == ShellScript.Missing)
@@ -63,7 +81,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
                 if (!location.IsHere)
                     await SendOnceAsync(location.Settings, WorkerFiles.OfThisProcess(), cancellationToken)
                         .ConfigureAwait(false);
-                shell = location.IsHere ? RunHere(options, location) : RunThere(location);
+                shell = Run(location);
                 verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             }
 
@@ -162,23 +180,11 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
     private static ShellProcess RunHere(PoolOptions options, WorkerLocation location)
     {
         WorkerPlatform.Check();
-        WorkerFiles files = WorkerFiles.OfThisProcess();
-        ProgramCache.Fill(files);
+        ProgramCache.Fill(WorkerFiles.OfThisProcess());
         string id = NewId();
         return ShellProcess.Start(
             "sh",
-            [
-                "-c",
-                ShellScript.Start(
-                    files.Hash,
-                    location.FileHost,
-                    id,
-                    UserHome.Directory(),
-                    options.DotNet ?? CurrentDotNet(),
-                    options,
-                    location.IsStandby
-                ),
-            ],
+            ["-c", ShellScript.Start(location, id, options.DotNet ?? CurrentDotNet(), options)],
             id,
             WorkerEnvironment.Lines(options.Environment),
             endsWithMaster: !options.MasterFailover
@@ -187,20 +193,14 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 
     private static string NewId() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 
-    private ShellProcess RunThere(WorkerLocation location) =>
-        RunThere(
-            location.Settings,
-            ShellScript.Start(
-                WorkerFiles.OfThisProcess().Hash,
-                location.FileHost,
-                NewId(),
-                home: null,
-                options.DotNet,
-                options,
-                location.IsStandby
-            ),
-            WorkerEnvironment.Lines(options.Environment)
-        );
+    private ShellProcess Run(WorkerLocation location) =>
+        location.IsHere
+            ? RunHere(options, location)
+            : RunThere(
+                location.Settings,
+                ShellScript.Start(location, NewId(), options.DotNet, options),
+                WorkerEnvironment.Lines(options.Environment)
+            );
 
     private ShellProcess RunThere(PoolHost host, string script, string begin = "", bool endsWithMaster = true)
     {
@@ -287,58 +287,5 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
             Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "..", "..", "..", "dotnet")
         );
         return File.Exists(program) ? program : null;
-    }
-}
-
-/// <summary>
-/// The shells of workers on this machine that run while the master's node is still starting. Their workers load the
-/// program meanwhile, and then wait for their settings on standard input. A worker that never gets any ends when the
-/// master's process ends.
-/// </summary>
-internal sealed class PrestartedShells : IAsyncDisposable
-{
-    private readonly Lock gate = new();
-    private readonly Dictionary<string, Task<ShellProcess>> shells = new(StringComparer.Ordinal);
-
-    /// <param name="locations">The locations of the workers, on this machine.</param>
-    /// <param name="run">Runs the shell of a worker.</param>
-    public PrestartedShells(IEnumerable<WorkerLocation> locations, Func<WorkerLocation, ShellProcess> run)
-    {
-        // An error is reported to the caller that takes the shell.
-        foreach (WorkerLocation location in locations.DistinctBy(static p => p.Node, StringComparer.Ordinal))
-            shells.Add(location.Node, Task.Run(() => run(location)));
-    }
-
-    /// <summary>
-    /// Returns the shell of a worker. The caller must end it. Null if none was started, or if it was taken.
-    /// </summary>
-    public async Task<ShellProcess?> TakeAsync(string node)
-    {
-        Task<ShellProcess>? begun;
-        lock (gate)
-        {
-            if (!shells.Remove(node, out begun))
-                return null;
-        }
-
-        return await begun.ConfigureAwait(false);
-    }
-
-    /// <summary>Ends the shells that were not taken.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        Task<ShellProcess>[] left;
-        lock (gate)
-        {
-            left = [.. shells.Values];
-            shells.Clear();
-        }
-
-        foreach (Task<ShellProcess> shell in left)
-        {
-            await ((Task)shell).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (shell.IsCompletedSuccessfully)
-                await WorkerStarter.EndAsync(await shell.ConfigureAwait(false)).ConfigureAwait(false);
-        }
     }
 }

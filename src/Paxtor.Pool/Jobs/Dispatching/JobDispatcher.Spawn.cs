@@ -15,65 +15,57 @@ internal sealed partial class JobDispatcher
     /// <exception cref="JobCaptureException">The job cannot be sent.</exception>
     /// <exception cref="JobCodeException">No member has its code.</exception>
     /// <exception cref="JobLostException">The member was lost before it answered.</exception>
-    public async ValueTask<Pid> SpawnAsync(CapturedJob job, JobOptions? options, CancellationToken cancellationToken)
+    public ValueTask<Pid> SpawnAsync(CapturedJob job, JobOptions? options, CancellationToken cancellationToken) =>
+        StartAsync(starter: null, job, options, cancellationToken);
+
+    /// <summary>
+    /// Starts a job, linked to its starter if there is one. An output that was opened for this job is closed when the
+    /// job ends, or if it does not start.
+    /// </summary>
+    private async ValueTask<Pid> StartAsync(
+        ProcessContext? starter,
+        CapturedJob job,
+        JobOptions? options,
+        CancellationToken cancellationToken
+    )
     {
         JobOptions asked = options ?? Defaults;
         asked.Check();
         cancellationToken.ThrowIfCancellationRequested();
-        return await WithOutputAsync(job, asked, request => StartForPidAsync(asked, request, job, cancellationToken))
-            .ConfigureAwait(false);
-    }
-
-    /// <summary>
-    /// Starts a job with the output that was requested. An output that was opened for this job is closed when the job
-    /// ends, or if it does not start.
-    /// </summary>
-    private async ValueTask<Pid> WithOutputAsync(
-        CapturedJob job,
-        JobOptions asked,
-        Func<JobRequest, ValueTask<Pid>> start
-    )
-    {
-        (string, long Number, bool IsOwn) output = OutputFor(asked);
+        OutputTarget output = OutputFor(asked);
         JobRequest? request = null;
-        Pid pid = default;
         try
         {
             request = RequestOf(job, asked, 0, output);
-            pid = await start(request).ConfigureAwait(false);
+            Func<JobPlacement, ValueTask<Pid>> give = starter is null
+                ? placement => StartOnAsync(placement, request, job)
+                : placement => placement.StartLinkedAsync(starter, request, job, cancellationToken);
+            ValueTask<Pid> started = Placer.PlaceAsync(
+                job.Method,
+                asked.Node,
+                onWorkers: false,
+                give,
+                cancellationToken
+            );
+            // A linked start heeds the token by itself.
+            Pid pid =
+                starter is null && cancellationToken.CanBeCanceled
+                    ? await WaitOrEndAsync(started.AsTask(), cancellationToken).ConfigureAwait(false)
+                    : await started.ConfigureAwait(false);
+            if (output.Owner is not null || job.Token.CanBeCanceled || request.Values is not null)
+                _ = FollowAsync(pid, job.Token, output, request.Values);
+            return pid;
         }
-        finally
+        catch
         {
-            if (pid == default)
-            {
-                request?.Values?.Dispose();
-                if (output.IsOwn)
-                    outputs.Close(output.Number);
-            }
+            request?.Values?.Dispose();
+            output.Dispose();
+            throw;
         }
-
-        if (output.IsOwn || job.Token.CanBeCanceled || request.Values is not null)
-            _ = FollowAsync(pid, job.Token, output.IsOwn ? output.Number : 0, request.Values);
-        return pid;
     }
 
-    private async ValueTask<Pid> StartForPidAsync(
-        JobOptions asked,
-        JobRequest request,
-        CapturedJob job,
-        CancellationToken cancellationToken
-    )
+    private async ValueTask<Pid> WaitOrEndAsync(Task<Pid> starting, CancellationToken cancellationToken)
     {
-        ValueTask<Pid> started = Placer.PlaceAsync(
-            job.Method,
-            asked.Node,
-            onWorkers: false,
-            placement => StartOnAsync(placement, request, job),
-            cancellationToken
-        );
-        if (!cancellationToken.CanBeCanceled)
-            return await started.ConfigureAwait(false);
-        Task<Pid> starting = started.AsTask();
         try
         {
             return await starting.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -124,7 +116,7 @@ internal sealed partial class JobDispatcher
     }
 
     // Cancels the job with the token. Closes the job's output, and drops its values, when the job has ended.
-    private async Task FollowAsync(Pid pid, CancellationToken token, long output, IDisposable? values)
+    private async Task FollowAsync(Pid pid, CancellationToken token, OutputTarget output, IDisposable? values)
     {
         CancellationTokenRegistration passing = token.Register(() =>
             Processes.Exit(pid, ExitReason.ShutdownWith("cancelled"))
@@ -132,8 +124,7 @@ internal sealed partial class JobDispatcher
         await using (passing.ConfigureAwait(false))
             await Processes.WaitForExitAsync(pid).ConfigureAwait(false);
         values?.Dispose();
-        if (output != 0)
-            outputs.Close(output);
+        output.Dispose();
     }
 
     // Jobs that are linked with the process that starts them.
@@ -155,14 +146,14 @@ internal sealed partial class JobDispatcher
         ArgumentNullException.ThrowIfNull(caller);
         cancellationToken.ThrowIfCancellationRequested();
         if (caller is not ProcessCell cell || ReferenceEquals(cell.Runtime, localMember.Node.ProcessRuntime))
-            return await StartLinkedAsync(caller, job, options, cancellationToken).ConfigureAwait(false);
+            return await StartAsync(caller, job, options, cancellationToken).ConfigureAwait(false);
         CrossClusterLink link = await CrossClusterLink
             .BeginAsync(cell, localMember.Node.ProcessRuntime)
             .ConfigureAwait(false);
         Pid pid;
         try
         {
-            pid = await StartLinkedAsync(link.LinkProcess, job, options, cancellationToken).ConfigureAwait(false);
+            pid = await StartAsync(link.LinkProcess, job, options, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -172,28 +163,5 @@ internal sealed partial class JobDispatcher
 
         link.Started(pid);
         return pid;
-    }
-
-    private async ValueTask<Pid> StartLinkedAsync(
-        ProcessContext starter,
-        CapturedJob job,
-        JobOptions? options,
-        CancellationToken cancellationToken
-    )
-    {
-        JobOptions asked = options ?? Defaults;
-        asked.Check();
-        return await WithOutputAsync(job, asked, request =>
-            {
-                ProcessSpec spec = ProcessSpec.For<LinkedJobProcess>(request);
-                return Placer.PlaceAsync(
-                    job.Method,
-                    asked.Node,
-                    onWorkers: false,
-                    placement => placement.StartLinkedAsync(starter, spec, job, cancellationToken),
-                    cancellationToken
-                );
-            })
-            .ConfigureAwait(false);
     }
 }

@@ -44,38 +44,25 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     private long lastNumber;
     private bool hasWarnedOfCulture;
 
-    /// <param name="localMember">The member.</param>
-    /// <param name="balancer">Chooses members.</param>
-    /// <param name="queue">This member's load.</param>
+    /// <param name="pool">The pool, as this member sees it.</param>
     /// <param name="resources">What this member has for jobs.</param>
     /// <param name="code">Finds the code of jobs that run here.</param>
-    /// <param name="pool">Returns the pool, for jobs that use it.</param>
     /// <param name="output">
     /// Shows the output of jobs that this member's code starts. Null for the program's output.
     /// </param>
-    /// <param name="log">The logger.</param>
-    public JobDispatcher(
-        PoolNode localMember,
-        LoadBalancer balancer,
-        RunQueueStatistics queue,
-        WorkerResources resources,
-        CodeSource code,
-        Func<IPool> pool,
-        TextWriter? output,
-        ILogger log
-    )
+    public JobDispatcher(JobPool pool, WorkerResources resources, CodeSource code, TextWriter? output)
     {
-        this.localMember = localMember;
-        this.log = log;
+        localMember = pool.Member;
+        log = localMember.Loggers.CreateLogger("Paxtor.Pool");
         copied = new CopiedArguments(log);
-        this.balancer = balancer;
+        balancer = pool.Loads.Balancer;
         Placer = new JobPlacer(localMember, balancer);
         Results = new JobResultCounts(localMember.Time);
         // Jobs of an earlier incarnation of this node may still run somewhere. They report their ends, and print, to
         // the numbers that they were given. So this incarnation uses other numbers.
         lastNumber = localMember.Incarnation << IncarnationShift;
         outputs = new JobOutputs(localMember.Node, output, lastNumber, log);
-        Runner = new JobRunner(localMember, code, queue, resources, outputs, pool, log) { LocalResults = Ended };
+        Runner = new JobRunner(pool, code, resources, outputs, log);
         giveBack = localMember.Time.CreateTimer(_ => GiveBack(), null, GiveBackInterval, GiveBackInterval);
     }
 
@@ -116,12 +103,12 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             .Add<MasterFilesProcess>()
             .Add<MasterFileWriterProcess>();
 
-    /// <summary>
-    /// Starts the processes of this part. Before this call, the services of the node must contain this object, its
-    /// <see cref="Runner"/> and its <see cref="Outputs"/>.
-    /// </summary>
+    /// <summary>Starts the processes of this part.</summary>
     public async Task StartProcessesAsync(CancellationToken cancellationToken = default)
     {
+        localMember.Services.Add(this);
+        localMember.Services.Add(Runner);
+        localMember.Services.Add(outputs);
         await localMember.StartNamedAsync<JobOutputsProcess>(IJobOutputs.Name, cancellationToken).ConfigureAwait(false);
         await localMember.StartNamedAsync<JobResultsProcess>(IJobResults.Name, cancellationToken).ConfigureAwait(false);
         await localMember.StartNamedAsync<JobHostProcess>(IJobHost.Name, cancellationToken).ConfigureAwait(false);
@@ -165,7 +152,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         asked.Check();
         cancellationToken.ThrowIfCancellationRequested();
         using IDisposable? freed = JobContext.Current?.FreeSlots();
-        (string, long Number, bool IsOwn) output = OutputFor(asked);
+        using OutputTarget output = OutputFor(asked);
         JobTries tries = new(this, asked);
         JobPlacement? last = null;
         TimeSpan? ran = null;
@@ -216,11 +203,6 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             Results.Fail(job.Method, last, ran, e);
             throw;
         }
-        finally
-        {
-            if (output.IsOwn)
-                outputs.Close(output.Number);
-        }
     }
 
     /// <summary>Runs a job on one member, to its end.</summary>
@@ -229,7 +211,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         JobPlacement placement,
         CapturedJob job,
         JobTries tries,
-        (string Node, long Number, bool IsOwn) output,
+        OutputTarget output,
         CancellationToken cancellationToken
     )
     {
@@ -402,13 +384,9 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             if (!byMember.TryGetValue(node, out MemberJobs? memberJobs))
             {
                 // Remembered after the member is lost, and in no list any more.
-                if (
-                    localMember.Members.Any(m =>
-                        m.Role != PoolRole.Worker && string.Equals(m.Node, node, StringComparison.Ordinal)
-                    )
-                )
+                if (localMember.Find(node) is { Role: not PoolRole.Worker })
                     attached[node] = true;
-                MemberJobs made = new(node, localMember.Members.FirstOrDefault(m => m.Node == node)?.Incarnation ?? 0);
+                MemberJobs made = new(node, localMember.Find(node)?.Incarnation ?? 0);
                 memberJobs = byMember.GetOrAdd(node, made);
                 if (ReferenceEquals(memberJobs, made))
                     _ = WatchAsync(made);
@@ -474,26 +452,18 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         if (asked.MaxConcurrency is { } most)
             ArgumentOutOfRangeException.ThrowIfLessThan(most, 1, nameof(options));
         JobTemplate<TIn> template = new(job, Serializer);
-        (string, long Number, bool IsOwn) output = OutputFor(asked);
-        try
+        using OutputTarget output = OutputFor(asked);
+        MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors);
+        foreach (string node in Placer.RefusingMembers(template.Method) ?? [])
+            slots.Refuse(node);
+        MapRun<TIn, TOut> run = new(this, template, inputs, asked, slots, output, log);
+        await using (run.ConfigureAwait(false))
         {
-            MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors);
-            foreach (string node in Placer.RefusingMembers(template.Method) ?? [])
-                slots.Refuse(node);
-            MapRun<TIn, TOut> run = new(this, template, inputs, asked, slots, output, log);
-            await using (run.ConfigureAwait(false))
+            while (await run.NextAsync(cancellationToken).ConfigureAwait(false) is { } result)
             {
-                while (await run.NextAsync(cancellationToken).ConfigureAwait(false) is { } result)
-                {
-                    run.ReportProgress();
-                    yield return result;
-                }
+                run.ReportProgress();
+                yield return result;
             }
-        }
-        finally
-        {
-            if (output.IsOwn)
-                outputs.Close(output.Number);
         }
     }
 
@@ -510,9 +480,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     /// </summary>
     internal async Task WhenEndedAsync(string node, long number, CancellationToken cancellationToken)
     {
-        while (
-            localMember.Members.FirstOrDefault(m => string.Equals(m.Node, node, StringComparison.Ordinal)) is { } member
-        )
+        while (localMember.Find(node) is { } member)
         {
             try
             {
@@ -545,27 +513,25 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     internal IJobHost HostOf(string node) => SenderTo(node).Target;
 
     private JobSender SenderTo(string node) =>
-        senders.TryGetValue(node, out JobSender? known)
-            ? known
-            : senders.GetOrAdd(node, name => new JobSender(
-                localMember.GetNamed<IJobHost>(IJobHost.Name, name, NoTimeout)
-            ));
+        senders.GetOrAdd(
+            node,
+            static (to, from) => new(from.GetNamed<IJobHost>(IJobHost.Name, to, NoTimeout)),
+            localMember
+        );
 
     /// <summary>Chooses where the output of a job is shown that starts now.</summary>
-    private (string Node, long Number, bool IsOwn) OutputFor(JobOptions options)
+    private OutputTarget OutputFor(JobOptions options)
     {
         if (options.Output is not null || options.Error is not null)
-            return (Node, outputs.Open(options.Output, options.Error), true);
-        return JobContext.Current is { } starter
-            ? (starter.Output.Node, starter.Output.Number, false)
-            : (Node, 0, false);
+            return outputs.Open(options.Output, options.Error);
+        return JobContext.Current is { } starter ? new(starter.Output.Node, starter.Output.Number) : new(Node, 0);
     }
 
     private JobRequest RequestOf(
         CapturedJob job,
         JobOptions options,
         long number,
-        (string Node, long Number, bool IsOwn) output,
+        OutputTarget output,
         JobTries? tries = null
     )
     {

@@ -39,11 +39,12 @@ internal sealed class JobPlacement(string node, Placement? counted, LoadBalancer
     /// <summary>Starts the job there as a process that is linked to another.</summary>
     public async ValueTask<Pid> StartLinkedAsync(
         ProcessContext starter,
-        ProcessSpec spec,
+        JobRequest request,
         CapturedJob job,
         CancellationToken cancellationToken
     )
     {
+        ProcessSpec spec = ProcessSpec.For<LinkedJobProcess>(request);
         StartOptions linked = new()
         {
             Node = Node,

@@ -95,10 +95,7 @@ internal sealed class JobPlacer(PoolNode localMember, LoadBalancer balancer)
     public bool LeavesAlone(string node) => balancer.IsLeftAlone(node);
 
     /// <summary>Whether a member is a worker, which is replaced if a job ends it.</summary>
-    public bool IsWorker(string node) =>
-        localMember.Members.Any(m =>
-            m.Role == PoolRole.Worker && string.Equals(m.Node, node, StringComparison.Ordinal)
-        );
+    public bool IsWorker(string node) => localMember.Find(node) is { Role: PoolRole.Worker };
 
     /// <summary>Returns how many slots of other workers are free.</summary>
     public int IdleSlotsElsewhere()
@@ -167,7 +164,7 @@ internal sealed class JobPlacer(PoolNode localMember, LoadBalancer balancer)
             if (without is not null)
                 return null;
             Placement? counted = balancer.PlaceOn(node);
-            return counted is null && localMember.Members.Any(m => m.IsDraining && m.Node == node)
+            return counted is null && localMember.Find(node) is { IsDraining: true }
                 ? throw new PoolException(PoolNode.RefusalOfDrained(node))
                 : new JobPlacement(node, counted, balancer);
         }

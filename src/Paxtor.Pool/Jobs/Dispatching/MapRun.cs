@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
+using Paxtor.Pool.Output;
 
 namespace Paxtor.Pool.Jobs;
 
@@ -28,7 +29,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     private readonly MapInputs<TIn> inputs;
     private readonly MapOptions options;
     private readonly MapSlots slots;
-    private readonly (string Node, long Number, bool IsOwn) output;
+    private readonly OutputTarget output;
     private readonly int? total;
     private TaskCompletionSource wake = New();
 
@@ -59,7 +60,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         IEnumerable<TIn> inputs,
         MapOptions options,
         MapSlots slots,
-        (string Node, long Number, bool IsOwn) output,
+        OutputTarget output,
         ILogger log
     )
     {
@@ -403,15 +404,8 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     /// </summary>
     private async Task ResumeAsync(string node, TimeSpan pause)
     {
-        try
-        {
-            await Task.Delay(pause, TimeProvider.System, ending.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-        {
-            return;
-        }
-
+        await Task.Delay(pause, TimeProvider.System, ending.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (gate)
             slots.Resume(node);
         Pump();

@@ -78,41 +78,27 @@ internal sealed class MapSlots(
     }
 
     /// <summary>Whether <see cref="Take"/> would find a slot now.</summary>
-    public bool HasFree()
-    {
-        if (Running >= max)
-            return false;
-        Read();
-        return Best(null) is not null;
-    }
+    public bool HasFree() => Best(null) is not null;
 
     /// <summary>Takes a free slot of a member. Null if there is none.</summary>
     /// <param name="where">A condition for the member. Null for none.</param>
     public JobPlacement? Take(Func<string, bool>? where = null)
     {
-        if (Running >= max)
-            return null;
-        Read();
-        if (Best(where) is not { } best)
-            return null;
-        if (balancer.PlaceOn(best.Node) is not { } placement)
+        // A member may have left since the members were read, so they are read again at once. If no other job runs,
+        // nothing would call this method again.
+        for (int tries = 0; tries < 2 && Best(where) is { Node: var node }; tries++)
         {
-            // The member has left since the members were read, so they are read again now. If no other job runs,
-            // nothing would call this method again.
-            read = false;
-            Read();
-            if (Best(where) is not { } next || balancer.PlaceOn(next.Node) is not { } second)
+            if (balancer.PlaceOn(node) is { } placement)
             {
-                read = false;
-                return null;
+                running[node] = running.GetValueOrDefault(node) + 1;
+                Running++;
+                return new JobPlacement(node, placement, balancer);
             }
 
-            (best, placement) = (next, second);
+            read = false;
         }
 
-        running[best.Node] = running.GetValueOrDefault(best.Node) + 1;
-        Running++;
-        return new JobPlacement(best.Node, placement, balancer);
+        return null;
     }
 
     private bool MayGetJobs(string node) =>
@@ -122,6 +108,9 @@ internal sealed class MapSlots(
 
     private MemberLoadView? Best(Func<string, bool>? where)
     {
+        if (Running >= max)
+            return null;
+        Read();
         MemberLoadView? best = null;
         double least = double.MaxValue;
         foreach (MemberLoadView member in members)

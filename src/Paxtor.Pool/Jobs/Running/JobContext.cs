@@ -12,26 +12,22 @@ public sealed class JobContext
 {
     private static readonly AsyncLocal<JobContext?> Ambient = new();
     private readonly Func<IServiceProvider> services;
-    private readonly Func<IPool> pool;
-    private readonly JobSlots slots;
+    private readonly JobRunner runner;
     private readonly JobTicket ticket;
 
     internal JobContext(
+        JobRunner runner,
+        JobTicket ticket,
         ProcessContext process,
         JobOutput output,
-        PoolFiles files,
-        Func<IPool> pool,
-        Func<IServiceProvider> services,
-        JobSlots slots,
-        JobTicket ticket
+        Func<IServiceProvider> services
     )
     {
-        this.slots = slots;
+        this.runner = runner;
         this.ticket = ticket;
         Process = process;
         Output = output;
-        Files = files;
-        this.pool = pool;
+        Files = new PoolFiles(process.Processes, runner.Pool.Master);
         this.services = services;
     }
 
@@ -54,7 +50,7 @@ public sealed class JobContext
     public IProcesses Processes => Process.Processes;
 
     /// <summary>The pool. A job can start other jobs.</summary>
-    public IPool Pool => pool();
+    public IPool Pool => runner.Pool;
 
     /// <summary>The files of the master.</summary>
     public PoolFiles Files { get; }
@@ -79,8 +75,8 @@ public sealed class JobContext
     /// </summary>
     public IDisposable FreeSlots()
     {
-        slots.Pause(ticket);
-        return new Pause(slots, ticket);
+        runner.Slots.Pause(ticket);
+        return new Pause(runner.Slots, ticket);
     }
 
     /// <summary>Receives what the job prints.</summary>
@@ -90,7 +86,7 @@ public sealed class JobContext
     internal bool IsStartup { get; private init; }
 
     /// <summary>Returns the context for the member's start-up code, which this job runs.</summary>
-    internal JobContext ForStartup() => new(Process, Output, Files, pool, services, slots, ticket) { IsStartup = true };
+    internal JobContext ForStartup() => new(runner, ticket, Process, Output, services) { IsStartup = true };
 
     /// <summary>
     /// Returns a service of the running job. In the lambda of a job it stands for the worker's service: <c>() =>

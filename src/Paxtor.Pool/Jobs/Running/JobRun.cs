@@ -83,7 +83,7 @@ internal sealed class JobRun(
         begun = process.Time.GetTimestamp();
         request.Ending!.Begin(process, method.Name);
         request.Culture?.Enter();
-        JobContext.Current = runner.ContextOf(request, process, output, ServicesOfJob);
+        JobContext.Current = new JobContext(runner, request.Ticket!, process, output, ServicesOfJob);
         try
         {
             (object? receiver, object?[] arguments, List<ValueReference>? large) = Read();

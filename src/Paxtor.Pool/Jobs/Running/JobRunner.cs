@@ -15,50 +15,41 @@ namespace Paxtor.Pool.Jobs;
 internal sealed partial class JobRunner : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<(string Origin, long Number), Pid> awaited = new();
-    private readonly ConcurrentDictionary<string, Task> origins = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> origins = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ResultSender> results = new(StringComparer.Ordinal);
     private readonly MethodTable methods = new();
     private readonly PoolNode localMember;
     private readonly CodeSource code;
     private readonly JobOutputs outputs;
-    private readonly Func<IPool> pool;
     private readonly WorkerServices services;
     private readonly ILogger log;
     private readonly JobEndings endings;
     private bool hasWarnedOfPin;
 
-    /// <param name="localMember">The member.</param>
+    /// <param name="pool">The pool, as this member sees it.</param>
     /// <param name="code">Finds the code of jobs.</param>
-    /// <param name="queue">The member's load.</param>
     /// <param name="resources">What the member has for jobs.</param>
     /// <param name="outputs">Receive what jobs print.</param>
-    /// <param name="pool">Returns the pool, for jobs that use it.</param>
     /// <param name="log">The logger.</param>
-    public JobRunner(
-        PoolNode localMember,
-        CodeSource code,
-        RunQueueStatistics queue,
-        WorkerResources resources,
-        JobOutputs outputs,
-        Func<IPool> pool,
-        ILogger log
-    )
+    public JobRunner(JobPool pool, CodeSource code, WorkerResources resources, JobOutputs outputs, ILogger log)
     {
-        this.localMember = localMember;
+        localMember = pool.Member;
         this.code = code;
         this.outputs = outputs;
-        this.pool = pool;
+        Pool = pool;
         this.log = log;
         services = new WorkerServices(code);
         Values = new ReceivedValues(
             (origin, hash) => ResultsOf(origin).Target.ReadValueAsync(hash, CancellationToken.None),
             ReceivedValues.DefaultBytesMax
         );
-        Queue = queue;
+        Queue = pool.Loads.Queue;
         endings = new JobEndings(localMember, GiveUpAsync, log);
         Scheduler = new JobScheduler(resources.Slots) { Poll = endings.Check };
-        Slots = new JobSlots(resources, queue, Begin);
+        Slots = new JobSlots(resources, Queue, Begin);
     }
+
+    public JobPool Pool { get; }
 
     public JobScheduler Scheduler { get; }
 
@@ -73,9 +64,6 @@ internal sealed partial class JobRunner : IAsyncDisposable
 
     private ProcessRuntime Runtime => localMember.Node.ProcessRuntime;
 
-    /// <summary>Receives the results of jobs that this member itself asked for.</summary>
-    public Action<JobOutcome>? LocalResults { get; set; }
-
     /// <summary>Starts a job for any member. Thread-safe.</summary>
     public JobStartReply Start(JobRequest request)
     {
@@ -85,9 +73,8 @@ internal sealed partial class JobRunner : IAsyncDisposable
         if (!endings.TryAdd(request))
             return new JobStartReply
             {
-                Refusal = localMember.IsDraining
-                    ? PoolNode.RefusalOfDrained(localMember.Name)
-                    : $"The worker {localMember.Name} is about to be replaced, because one of its jobs did not stop.",
+                Refusal = RefusalOfAll
+                    ?? $"The worker {localMember.Name} is about to be replaced, because one of its jobs did not stop.",
                 IsClosed = true,
                 IsReplaced = !localMember.IsDraining,
                 Load = Queue.Report(),
@@ -383,14 +370,6 @@ internal sealed partial class JobRunner : IAsyncDisposable
     internal static ExitReason ReasonOf(ProcessContext process) =>
         (process as ProcessCell)?.ExitReason ?? ExitReason.Shutdown;
 
-    internal JobContext ContextOf(
-        JobRequest request,
-        ProcessContext process,
-        JobOutput output,
-        Func<IServiceProvider> scope
-    ) =>
-        new(process, output, new PoolFiles(process.Processes, localMember.Master), pool, scope, Slots, request.Ticket!);
-
     internal IServiceProvider ServicesOfMember => services.Provider;
 
     internal IPayloadSerializer PayloadSerializer => Runtime.Serializer;
@@ -444,17 +423,17 @@ internal sealed partial class JobRunner : IAsyncDisposable
     }
 
     private ResultSender ResultsOf(string origin) =>
-        results.TryGetValue(origin, out ResultSender? known)
-            ? known
-            : results.GetOrAdd(origin, name => new ResultSender(
-                localMember.GetNamed<IJobResults>(IJobResults.Name, name, Timeout.InfiniteTimeSpan)
-            ));
+        results.GetOrAdd(
+            origin,
+            static (to, from) => new(from.GetNamed<IJobResults>(IJobResults.Name, to, Timeout.InfiniteTimeSpan)),
+            localMember
+        );
 
     private async Task ReportAsync(string origin, JobOutcome outcome)
     {
-        if (LocalResults is { } own && string.Equals(origin, localMember.Node.Name, StringComparison.Ordinal))
+        if (string.Equals(origin, localMember.Node.Name, StringComparison.Ordinal))
         {
-            own(outcome);
+            Pool.Jobs.Ended(outcome);
             return;
         }
 
@@ -473,10 +452,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     /// <summary>Watches the node that awaits results. When it is gone, the exit of its jobs is requested.</summary>
     private void EnsureWatched(string origin)
     {
-        if (string.Equals(origin, localMember.Node.Name, StringComparison.Ordinal) || origins.ContainsKey(origin))
-            return;
-        TaskCompletionSource begin = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (origins.TryAdd(origin, begin.Task))
+        if (origin != localMember.Name && !origins.ContainsKey(origin) && origins.TryAdd(origin, true))
             _ = WatchAsync(origin);
     }
 
