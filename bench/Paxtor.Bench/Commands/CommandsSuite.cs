@@ -13,6 +13,9 @@ internal sealed class CommandsSuite : ISuite
 {
     private const int Count = 2_000;
 
+    /// <summary>A path, so that every system starts the program instead of running a shell's built-in.</summary>
+    private const string Command = "/bin/echo";
+
     /// <summary>
     /// Runs a program with its input from a file, and then prints the processor time of all its processes.
     /// </summary>
@@ -24,16 +27,15 @@ internal sealed class CommandsSuite : ISuite
     {
         string paxtor = Path.Combine(AppContext.BaseDirectory, "Paxtor.Cli");
         string jobs = Environment.ProcessorCount.ToString(CultureInfo.InvariantCulture);
-        List<(string System, string Command, string[] Program)> programs = [];
-        foreach (string command in (string[])["echo", "/bin/echo"])
+        List<(string System, string[] Program)> programs =
+        [
+            ("paxtor", [paxtor, "pool", "map", "-j", jobs, Command, "{}"]),
+        ];
+        if (options.Peers)
         {
-            programs.Add(("paxtor", command, [paxtor, "pool", "map", "-j", jobs, command, "{}"]));
-            if (!options.Peers)
-                continue;
-            // It runs a shell for each command, and starts a program only if the shell has no such word built in.
             if (PeerPrograms.OrSay(PeerPrograms.Parallel, PeerPrograms.NoParallel) is { } parallel)
-                programs.Add(("GNU parallel", command, [parallel, "--will-cite", "-k", "-j", jobs, command, "{}"]));
-            programs.Add(("xargs", command, ["xargs", "-P", jobs, "-n", "1", command]));
+                programs.Add(("GNU parallel", [parallel, "--will-cite", "-k", "-j", jobs, Command, "{}"]));
+            programs.Add(("xargs", ["xargs", "-P", jobs, "-n", "1", Command]));
         }
 
         string input = Path.GetTempFileName();
@@ -41,16 +43,14 @@ internal sealed class CommandsSuite : ISuite
             input,
             Enumerable.Range(1, Count).Select(static n => n.ToString(CultureInfo.InvariantCulture))
         );
-        Dictionary<(string, string), List<CommandsRow>> runs = [];
+        List<CommandsRow> runs = [];
         for (int round = 0; round < options.Rounds; round++)
         {
-            foreach ((string system, string command, string[] program) in programs)
+            foreach ((string system, string[] program) in programs)
             {
-                CommandsRow run = await MeasureAsync(system, command, [input, .. program]);
+                CommandsRow run = await MeasureAsync(system, [input, .. program]);
                 Console.Error.WriteLine(run);
-                if (!runs.TryGetValue((system, command), out List<CommandsRow>? known))
-                    runs.Add((system, command), known = []);
-                known.Add(run);
+                runs.Add(run);
             }
         }
 
@@ -58,12 +58,12 @@ internal sealed class CommandsSuite : ISuite
         report.AddWithoutDisk(
             Name,
             $"{Count} commands, the best of {options.Rounds} runs",
-            [.. runs.Values.Select(static r => r.MinBy(static one => one.Seconds)!)],
+            [.. runs.GroupBy(static r => r.System).Select(static r => r.MinBy(static one => one.Seconds)!)],
             CommandsRow.Columns
         );
     }
 
-    private static async Task<CommandsRow> MeasureAsync(string system, string command, string[] arguments)
+    private static async Task<CommandsRow> MeasureAsync(string system, string[] arguments)
     {
         ProcessStartInfo start = new("sh", ["-c", Script, "sh", .. arguments]) { RedirectStandardOutput = true };
         long began = TimeProvider.System.GetTimestamp();
@@ -78,7 +78,7 @@ internal sealed class CommandsSuite : ISuite
         if (lines.Count != Count + 2)
             throw new InvalidOperationException($"{system} printed {lines.Count - 2} lines instead of {Count}.");
         double processor = lines[^1].Split(' ').Sum(SecondsOf);
-        return new CommandsRow(system, command, seconds, first, processor * 1_000_000 / Count);
+        return new CommandsRow(system, Command, seconds, first, processor * 1_000_000 / Count);
     }
 
     /// <summary>Reads a time such as 1m2.345s.</summary>
@@ -102,9 +102,9 @@ internal sealed record CommandsRow(string System, string Command, double Seconds
     [
         new("system", static r => r.System),
         new("command", static r => r.Command),
-        new("seconds", static r => r.Seconds.ToString("0.00", CultureInfo.InvariantCulture)),
-        new("a second", static r => (2_000 / r.Seconds).ToString("#,##0", CultureInfo.InvariantCulture)),
-        new("first output ms", static r => r.FirstMs.ToString("0", CultureInfo.InvariantCulture)),
-        new("processor µs each", static r => r.ProcessorUs.ToString("#,##0", CultureInfo.InvariantCulture)),
+        new("seconds", static r => r.Seconds, "0.00"),
+        new("a second", static r => (2_000 / r.Seconds)),
+        new("first output ms", static r => r.FirstMs, "0"),
+        new("processor µs each", static r => r.ProcessorUs),
     ];
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Distributed;
@@ -39,20 +38,18 @@ internal sealed record DistributedRow(
     [
         new("system", static r => r.System),
         new("what", static r => r.What),
-        new("processes", static r => Number(r.Processes)),
-        new("callers", static r => Number(r.Callers)),
-        new("a second", static r => Number(r.PerSecond)),
+        new("processes", static r => r.Processes),
+        new("callers", static r => r.Callers),
+        new("a second", static r => r.PerSecond),
         new("the first is", static r => $"{Ratios.Text(r.Ratio.Median)}x"),
         new("range", static r => r.Ratio.RangeText()),
-        new("p50 µs", static r => Number(r.P50Microseconds)),
-        new("p99 µs", static r => Number(r.P99Microseconds)),
-        new("to another", static r => r.ChangesPerSecond is { } changes ? Number(changes) : ""),
-        new("longest ms", static r => Number(r.LongestMilliseconds)),
-        new("least served", static r => r.LeastServed.ToString("P0", CultureInfo.InvariantCulture)),
-        new("failed", static r => Number(r.Failures)),
+        new("p50 µs", static r => r.P50Microseconds),
+        new("p99 µs", static r => r.P99Microseconds),
+        new("to another", static r => r.ChangesPerSecond),
+        new("longest ms", static r => r.LongestMilliseconds),
+        new("least served", static r => r.LeastServed, "P0"),
+        new("failed", static r => r.Failures),
     ];
-
-    private static string Number(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }
 
 /// <summary>A line of the table of blocking calls.</summary>
@@ -74,12 +71,10 @@ internal sealed record BlockingRow(
     public static Column<BlockingRow>[] Columns { get; } =
     [
         new("system", static r => r.System),
-        new("blocking calls", static r => Number(r.Callers)),
-        new("all end after ms", static r => Number(r.MedianMilliseconds)),
-        new("longest ms", static r => Number(r.LongestMilliseconds)),
-        new("failed", static r => Number(r.Failures)),
-        new("lost locks", static r => Number(r.LostLocks)),
+        new("blocking calls", static r => r.Callers),
+        new("all end after ms", static r => r.MedianMilliseconds),
+        new("longest ms", static r => r.LongestMilliseconds),
+        new("failed", static r => r.Failures),
+        new("lost locks", static r => r.LostLocks),
     ];
-
-    private static string Number(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Locks;
 using Paxtor.Bench.Reporting;
 
@@ -21,13 +20,13 @@ internal sealed record EtcdRow(
     [
         new("what", static r => r.What),
         new("client", static r => r.Client),
-        new("callers", static r => Number(r.Callers)),
-        new("a second", static r => Number(r.PerSecond)),
-        new("least", static r => Number(r.Least)),
-        new("most", static r => Number(r.Most)),
-        new("p50 µs", static r => Number(r.P50Microseconds)),
-        new("p99 µs", static r => Number(r.P99Microseconds)),
-        new("client bytes each", static r => Number(r.ClientBytesEach)),
+        new("callers", static r => r.Callers),
+        new("a second", static r => r.PerSecond),
+        new("least", static r => r.Least),
+        new("most", static r => r.Most),
+        new("p50 µs", static r => r.P50Microseconds),
+        new("p99 µs", static r => r.P99Microseconds),
+        new("client bytes each", static r => r.ClientBytesEach),
     ];
 
     public static EtcdRow Of(LockRow[] rounds) =>
@@ -44,7 +43,4 @@ internal sealed record EtcdRow(
         );
 
     private static double Median(LockRow[] rounds, Func<LockRow, double> of) => Statistics.Median(rounds.Select(of));
-
-    private static string Number(double value) =>
-        double.IsNaN(value) ? "" : value.ToString("N0", CultureInfo.InvariantCulture);
 }

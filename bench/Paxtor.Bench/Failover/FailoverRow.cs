@@ -28,10 +28,10 @@ internal sealed record FailoverRow(
         new("system", static r => r.System),
         new("what", static r => r.What),
         new("times", static r => r.Times.ToString(CultureInfo.InvariantCulture)),
-        new("p50 ms", static r => r.P50Milliseconds.ToString("N1", CultureInfo.InvariantCulture)),
-        new("p95 ms", static r => r.P95Milliseconds.ToString("N1", CultureInfo.InvariantCulture)),
-        new("max ms", static r => r.MaxMilliseconds.ToString("N1", CultureInfo.InvariantCulture)),
-        new("< 100 ms", static r => r.Below100Milliseconds.ToString("P0", CultureInfo.InvariantCulture)),
+        new("p50 ms", static r => r.P50Milliseconds, "N1"),
+        new("p95 ms", static r => r.P95Milliseconds, "N1"),
+        new("max ms", static r => r.MaxMilliseconds, "N1"),
+        new("< 100 ms", static r => r.Below100Milliseconds, "P0"),
     ];
 
     public static FailoverRow Of(string system, string what, IEnumerable<TimeSpan> times)

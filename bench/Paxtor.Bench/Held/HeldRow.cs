@@ -12,7 +12,7 @@ internal sealed record HeldRow(int Held, string What, double Value, string Unit)
 {
     public static Column<HeldRow>[] Columns { get; } =
     [
-        new("held", static r => r.Held.ToString("N0", CultureInfo.InvariantCulture)),
+        new("held", static r => r.Held),
         new("what", static r => r.What),
         new("", static r => r.Value.ToString(r.Value < 100 ? "N2" : "N0", CultureInfo.InvariantCulture)),
         new("unit", static r => r.Unit),

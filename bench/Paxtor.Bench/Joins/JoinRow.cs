@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Joins;
@@ -29,18 +28,15 @@ internal sealed record JoinRow(
 {
     public static Column<JoinRow>[] Columns { get; } =
     [
-        new("nodes", static r => Number(r.Nodes, 0)),
-        new("join s", static r => Number(r.JoinSeconds, 1)),
-        new("client cpu ms each", static r => Number(r.ClientMilliseconds, 2)),
-        new("voter cpu ms each", static r => Number(r.VoterMilliseconds, 2)),
-        new("idle voter %", static r => Number(r.IdleVoterPercent, 1)),
-        new("idle client %", static r => Number(r.IdleClientPercent, 1)),
-        new("callers", static r => Number(r.Callers, 0)),
-        new("pairs a second", static r => Number(r.PairsPerSecond, 0)),
-        new("cpu µs each", static r => Number(r.PairMicroseconds, 0)),
-        new("above idle", static r => Number(r.NetPairMicroseconds, 0)),
+        new("nodes", static r => r.Nodes),
+        new("join s", static r => r.JoinSeconds, "N1"),
+        new("client cpu ms each", static r => r.ClientMilliseconds, "N2"),
+        new("voter cpu ms each", static r => r.VoterMilliseconds, "N2"),
+        new("idle voter %", static r => r.IdleVoterPercent, "N1"),
+        new("idle client %", static r => r.IdleClientPercent, "N1"),
+        new("callers", static r => r.Callers),
+        new("pairs a second", static r => r.PairsPerSecond),
+        new("cpu µs each", static r => r.PairMicroseconds),
+        new("above idle", static r => r.NetPairMicroseconds),
     ];
-
-    private static string Number(double value, int decimals) =>
-        value.ToString($"N{decimals}", CultureInfo.InvariantCulture);
 }

@@ -20,7 +20,7 @@ internal sealed class KeysSuite : ISuite
 
     private static readonly Column<KeysRow>[] Columns =
     [
-        new("keys", static r => r.Keys.ToString("N0", CultureInfo.InvariantCulture)),
+        new("keys", static r => r.Keys),
         new("s", static r => Text(r.Seconds)),
         new("keys/s", static r => Text(r.Keys / r.Seconds)),
         new("actors", static r => Text(r.Hosts.Sum(static h => h.Actors))),

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Locks;
@@ -30,13 +29,11 @@ internal sealed record LockRow(
     [
         new("system", static r => r.System),
         new("what", static r => r.What),
-        new("callers", static r => Number(r.Callers)),
-        new("a second", static r => Number(r.PerSecond)),
-        new("p50 µs", static r => Number(r.P50Microseconds)),
-        new("p99 µs", static r => Number(r.P99Microseconds)),
-        new("cpu µs each", static r => Number(r.ProcessorMicroseconds)),
-        new("client bytes each", static r => Number(r.ClientBytesEach)),
+        new("callers", static r => r.Callers),
+        new("a second", static r => r.PerSecond),
+        new("p50 µs", static r => r.P50Microseconds),
+        new("p99 µs", static r => r.P99Microseconds),
+        new("cpu µs each", static r => r.ProcessorMicroseconds),
+        new("client bytes each", static r => r.ClientBytesEach),
     ];
-
-    private static string Number(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -44,7 +44,7 @@ internal sealed record NameRow(string System, string What, double Value, string 
         new("p99 µs", static r => Number(r.P99Microseconds)),
         new("processor µs each", static r => Number(r.ProcessorMicroseconds)),
         new("caller bytes each", static r => Number(r.CallerBytesEach)),
-        new("quorum operations each", static r => r.OperationsEach?.ToString("N3", CultureInfo.InvariantCulture) ?? ""),
+        new("quorum operations each", static r => r.OperationsEach, "N3"),
     ];
 
     public override string ToString() =>

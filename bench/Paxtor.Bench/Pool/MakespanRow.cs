@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Pool;
@@ -15,13 +14,11 @@ internal sealed record MakespanRow(string System, string Sizes, int Jobs, double
     [
         new("system", static r => r.System),
         new("sizes", static r => r.Sizes),
-        new("jobs", static r => Text(r.Jobs, "N0")),
-        new("makespan s", static r => Text(r.Seconds, "N3")),
-        new("bound s", static r => Text(r.Bound, "N3")),
-        new("of the bound", static r => Text(r.Seconds / r.Bound, "N3")),
+        new("jobs", static r => r.Jobs),
+        new("makespan s", static r => r.Seconds, "N3"),
+        new("bound s", static r => r.Bound, "N3"),
+        new("of the bound", static r => r.Seconds / r.Bound, "N3"),
     ];
 
     public override string ToString() => string.Join("  ", Columns.Select(c => c.Text(this)));
-
-    private static string Text(double value, string format) => value.ToString(format, CultureInfo.InvariantCulture);
 }

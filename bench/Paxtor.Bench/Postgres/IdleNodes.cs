@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Paxtor.Bench.Peers;
 using Paxtor.Bench.Reporting;
 
@@ -57,13 +56,10 @@ internal sealed record IdleRow(int Nodes, int Sessions, long Connections, double
 {
     public static Column<IdleRow>[] Columns { get; } =
     [
-        new("nodes", static r => Number(r.Nodes, 0)),
-        new("sessions", static r => Number(r.Sessions, 0)),
-        new("connections", static r => Number(r.Connections, 0)),
-        new("server cpu %", static r => Number(r.ServerPercent, 2)),
-        new("client cpu %", static r => Number(r.ClientPercent, 2)),
+        new("nodes", static r => r.Nodes),
+        new("sessions", static r => r.Sessions),
+        new("connections", static r => r.Connections),
+        new("server cpu %", static r => r.ServerPercent, "N2"),
+        new("client cpu %", static r => r.ClientPercent, "N2"),
     ];
-
-    private static string Number(double value, int decimals) =>
-        value.ToString($"N{decimals}", CultureInfo.InvariantCulture);
 }

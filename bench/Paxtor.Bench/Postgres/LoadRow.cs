@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Postgres;
@@ -30,16 +29,14 @@ internal sealed record LoadRow(
     public static Column<LoadRow>[] Columns { get; } =
     [
         new("step", static r => r.Step),
-        new("pairs", static r => Number(r.Pairs)),
-        new("a second", static r => Number(r.PerSecond)),
-        new("p50 µs", static r => Number(r.P50Microseconds)),
-        new("p99 µs", static r => Number(r.P99Microseconds)),
-        new("failed", static r => Number(r.Failures)),
-        new("server cpu %", static r => r.ServerPercent.ToString("N1", CultureInfo.InvariantCulture)),
-        new("largest KiB", static r => Number(r.LargestKiB)),
-        new("end KiB", static r => Number(r.KiB)),
+        new("pairs", static r => r.Pairs),
+        new("a second", static r => r.PerSecond),
+        new("p50 µs", static r => r.P50Microseconds),
+        new("p99 µs", static r => r.P99Microseconds),
+        new("failed", static r => r.Failures),
+        new("server cpu %", static r => r.ServerPercent, "N1"),
+        new("largest KiB", static r => r.LargestKiB),
+        new("end KiB", static r => r.KiB),
         new("tables, KiB", static r => r.Tables),
     ];
-
-    private static string Number(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -56,8 +56,8 @@ internal sealed record SoakTrend(string What, double Begin, double End)
     [
         new("what", static t => t.What),
         new("flat", static t => t.IsFlat ? "yes" : "NO"),
-        new("begin", static t => t.Begin.ToString("N1", CultureInfo.InvariantCulture)),
-        new("end", static t => t.End.ToString("N1", CultureInfo.InvariantCulture)),
+        new("begin", static t => t.Begin, "N1"),
+        new("end", static t => t.End, "N1"),
     ];
 
     public bool IsFlat =>

@@ -35,7 +35,7 @@ internal sealed record StateRow(string What, int Callers, string Unit, double Pa
         new("Paxtor", static r => Number(r.Paxtor)),
         new("target", static r => Number(r.Target)),
         new("Orleans", static r => Number(r.Orleans)),
-        new("ratio", static r => r.Ratio?.ToString("G3", CultureInfo.InvariantCulture) ?? ""),
+        new("ratio", static r => r.Ratio, "G3"),
         new("Paxtor p50 µs", static r => Number(r.PaxtorP50Microseconds)),
         new("p99 µs", static r => Number(r.PaxtorP99Microseconds)),
         new("Orleans p50 µs", static r => Number(r.OrleansP50Microseconds)),

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Voters;
@@ -14,13 +13,10 @@ internal sealed record VotersRow(string What, double Before, double Meanwhile, d
     public static Column<VotersRow>[] Columns { get; } =
     [
         new("replaced", static r => r.What),
-        new("pairs a second before", static r => Number(r.Before, 0)),
-        new("meanwhile", static r => Number(r.Meanwhile, 0)),
-        new("share", static r => Number(r.Meanwhile / r.Before, 2)),
-        new("took s", static r => Number(r.Seconds, 1)),
-        new("longest pause ms", static r => Number(r.PauseMilliseconds, 0)),
+        new("pairs a second before", static r => r.Before),
+        new("meanwhile", static r => r.Meanwhile),
+        new("share", static r => r.Meanwhile / r.Before, "N2"),
+        new("took s", static r => r.Seconds, "N1"),
+        new("longest pause ms", static r => r.PauseMilliseconds),
     ];
-
-    private static string Number(double value, int decimals) =>
-        value.ToString($"N{decimals}", CultureInfo.InvariantCulture);
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Bench.Reporting;
 
 namespace Paxtor.Bench.Waiters;
@@ -14,9 +13,9 @@ internal sealed record GrowthRow(string Event, string What, double ShortMicrosec
     [
         new("event", static r => r.Event),
         new("request", static r => r.What),
-        new("short queue µs", static r => r.ShortMicroseconds.ToString("N0", CultureInfo.InvariantCulture)),
-        new("long queue µs", static r => r.LongMicroseconds.ToString("N0", CultureInfo.InvariantCulture)),
-        new("ratio", static r => r.Ratio.ToString("N2", CultureInfo.InvariantCulture)),
+        new("short queue µs", static r => r.ShortMicroseconds),
+        new("long queue µs", static r => r.LongMicroseconds),
+        new("ratio", static r => r.Ratio, "N2"),
     ];
 
     public double Ratio => LongMicroseconds / ShortMicroseconds;

@@ -39,22 +39,20 @@ internal sealed record ProcessRow(string System, string What, int Callers, doubl
     [
         new("system", static r => r.System),
         new("what", static r => r.What),
-        new("callers", static r => Number(r.Callers)),
-        new("a second", static r => Number(r.Value)),
-        new("target", static r => Number(r.Target)),
+        new("callers", static r => r.Callers),
+        new("a second", static r => r.Value),
+        new("target", static r => r.Target),
         new("p50 µs", static r => Small(r.P50Microseconds)),
         new("p99 µs", static r => Small(r.P99Microseconds)),
-        new("bytes each", static r => Number(r.BytesEach)),
-        new("bytes there", static r => Number(r.FarBytesEach)),
+        new("bytes each", static r => r.BytesEach),
+        new("bytes there", static r => r.FarBytesEach),
         new("processor µs each", static r => Small(r.ProcessorEach)),
-        new("switches each", static r => r.SwitchesEach?.ToString("N3", CultureInfo.InvariantCulture) ?? ""),
-        new("slowest/mean", static r => r.SlowestShare?.ToString("N2", CultureInfo.InvariantCulture) ?? ""),
+        new("switches each", static r => r.SwitchesEach, "N3"),
+        new("slowest/mean", static r => r.SlowestShare, "N2"),
     ];
 
     public override string ToString() =>
         string.Join("  ", Columns.Select(c => c.Text(this)).Where(static t => t.Length > 0));
-
-    private static string Number(double? value) => value?.ToString("N0", CultureInfo.InvariantCulture) ?? "";
 
     private static string Small(double? value) =>
         value is { } v && !double.IsNaN(v) ? v.ToString(v < 100 ? "N2" : "N0", CultureInfo.InvariantCulture) : "";
