@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Microsoft.Extensions.Logging;
 using Paxtor.Node;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
@@ -30,46 +29,34 @@ internal static class BackupCommand
 
     public static Command Create()
     {
-        ClusterOptions cluster = new();
-        Argument<string> file = new("file")
-        {
-            Description = "The file to write. It must not exist.",
-            HelpName = "FILE",
-        };
+        Argument<string> file = CommonOptions.FileToWrite();
         Option<string?> data = new("--data", "-d")
         {
             Description = "Back up the data directory of a stopped voter instead of a running cluster.",
             HelpName = "directory",
         };
-        Option<LogLevel> log = Logging.Option(LogLevel.Error);
-        Command command = new("backup", Description) { file, data, log };
-        cluster.AddToClient(command);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                StorageErrors.RunAsync(async () =>
-                {
-                    string path = Variables.PathOf(parsed.GetRequiredValue(file));
-                    long revision;
-                    if (DataDirectorySetting.Read("--data", parsed.GetValue(data)) is { } directory)
-                    {
-                        StoreSnapshot state = VoterDirectoryReader.Read(directory).State;
-                        BackupFile.Write(path, TimeProvider.System.GetUtcNow(), state.Revision, state.Encode());
-                        revision = state.Revision;
-                    }
-                    else
-                    {
-                        using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-                        PaxtorNode node = await PaxtorNode
-                            .StartAsync(cluster.ReadToAsk(parsed), logging, cancellationToken)
-                            .ConfigureAwait(false);
-                        await using (node.ConfigureAwait(false))
-                            revision = await node.BackupAsync(path, cancellationToken).ConfigureAwait(false);
-                    }
+        Command command = new("backup", Description) { file, data };
+        Client client = new(command, withEngines: false);
+        return CommandErrors.SetFileAction(command, async (parsed, stop) =>
+        {
+            string path = Variables.PathOf(parsed.GetRequiredValue(file));
+            long revision;
+            if (DataDirectorySetting.Read("--data", parsed.GetValue(data)) is { } directory)
+            {
+                StoreSnapshot state = VoterDirectoryReader.Read(directory).State;
+                BackupFile.Write(path, TimeProvider.System.GetUtcNow(), state.Revision, state.Encode());
+                revision = state.Revision;
+            }
+            else
+            {
+                PaxtorOptions options = client.Cluster.ReadToAsk(parsed);
+                revision = await client
+                    .RunAsync(parsed, options, audit: false, stop, call => call.Node.BackupAsync(path, stop))
+                    .ConfigureAwait(false);
+            }
 
-                    await Console.Out.WriteLineAsync($"Backed up revision {revision} to {path}.").ConfigureAwait(false);
-                    return ExitCodes.Ok;
-                })
-        );
-        return command;
+            await Console.Out.WriteLineAsync($"Backed up revision {revision} to {path}.").ConfigureAwait(false);
+            return ExitCodes.Ok;
+        });
     }
 }

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Unix;
+using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Storage;
 
 namespace Paxtor.Cli.Commands;
 
@@ -11,14 +13,43 @@ namespace Paxtor.Cli.Commands;
 internal static class CommandErrors
 {
     /// <summary>Sets the action of a command, with its errors handled in this way.</summary>
-    public static void SetAction(Command command, Func<ParseResult, CancellationToken, Task<int>> action) =>
-        command.SetAction((parsed, cancellationToken) => RunAsync(() => action(parsed, cancellationToken)));
+    public static Command SetAction(Command command, Func<ParseResult, CancellationToken, Task<int>> action)
+    {
+        command.SetAction((parsed, stop) => RunAsync(() => action(parsed, stop)));
+        return command;
+    }
 
-    public static async Task<int> RunAsync(Func<Task<int>> action)
+    /// <summary>The same for a command that works on files and directories, whose errors are fatal.</summary>
+    public static Command SetFileAction(Command command, Func<ParseResult, CancellationToken, Task<int>> action) =>
+        SetAction(command, async (parsed, stop) =>
+        {
+            try
+            {
+                return await action(parsed, stop).ConfigureAwait(false);
+            }
+            catch (Exception e)
+                when (e
+                        is StorageException
+                            or IOException
+                            or UnauthorizedAccessException
+                            or WireFormatException
+                            or PaxtorException
+                            and not QuorumUnavailableException
+                )
+            {
+                return Output.Fail(ExitCodes.Fatal, e.Message);
+            }
+        });
+
+    private static async Task<int> RunAsync(Func<Task<int>> action)
     {
         try
         {
             return await action().ConfigureAwait(false);
+        }
+        catch (CommandException e)
+        {
+            return Output.Fail(e.ExitCode, e.Message);
         }
         catch (PaxtorConfigurationException e)
         {
@@ -68,4 +99,10 @@ internal static class CommandErrors
             return ExitCodes.SignalBase + Libc.SIGINT;
         }
     }
+}
+
+/// <summary>Ends a command with a message and an exit code, from a method that cannot return the code.</summary>
+internal sealed class CommandException(int exitCode, string message) : Exception(message)
+{
+    public int ExitCode => exitCode;
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging;
 using Paxtor.AspNetCore.Dashboard;
 using Paxtor.Cli.Pools;
 using Paxtor.Cli.Running;
@@ -38,63 +37,49 @@ internal static class DashboardCommand
 
     public static Command Create()
     {
-        ClusterOptions cluster = new();
-        EngineOptions engine = new();
         Option<int?> port = new("--port", "-p")
         {
             Description = "The port to listen on. Default: 4790, or a free port if that is in use.",
             HelpName = "port",
         };
-        port.Validators.Add(static result =>
-        {
-            if (result.Tokens is [{ Value: var text }] && !(ushort.TryParse(text, out ushort number) && number > 0))
-                result.AddError($"--port is '{text}'; expected a number from 1 to 65535.");
-        });
+        port.Expect("a number from 1 to 65535", static text => ushort.TryParse(text, out ushort number) && number > 0);
         Option<bool> open = new("--open", "-o") { Description = "Open the dashboard in a browser." };
         Option<string?> data = QuorumAction.DataOption();
-        Option<LogLevel> log = Logging.Option(LogLevel.Error);
-        Option<bool> untilInputCloses = new("--until-input-closes")
-        {
-            Description = "Also exit when standard input is closed.",
-            Hidden = true,
-        };
-        Command command = new(Name, Description) { port, open, data, log, untilInputCloses };
-        cluster.AddToClient(command);
-        engine.AddTo(command);
-        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        Option<bool> untilInputCloses = CommonOptions.UntilInputCloses();
+        Command command = new(Name, Description) { port, open, data, untilInputCloses };
+        Client client = new(command);
+        return CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
         {
             if (!Running.AspNetCore.IsPresent)
                 return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
 
-            PaxtorOptions options = cluster.Read(parsed);
-            engine.Apply(parsed, options);
+            PaxtorOptions options = client.Cluster.Read(parsed);
+            client.Engine.Apply(parsed, options);
             MemberSigner? signer = ReadSigner(parsed.GetValue(data), options);
-            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log), audit: true);
-            PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
-            await using (node.ConfigureAwait(false))
+            return await client
+                .RunAsync(parsed, options, audit: true, cancellationToken, ShowAsync)
+                .ConfigureAwait(false);
+
+            async Task<int> ShowAsync(ClientCall call)
             {
                 // The page shows an outage, but a wrong name or password ends the command.
                 if (options.Engine is PostgresEngine postgres)
-                    await postgres.ConnectAsync(node, ConnectTimeout, cancellationToken).ConfigureAwait(false);
+                    await postgres.ConnectAsync(call.Node, ConnectTimeout, cancellationToken).ConfigureAwait(false);
                 LocalPools.Watch();
                 if (signer is not null)
-                    node.Quorum.Signer = signer;
-                LocalDashboard dashboard = await ServeAsync(node, parsed.GetValue(port), logging, cancellationToken)
-                    .ConfigureAwait(false);
+                    call.Node.Quorum.Signer = signer;
+                LocalDashboard dashboard = await ServeAsync(call, call.Get(port)).ConfigureAwait(false);
                 await using (dashboard.ConfigureAwait(false))
                 {
                     Output.Line($"The dashboard is at {dashboard.Url}");
                     if (parsed.GetValue(open))
                         Browser.Open(dashboard.UrlForOnce());
-                    await ShutdownSignal
-                        .WaitAsync(parsed.GetValue(untilInputCloses), cancellationToken)
-                        .ConfigureAwait(false);
+                    await ShutdownSignal.WaitAsync(call.Get(untilInputCloses), call.Stop).ConfigureAwait(false);
                 }
-            }
 
-            return ExitCodes.Ok;
+                return ExitCodes.Ok;
+            }
         });
-        return command;
     }
 
     /// <summary>
@@ -116,16 +101,11 @@ internal static class DashboardCommand
         }
     }
 
-    private static async Task<LocalDashboard> ServeAsync(
-        PaxtorNode node,
-        int? port,
-        ILoggerFactory logging,
-        CancellationToken cancellationToken
-    )
+    private static async Task<LocalDashboard> ServeAsync(ClientCall call, int? port)
     {
         try
         {
-            return await LocalDashboard.StartAsync(node, port, logging, cancellationToken).ConfigureAwait(false);
+            return await LocalDashboard.StartAsync(call.Node, port, call.Loggers, call.Stop).ConfigureAwait(false);
         }
         catch (Exception e) when (port is not null && e is IOException or SocketException)
         {

@@ -30,7 +30,7 @@ internal static class DemoCommand
         Command command = new("demo", Description) { open, engine, verbose };
         PostgresOptions postgres = new();
         Array.ForEach(postgres.Connection, command.Add);
-        CommandErrors.SetAction(command, async (result, cancellationToken) =>
+        return CommandErrors.SetAction(command, async (result, cancellationToken) =>
         {
             string chosen = EngineOptions.Canonical(result.GetValue(engine)) ?? "quorum";
             Option? given = Array.Find(postgres.Connection, o => result.GetResult(o) is not null);
@@ -46,11 +46,10 @@ internal static class DemoCommand
                 chosen == EngineOptions.Etcd ? new DemoEtcd(folder, events)
                 : chosen != EngineOptions.Postgres ? new DemoQuorum(folder, events)
                 : new DemoPostgres(folder, events, isGiven ? postgres.Read(result) : null);
-            return await new LockDemo(narrator, events, Engine, result.GetValue(open))
+            return await new DemoRun(narrator, events, Engine, result.GetValue(open))
                 .RunAsync(cancellationToken)
                 .ConfigureAwait(false);
         });
-        return command;
     }
 
     public static Command CreateMember()
@@ -58,8 +57,7 @@ internal static class DemoCommand
         Argument<string[]> program = new("program") { Arity = ArgumentArity.OneOrMore };
         Command command = new("demo-member", "Runs a server for the demo.") { program };
         command.Hidden = true;
-        CommandErrors.SetAction(command, (result, _) => DemoMember.RunAsync(result.GetRequiredValue(program)));
-        return command;
+        return CommandErrors.SetAction(command, (result, _) => DemoMember.RunAsync(result.GetRequiredValue(program)));
     }
 
     public static Command CreateWorker()
@@ -87,8 +85,7 @@ internal static class DemoCommand
         PostgresOptions postgres = new();
         Array.ForEach<Option>([name, quorum, endpoints, .. postgres.All], command.Add);
         command.Hidden = true;
-        CommandErrors.SetAction(command, (result, _) => run(result, o => Configure(result, o)));
-        return command;
+        return CommandErrors.SetAction(command, (result, _) => run(result, o => Configure(result, o)));
 
         void Configure(ParseResult result, PaxtorOptions options)
         {

@@ -1,8 +1,6 @@
 using System.CommandLine;
-using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
-using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -52,8 +50,6 @@ internal static class LocksCommand
 
     public static Command Create()
     {
-        ClusterOptions cluster = new();
-        EngineOptions engine = new();
         Argument<string?> key = new("key")
         {
             Description = "Show only the lock with this string key.",
@@ -75,10 +71,8 @@ internal static class LocksCommand
             Description = "Show the wait-for graph and any deadlocks. A request appears after one second.",
         };
         Option<bool> json = Output.JsonOption();
-        Option<LogLevel> log = Logging.Option(LogLevel.Error);
-        Command command = new("locks", Description) { key, value, prefix, graph, json, log };
-        cluster.AddToClient(command);
-        engine.AddTo(command);
+        Command command = new("locks", Description) { key, value, prefix, graph, json, CreateRelease() };
+        Client client = new(command);
         command.Validators.Add(parsed =>
         {
             int which = new[] { parsed.GetValue(key), parsed.GetValue(value), parsed.GetValue(prefix) }.Count(
@@ -89,42 +83,34 @@ internal static class LocksCommand
             else if (parsed.GetValue(graph) && which > 0)
                 parsed.AddError("--graph shows all locks and cannot be combined with KEY, --value or --prefix.");
         });
-        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        return CommandErrors.SetAction(command, (parsed, stop) =>
         {
-            GivenKey? given = null;
             string[] words = parsed.GetValue(key) is { } text ? [text] : [];
-            if (words.Length > 0 || parsed.GetValue(value) is not null)
+            string? shown = parsed.GetValue(value);
+            GivenKey? given = words.Length > 0 || shown is not null ? KeyArgument.Read(words, shown) : null;
+            return client.AskAsync(parsed, ClusterUse.Reads, stop, async call =>
             {
-                given = KeyArgument.Read(words, parsed.GetValue(value));
-                if (given is null)
-                    return ExitCodes.Usage;
-            }
-
-            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-            PaxtorOptions options = cluster.ReadToAsk(parsed);
-            engine.Apply(parsed, options);
-            PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
-            await using (node.ConfigureAwait(false))
-            {
-                await PostgresEngine.PrepareAsync(node, options, cancellationToken).ConfigureAwait(false);
                 SkippedRecords skipped = new();
                 List<LockQueue> locks = given is { } one
-                    ? await FindAsync(node, one, cancellationToken).ConfigureAwait(false)
-                    : await ListAsync(node, parsed.GetValue(prefix), skipped, cancellationToken).ConfigureAwait(false);
+                    ? await FindAsync(call, one).ConfigureAwait(false)
+                    : await call
+                        .Node.Admin.Keys.ListLocksAsync(skipped, stop)
+                        .Where(l => BeginsWith(l.Key, call.Get(prefix) ?? ""))
+                        .OrderBy(static l => l.Key.ToString(), StringComparer.Ordinal)
+                        .ToListAsync(stop)
+                        .ConfigureAwait(false);
                 LocksView view = new(locks, TimeProvider.System.GetUtcNow());
-                if (parsed.GetValue(json))
-                    Output.Json(parsed.GetValue(graph) ? view.GraphAsJson() : view.TableAsJson());
-                else if (parsed.GetValue(graph))
+                if (call.Get(json))
+                    Output.Json(call.Get(graph) ? view.GraphAsJson() : view.TableAsJson());
+                else if (call.Get(graph))
                     Output.Line(view.Graph().TrimEnd());
                 else if (locks.Count > 0)
                     Output.Table(view.Table());
                 else if (skipped.All.Count == 0)
                     Output.Line(given is { } free ? $"{free.Key} is not held." : "No locks are held.");
                 return Unreadable.Report(skipped);
-            }
+            });
         });
-        command.Add(CreateRelease());
-        return command;
     }
 
     private static Command CreateRelease()
@@ -137,102 +123,60 @@ internal static class LocksCommand
         };
         Command command = new("release", ReleaseDescription) { token };
         key.AddTo(command);
-        ClientAction.Set(
-            command,
-            async (node, parsed, cancellationToken) =>
-            {
-                if (key.Read(parsed) is not { Key: var name } given)
-                    return ExitCodes.Usage;
-                KeySearch search = await KeySearch
-                    .RunAsync(node.Admin.Keys, KeyScope.Locks, given, cancellationToken)
-                    .ConfigureAwait(false);
-                if (!search.Exists)
-                    return Output.Fail(
-                        ExitCodes.Absent,
-                        search.Absent($"{name} is not held.", "To list held locks: paxtor locks")
-                    );
-                search.Take();
-                long? one = parsed.GetValue(token);
-                int released = 0;
-                foreach (
-                    LockQueueEntry entry in await node
-                        .Locks.GetQueueAsync(name, cancellationToken)
-                        .ConfigureAwait(false)
-                )
-                {
-                    if (one is null ? !entry.IsHolder : entry.Token != one)
-                        continue;
-                    bool isReleased = await node.Audit()
-                        .RunAsync(
-                            $"release the lock {name} held by {entry.Pid}",
-                            AccessRole.Operator,
-                            () => node.Admin.ReleaseLockAsync(name, entry.Token, cancellationToken),
-                            cancellationToken
-                        )
-                        .ConfigureAwait(false);
-                    if (!isReleased)
-                        continue;
-                    released++;
-                    Output.Line(
-                        entry.IsHolder
-                            ? $"Released: {entry.Pid} has lost {name}."
-                            : $"Removed: {entry.Pid} is no longer waiting for {name}."
-                    );
-                }
-
-                if (released > 0)
-                    return ExitCodes.Ok;
+        return Client.Set(command, ClusterUse.Changes, async call =>
+        {
+            KeySearch search = await key.SearchAsync(call, KeyScope.Locks).ConfigureAwait(false);
+            LockKey name = search.Given;
+            if (!search.Exists)
                 return Output.Fail(
                     ExitCodes.Absent,
-                    one is null
-                        ? $"{name} is not held. To list held locks: paxtor locks"
-                        : $"{name} has no owner or waiter with token {one}. To list them: paxtor locks"
+                    search.Absent($"{name} is not held.", "To list held locks: paxtor locks")
                 );
-            },
-            ClusterUse.Changes
-        );
-        return command;
+            search.Take();
+            long? one = call.Get(token);
+            int released = 0;
+            foreach (LockQueueEntry entry in await call.Node.Locks.GetQueueAsync(name, call.Stop).ConfigureAwait(false))
+            {
+                if (one is null ? !entry.IsHolder : entry.Token != one)
+                    continue;
+                Task<bool> ReleaseAsync() => call.Node.Admin.ReleaseLockAsync(name, entry.Token, call.Stop);
+                if (
+                    !await call.ChangeAsync($"release the lock {name} held by {entry.Pid}", ReleaseAsync)
+                        .ConfigureAwait(false)
+                )
+                    continue;
+                released++;
+                Output.Line(
+                    entry.IsHolder
+                        ? $"Released: {entry.Pid} has lost {name}."
+                        : $"Removed: {entry.Pid} is no longer waiting for {name}."
+                );
+            }
+
+            if (released > 0)
+                return ExitCodes.Ok;
+            return Output.Fail(
+                ExitCodes.Absent,
+                one is null
+                    ? $"{name} is not held. To list held locks: paxtor locks"
+                    : $"{name} has no owner or waiter with token {one}. To list them: paxtor locks"
+            );
+        });
     }
 
     /// <summary>
     /// Reads one lock. A text stays a text, because scripts ask for the lock that <c>paxtor lock</c> takes.
     /// </summary>
-    private static async Task<List<LockQueue>> FindAsync(
-        PaxtorNode node,
-        GivenKey given,
-        CancellationToken cancellationToken
-    )
+    private static async Task<List<LockQueue>> FindAsync(ClientCall call, GivenKey given)
     {
-        KeySearch search = await KeySearch
-            .RunAsync(node.Admin.Keys, KeyScope.Locks, given, cancellationToken)
-            .ConfigureAwait(false);
+        KeySearch search = await call.SearchAsync(KeyScope.Locks, given).ConfigureAwait(false);
         if (search.HasSimilar)
             Output.Warn($"showing {given.Key}.{search.Hint}");
         return
             search.Exists
-            && await node.Locks.GetQueueAsync(given.Key, cancellationToken).ConfigureAwait(false)
-                is { Count: > 0 } queue
+            && await call.Node.Locks.GetQueueAsync(given.Key, call.Stop).ConfigureAwait(false) is { Count: > 0 } queue
             ? [new LockQueue(given.Key, queue)]
             : [];
-    }
-
-    private static async Task<List<LockQueue>> ListAsync(
-        PaxtorNode node,
-        string? prefix,
-        SkippedRecords skipped,
-        CancellationToken cancellationToken
-    )
-    {
-        List<LockQueue> locks = [];
-        await foreach (
-            LockQueue queue in node.Admin.Keys.ListLocksAsync(skipped, cancellationToken).ConfigureAwait(false)
-        )
-        {
-            if (prefix is null || BeginsWith(queue.Key, prefix))
-                locks.Add(queue);
-        }
-
-        return [.. locks.OrderBy(static l => l.Key.ToString(), StringComparer.Ordinal)];
     }
 
     private static bool BeginsWith(LockKey key, string prefix)

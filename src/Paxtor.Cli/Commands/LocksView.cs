@@ -25,9 +25,7 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
             foreach (LockQueueEntry entry in queue.Entries)
             {
                 string waiter = entry.IsStandby ? "standby" : "waiter";
-                string place = entry.IsHolder
-                    ? string.Create(CultureInfo.InvariantCulture, $"owner{Share(entry, ++holders)}")
-                    : string.Create(CultureInfo.InvariantCulture, $"{waiter} {++waiting}");
+                string place = entry.IsHolder ? $"owner{Share(entry, ++holders)}" : $"{waiter} {++waiting}";
                 rows.Add(
                     Row(
                         holders + waiting == 1 ? queue.Key.ToString() : "",
@@ -128,11 +126,11 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
         string callers =
             deadlock.Members.Count == 1
                 ? "a caller waits for itself"
-                : string.Create(CultureInfo.InvariantCulture, $"{deadlock.Members.Count} callers wait for each other");
-        text.AppendLine(CultureInfo.InvariantCulture, $"DEADLOCK: {callers}.");
+                : $"{deadlock.Members.Count} callers wait for each other";
+        text.AppendLine($"DEADLOCK: {callers}.");
         foreach (LockDeadlock.Member member in deadlock.Members)
             Add(text, member);
-        text.AppendLine(CultureInfo.InvariantCulture, $"  {deadlock.Remedy}");
+        text.AppendLine($"  {deadlock.Remedy}");
         text.AppendLine("  It lasts until a request is cancelled or times out. To break it: paxtor locks release");
         text.AppendLine();
     }
@@ -141,10 +139,10 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
     {
         (LockPlace has, LockPlace waits) = member;
         string does = has.Entry.IsHolder ? "holds" : "is queued for";
-        text.AppendLine(CultureInfo.InvariantCulture, $"  {has.Entry.Pid} {does} {has.Key} ({Since(has.Entry)})");
+        text.AppendLine($"  {has.Entry.Pid} {does} {has.Key} ({Since(has.Entry)})");
         string what = waits.Entry.IsUpgrading ? "waits to upgrade" : "waits for";
         string asked = Output.Ago(now - waits.Entry.AskedAt);
-        text.AppendLine(CultureInfo.InvariantCulture, $"    and {what} {waits.Key} ({asked}){In(waits.Entry)}");
+        text.AppendLine($"    and {what} {waits.Key} ({asked}){In(waits.Entry)}");
     }
 
     /// <summary>
@@ -162,19 +160,14 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
         if (!left.Remove(queue.Key))
             return;
         string indent = new(' ', 2 * depth);
-        LockQueueEntry[] holders = [.. queue.Entries.Where(static e => e.IsHolder)];
-        string names = string.Join(", ", holders.Take(MaxHolders).Select(e => $"{e.Pid} ({Since(e)})"));
-        string more = holders.Length > MaxHolders ? $" and {holders.Length - MaxHolders} more" : "";
-        text.AppendLine(CultureInfo.InvariantCulture, $"{indent}{queue.Key} held by {names}{more}");
+        string[] holders = [.. queue.Entries.Where(static e => e.IsHolder).Select(e => $"{e.Pid} ({Since(e)})")];
+        text.AppendLine($"{indent}{queue.Key} held by {Output.Some(holders, MaxHolders)}");
         foreach (LockQueueEntry waiting in queue.Entries.Where(Waits))
         {
             string what = waiting.IsUpgrading ? "waits to upgrade" : "waits";
             string stuck = graph.IsStuck(waiting.Pid) ? ", in or behind a deadlock" : "";
             string asked = Output.Ago(now - waiting.AskedAt);
-            text.AppendLine(
-                CultureInfo.InvariantCulture,
-                $"{indent}  {waiting.Pid} {what} ({asked}){In(waiting)}{stuck}"
-            );
+            text.AppendLine($"{indent}  {waiting.Pid} {what} ({asked}){In(waiting)}{stuck}");
             foreach (LockPlace held in graph.HeldByCallerOf(waiting))
             {
                 if (left.TryGetValue(held.Key, out LockQueue? next))

@@ -57,25 +57,13 @@ internal static class MigrateCommand
     /// <summary>The size of the largest file that is read. It is held in memory.</summary>
     private const long MaxFileBytes = 8L << 30;
 
-    private const int MaxNames = 5;
-
     public static Command Create() => new("migrate", Description) { CreateExport(), CreateImport() };
 
     private static Command CreateExport()
     {
-        Argument<string> file = new("file")
-        {
-            Description = "The file to write. It must not exist.",
-            HelpName = "FILE",
-        };
+        Argument<string> file = CommonOptions.FileToWrite();
         Command command = new("export", ExportDescription) { file };
-        ClientAction.Set(
-            command,
-            (node, parsed, cancellationToken) =>
-                ExportAsync(node, Variables.PathOf(parsed.GetRequiredValue(file)), cancellationToken),
-            ClusterUse.Changes
-        );
-        return command;
+        return Client.Set(command, ClusterUse.Changes, call => ExportAsync(call, Variables.PathOf(call.Get(file))));
     }
 
     private static Command CreateImport()
@@ -87,30 +75,20 @@ internal static class MigrateCommand
                 "Delete or overwrite the data that the cluster has, such as that from before an earlier move.",
         };
         Command command = new("import", ImportDescription) { file, replace };
-        ClientAction.Set(
-            command,
-            (node, parsed, cancellationToken) =>
-                ImportAsync(
-                    node,
-                    Variables.PathOf(parsed.GetRequiredValue(file)),
-                    parsed.GetValue(replace),
-                    cancellationToken
-                ),
-            ClusterUse.Creates
+        return Client.Set(command, ClusterUse.Creates, call =>
+            ImportAsync(call, Variables.PathOf(call.Get(file)), call.Get(replace))
         );
-        return command;
     }
 
-    private static async Task<int> ExportAsync(PaxtorNode node, string path, CancellationToken cancellationToken)
+    private static async Task<int> ExportAsync(ClientCall call, string path)
     {
-        if (await UsersAsync(node, cancellationToken).ConfigureAwait(false) is { } before)
-            return Output.Fail(ExitCodes.Busy, $"nothing was exported: {before}");
+        await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
         DateTimeOffset takenAt = TimeProvider.System.GetUtcNow();
-        StoreSnapshot state = await node.OnStoreAsync(StoreBackup.ReadAsync)
-            .WaitAsync(cancellationToken)
+        StoreSnapshot state = await call
+            .Node.OnStoreAsync(StoreBackup.ReadAsync)
+            .WaitAsync(call.Stop)
             .ConfigureAwait(false);
-        if (await UsersAsync(node, cancellationToken).ConfigureAwait(false) is { } after)
-            return Output.Fail(ExitCodes.Busy, $"nothing was exported: {after}");
+        await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
         try
         {
             BackupFile.Write(path, takenAt, state.Revision, state.Encode());
@@ -120,19 +98,14 @@ internal static class MigrateCommand
             return Output.Fail(ExitCodes.Fatal, $"nothing was exported: {e.Message}");
         }
 
-        Output.Line($"Exported {Describe(node)} to {path}.");
+        Output.Line($"Exported {Describe(call)} to {path}.");
         PrintContents(state);
         if (!state.Records.Any(static r => r.Lease == 0))
             Output.Warn("this cluster has no data. If you expected some, correct --cluster or etcd's prefix.");
         return ExitCodes.Ok;
     }
 
-    private static async Task<int> ImportAsync(
-        PaxtorNode node,
-        string path,
-        bool replaces,
-        CancellationToken cancellationToken
-    )
+    private static async Task<int> ImportAsync(ClientCall call, string path, bool replaces)
     {
         StoreSnapshot state;
         ClusterImport import;
@@ -153,30 +126,28 @@ internal static class MigrateCommand
             return Output.Fail(ExitCodes.Fatal, $"nothing was imported: {path} cannot be used: {e.Message}");
         }
 
-        if (await UsersAsync(node, cancellationToken).ConfigureAwait(false) is { } users)
-            return Output.Fail(ExitCodes.Busy, $"nothing was imported: {users}");
-        ImportPlan plan = await import.PlanAsync(node, cancellationToken).ConfigureAwait(false);
+        await RequireUnusedAsync(call, "imported").ConfigureAwait(false);
+        ImportPlan plan = await import.PlanAsync(call.Node, call.Stop).ConfigureAwait(false);
         if (plan.Replaced.Count > 0 && !replaces)
             return Output.Fail(
                 ExitCodes.Refused,
-                $"nothing was imported: {Describe(node)} has other data than {path}. Records that differ: "
+                $"nothing was imported: {Describe(call)} has other data than {path}. Records that differ: "
                     + $"{plan.Replaced.Count}, such as {Describe(plan.Replaced[0].Key)}. Check that it is the right "
                     + "cluster. To discard its data, pass --replace."
             );
-        Task<bool> MakeAsync() => ApplyAsync(node, import, plan, cancellationToken);
-        bool isUndisturbed = await node.Audit()
-            .RunAsync($"import {path}", AccessRole.Member, MakeAsync, cancellationToken)
+        Task<bool> MakeAsync() => ApplyAsync(call, import, plan);
+        bool isUndisturbed = await call.ChangeAsync($"import {path}", MakeAsync, AccessRole.Member)
             .ConfigureAwait(false);
         if (!isUndisturbed)
             return Output.Fail(
                 ExitCodes.Busy,
-                $"another node has used {Describe(node)} during the import, and may have seen incomplete data. Stop "
+                $"another node has used {Describe(call)} during the import, and may have seen incomplete data. Stop "
                     + "it, then repeat the command with --replace."
             );
         Output.Line(
             plan is { Added: [], Replaced: [] } && state.Records.Any(static r => r.Lease == 0 && r.Key[0] != 0)
-                ? $"Nothing to write: {Describe(node)} already has the data of {path}."
-                : $"Imported {path} into {Describe(node)}."
+                ? $"Nothing to write: {Describe(call)} already has the data of {path}."
+                : $"Imported {path} into {Describe(call)}."
         );
         PrintContents(state);
         Output.Line($"Every fencing token from now on is greater than {import.TokensAbove}.");
@@ -184,19 +155,14 @@ internal static class MigrateCommand
     }
 
     /// <summary>Makes the changes. Returns false if another node has come meanwhile.</summary>
-    private static async Task<bool> ApplyAsync(
-        PaxtorNode node,
-        ClusterImport import,
-        ImportPlan plan,
-        CancellationToken cancellationToken
-    )
+    private static async Task<bool> ApplyAsync(ClientCall call, ClusterImport import, ImportPlan plan)
     {
         bool hasEnded = false;
         try
         {
-            bool isWhole = await import.ApplyAsync(node, plan, cancellationToken).ConfigureAwait(false);
+            bool isWhole = await import.ApplyAsync(call.Node, plan, call.Stop).ConfigureAwait(false);
             hasEnded = true;
-            return isWhole && await UsersAsync(node, cancellationToken).ConfigureAwait(false) is null;
+            return isWhole && await ClusterUsers.ReadAsync(call.Node, call.Stop).ConfigureAwait(false) is [];
         }
         finally
         {
@@ -205,21 +171,22 @@ internal static class MigrateCommand
         }
     }
 
-    /// <summary>Says which nodes must stop first. Null if there are none.</summary>
-    private static async Task<string?> UsersAsync(PaxtorNode node, CancellationToken cancellationToken)
+    /// <summary>Ends the command if other nodes use the cluster, and says which must stop first.</summary>
+    private static async Task RequireUnusedAsync(ClientCall call, string verb)
     {
-        IReadOnlyList<string> users = await ClusterUsers.ReadAsync(node, cancellationToken).ConfigureAwait(false);
-        if (users.Count == 0)
-            return null;
-        string more = users.Count > MaxNames ? $" and {users.Count - MaxNames} more" : "";
-        string voters = node.Engine is null ? " Replace those that vote with 'paxtor node'." : "";
-        return $"{Describe(node)} is in use by {string.Join(", ", users.Take(MaxNames))}{more}. Stop all applications "
-            + $"and dashboards.{voters} A node that has crashed counts until its session expires.";
+        IReadOnlyList<string> users = await ClusterUsers.ReadAsync(call.Node, call.Stop).ConfigureAwait(false);
+        string voters = call.Node.Engine is null ? " Replace those that vote with 'paxtor node'." : "";
+        if (users.Count > 0)
+            throw new CommandException(
+                ExitCodes.Busy,
+                $"nothing was {verb}: {Describe(call)} is in use by {Output.Some(users)}. Stop all applications "
+                    + $"and dashboards.{voters} A node that has crashed counts until its session expires."
+            );
     }
 
     /// <summary>Names the engine too, since the environment may still select the old one.</summary>
-    private static string Describe(PaxtorNode node) =>
-        $"the cluster {node.Cluster} on {node.Engine ?? "the embedded quorum"}";
+    private static string Describe(ClientCall call) =>
+        $"the cluster {call.Node.Cluster} on {call.Node.Engine ?? "the embedded quorum"}";
 
     private static string Describe(StoreKey key) =>
         StateAddress.Read(key) is { } state ? $"the state of {state.Key}"

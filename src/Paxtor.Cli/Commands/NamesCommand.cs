@@ -1,7 +1,5 @@
 using System.CommandLine;
-using System.Globalization;
 using Paxtor.Node;
-using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -67,23 +65,27 @@ internal static class NamesCommand
 
     private const string Listed = "To list the actors: paxtor names";
 
+    private static readonly string[] Heading = ["KEY", "PID", "CLASS", "KIND", "TOKEN", "SINCE", "RESTARTS"];
+
     public static Command Create()
     {
         Option<bool> json = Output.JsonOption();
         Command command = new("names", Description) { json };
-        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        Client.Set(command, ClusterUse.Reads, async call =>
         {
-            List<NameInfo> names = [];
             SkippedRecords skipped = new();
-            await foreach (
-                NameInfo name in node.Admin.Keys.ListNamesAsync(skipped, cancellationToken).ConfigureAwait(false)
-            )
-                names.Add(name);
+            List<NameInfo> names = await call
+                .Node.Admin.Keys.ListNamesAsync(skipped, call.Stop)
+                .ToListAsync(call.Stop)
+                .ConfigureAwait(false);
+            DateTimeOffset now = TimeProvider.System.GetUtcNow();
             names.Sort(static (a, b) => string.CompareOrdinal(a.Key.ToString(), b.Key.ToString()));
-            if (parsed.GetValue(json))
+            if (call.Get(json))
                 Output.Json(names.Select(View));
-            else if (names.Count > 0 || skipped.All.Count == 0)
-                Print(names);
+            else if (names.Count > 0)
+                Output.Table([Heading, .. names.Select(name => Row(name, now))]);
+            else if (skipped.All.Count == 0)
+                Output.Line("No actors found.");
             return Unreadable.Report(skipped);
         });
         command.Add(CreateRemove());
@@ -94,16 +96,16 @@ internal static class NamesCommand
         return command;
     }
 
-    private static async Task<string> MoveAsync(PaxtorNode node, string name, CancellationToken cancellationToken)
+    private static async Task<string> MoveAsync(ClientCall call, string name)
     {
-        int moved = await node.Admin.MoveNamesAsync(name, cancellationToken).ConfigureAwait(false);
+        int moved = await call.Node.Admin.MoveNamesAsync(name, call.Stop).ConfigureAwait(false);
         return $"Actors moved: {moved}. {name} accepts no new actors until it restarts or you run: "
             + $"paxtor names take {name}";
     }
 
-    private static async Task<string> TakeAsync(PaxtorNode node, string name, CancellationToken cancellationToken)
+    private static async Task<string> TakeAsync(ClientCall call, string name)
     {
-        await node.Admin.TakeNamesAsync(name, cancellationToken).ConfigureAwait(false);
+        await call.Node.Admin.TakeNamesAsync(name, call.Stop).ConfigureAwait(false);
         return $"{name} accepts actors again.";
     }
 
@@ -115,7 +117,7 @@ internal static class NamesCommand
         string name,
         string description,
         Func<string, string> change,
-        Func<PaxtorNode, string, CancellationToken, Task<string>> action
+        Func<ClientCall, string, Task<string>> action
     )
     {
         Argument<string> target = new("node")
@@ -124,21 +126,12 @@ internal static class NamesCommand
             HelpName = "NODE",
         };
         Command command = new(name, description) { target };
-        ClientAction.Set(
-            command,
-            async (node, parsed, cancellationToken) =>
-            {
-                string other = parsed.GetValue(target)!;
-                Task<string> MakeAsync() => action(node, other, cancellationToken);
-                string done = await node.Audit()
-                    .RunAsync(change(other), AccessRole.Operator, MakeAsync, cancellationToken)
-                    .ConfigureAwait(false);
-                Output.Line(done);
-                return ExitCodes.Ok;
-            },
-            ClusterUse.Changes
-        );
-        return command;
+        return Client.Set(command, ClusterUse.Changes, async call =>
+        {
+            string other = call.Get(target);
+            Output.Line(await call.ChangeAsync(change(other), () => action(call, other)).ConfigureAwait(false));
+            return ExitCodes.Ok;
+        });
     }
 
     public static Command CreateWhereIs()
@@ -146,22 +139,19 @@ internal static class NamesCommand
         KeyArgument key = new();
         Command command = new("whereis", WhereIsDescription);
         key.AddTo(command);
-        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        return Client.Set(command, ClusterUse.Reads, async call =>
         {
-            if (key.Read(parsed) is not { } given)
-                return ExitCodes.Usage;
-            KeySearch search = await SearchAsync(node, given, cancellationToken).ConfigureAwait(false);
+            KeySearch search = await key.SearchAsync(call, KeyScope.Names).ConfigureAwait(false);
             LockKey name = search.Take();
             // Read from the store, because the process's node may be unreachable from here.
             if (
-                await node.NameService.Public.HolderAsync(name, null, cancellationToken).ConfigureAwait(false)
+                await call.Node.NameService.Public.HolderAsync(name, null, call.Stop).ConfigureAwait(false)
                 is not { } pid
             )
                 return Output.Fail(ExitCodes.Absent, search.Absent($"the actor {name} is not running.", Listed));
             Output.Line(pid.ToString());
             return ExitCodes.Ok;
         });
-        return command;
     }
 
     private static Command CreateRemove()
@@ -169,40 +159,31 @@ internal static class NamesCommand
         KeyArgument key = new();
         Command command = new("remove", RemoveDescription);
         key.AddTo(command);
-        ClientAction.Set(
-            command,
-            async (node, parsed, cancellationToken) =>
-            {
-                if (key.Read(parsed) is not { Key: var name } given)
-                    return ExitCodes.Usage;
-                KeySearch search = await SearchAsync(node, given, cancellationToken).ConfigureAwait(false);
-                string absent = $"there is no permanent actor {name}.";
-                Task<bool> RemoveAsync() => node.Names.RemoveAsync(search.Take(), cancellationToken);
-                if (
-                    search.Exists
-                    && await node.Audit()
-                        .RunOnKeyAsync($"remove the permanent actor {name}", name, RemoveAsync, cancellationToken)
-                        .ConfigureAwait(false)
-                )
-                    return ExitCodes.Ok;
-                return Output.Fail(
-                    ExitCodes.Absent,
-                    await node
-                        .NameService.Public.HolderAsync(name, NameRestart.Temporary, cancellationToken)
-                        .ConfigureAwait(false)
-                        is { } pid
-                        ? $"{absent} The key belongs to the temporary actor {pid}, and is released when that actor "
-                            + "exits."
-                        : search.Absent(absent, Listed)
-                );
-            },
-            ClusterUse.Changes
-        );
-        return command;
+        return Client.Set(command, ClusterUse.Changes, async call =>
+        {
+            KeySearch search = await key.SearchAsync(call, KeyScope.Names).ConfigureAwait(false);
+            LockKey name = search.Given;
+            string absent = $"there is no permanent actor {name}.";
+            Task<bool> RemoveAsync() => call.Node.Names.RemoveAsync(search.Take(), call.Stop);
+            if (
+                search.Exists
+                && await call
+                    .Audit.RunOnKeyAsync($"remove the permanent actor {name}", name, RemoveAsync, call.Stop)
+                    .ConfigureAwait(false)
+            )
+                return ExitCodes.Ok;
+            return Output.Fail(
+                ExitCodes.Absent,
+                await call
+                    .Node.NameService.Public.HolderAsync(name, NameRestart.Temporary, call.Stop)
+                    .ConfigureAwait(false)
+                    is { } pid
+                    ? $"{absent} The key belongs to the temporary actor {pid}, and is released when that actor "
+                        + "exits."
+                    : search.Absent(absent, Listed)
+            );
+        });
     }
-
-    private static Task<KeySearch> SearchAsync(PaxtorNode node, GivenKey given, CancellationToken cancellationToken) =>
-        KeySearch.RunAsync(node.Admin.Keys, KeyScope.Names, given, cancellationToken);
 
     private static object View(NameInfo name) =>
         new
@@ -217,32 +198,14 @@ internal static class NamesCommand
             name.Restarts,
         };
 
-    private static void Print(List<NameInfo> names)
-    {
-        if (names.Count == 0)
-        {
-            Console.Out.WriteLine("No actors found.");
-            return;
-        }
-
-        DateTimeOffset now = TimeProvider.System.GetUtcNow();
-        List<string[]> rows =
+    private static string[] Row(NameInfo name, DateTimeOffset now) =>
         [
-            ["KEY", "PID", "CLASS", "KIND", "TOKEN", "SINCE", "RESTARTS"],
+            name.Key.ToString(),
+            name.Pid?.ToString() ?? "none",
+            name.Class,
+            name.Restart == NameRestart.Permanent ? "permanent" : "temporary",
+            name.Pid is null ? "" : $"{name.Token}",
+            name.Since is { } since ? Output.Ago(now - since) : "",
+            name.Restart == NameRestart.Permanent ? $"{name.Restarts}" : "",
         ];
-        foreach (NameInfo name in names)
-        {
-            rows.Add([
-                name.Key.ToString(),
-                name.Pid?.ToString() ?? "none",
-                name.Class,
-                name.Restart == NameRestart.Permanent ? "permanent" : "temporary",
-                name.Pid is null ? "" : name.Token.ToString(CultureInfo.InvariantCulture),
-                name.Since is { } since ? Output.Ago(now - since) : "",
-                name.Restart == NameRestart.Permanent ? name.Restarts.ToString(CultureInfo.InvariantCulture) : "",
-            ]);
-        }
-
-        Output.Table(rows);
-    }
 }

@@ -66,11 +66,7 @@ internal static class NodeCommand
             HelpName = "address:port",
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Information);
-        Option<bool> untilInputCloses = new("--until-input-closes")
-        {
-            Description = "Also exit when standard input is closed.",
-            Hidden = true,
-        };
+        Option<bool> untilInputCloses = CommonOptions.UntilInputCloses();
         Command command = new("node", Description)
         {
             listen,
@@ -84,7 +80,7 @@ internal static class NodeCommand
             untilInputCloses,
         };
         cluster.AddTo(command);
-        CommandErrors.SetAction(command, async (result, cancellationToken) =>
+        return CommandErrors.SetAction(command, async (result, cancellationToken) =>
         {
             PaxtorOptions options = cluster.Read(result);
             options.Listen = result.GetValue(listen);
@@ -114,6 +110,5 @@ internal static class NodeCommand
                 return ExitCodes.Fatal;
             }
         });
-        return command;
     }
 }

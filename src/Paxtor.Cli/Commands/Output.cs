@@ -47,6 +47,10 @@ internal static class Output
     /// <summary>Cuts a part of the input that a message repeats.</summary>
     public static string Shorten(string text) => text.Length > 500 ? $"{text[..500]}…" : text;
 
+    /// <summary>Lists the first items, and counts the others: <c>a, b and 3 more</c>.</summary>
+    public static string Some(IReadOnlyCollection<string> items, int most = 5) =>
+        string.Join(", ", items.Take(most)) + (items.Count > most ? $" and {items.Count - most} more" : "");
+
     /// <summary>Prints rows in aligned columns. The first row is the heading.</summary>
     public static void Table(IReadOnlyList<string[]> rows) => Console.Out.Write(Aligned(rows));
 

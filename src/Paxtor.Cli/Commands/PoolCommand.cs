@@ -71,17 +71,15 @@ internal static class PoolCommand
             CreateStatus(),
             CreateStop(),
             CreateForNode(
-                "attach",
+                PoolRequest.Attach,
                 AttachDescription,
                 "The node's name in its cluster, name@host.",
-                PoolRequest.Attach,
                 static answer => answer.Attached == AttachResult.Attached ? "attached" : "already attached"
             ),
             CreateForNode(
-                "drain",
+                PoolRequest.Drain,
                 DrainDescription,
                 "The node's name in the pool, name@host, as listed by 'paxtor pool status'.",
-                PoolRequest.Drain,
                 static _ => "drained"
             ),
         };
@@ -95,48 +93,28 @@ internal static class PoolCommand
         Argument<string> name = NameArgument();
         Option<bool> json = Output.JsonOption();
         Command command = new("status", StatusDescription) { name, json };
-        CommandErrors.SetAction(command, (parsed, cancellationToken) => AskAsync(
-                parsed.GetValue(name)!,
-                new PoolRequest(PoolRequest.Status),
-                answer =>
-                {
-                    if (parsed.GetValue(json))
-                        Output.Json(answer.View!);
-                    else
-                        Print(answer.View!);
-                    return ExitCodes.Ok;
-                },
-                cancellationToken
-            ));
-        return command;
-    }
-
-    private static Command CreateStop()
-    {
-        Argument<string> name = NameArgument();
-        Command command = new("stop", StopDescription) { name };
-        CommandErrors.SetAction(command, (parsed, cancellationToken) =>
-            AskAsync(
-                parsed.GetValue(name)!,
-                new PoolRequest(PoolRequest.Stop),
-                static _ => ExitCodes.Ok,
-                cancellationToken
-            )
+        return Asking(
+            command,
+            parsed => (parsed.GetValue(name)!, new(PoolRequest.Status)),
+            (parsed, answer) =>
+            {
+                if (parsed.GetValue(json))
+                    Output.Json(answer.View!);
+                else
+                    Print(answer.View!);
+            }
         );
-        return command;
     }
 
     /// <summary>Creates a command that sends a request about a node.</summary>
-    /// <param name="command">The command's name.</param>
+    /// <param name="verb">The request, and the command's name.</param>
     /// <param name="description">Its description.</param>
     /// <param name="nodeDescription">The description of the node's name.</param>
-    /// <param name="verb">The request.</param>
     /// <param name="result">Returns the line to print when the request has succeeded.</param>
     private static Command CreateForNode(
-        string command,
+        string verb,
         string description,
         string nodeDescription,
-        string verb,
         Func<PoolAnswer, string> result
     )
     {
@@ -147,43 +125,38 @@ internal static class PoolCommand
             DefaultValueFactory = static _ => "pool",
             HelpName = "name",
         };
-        Command created = new(command, description) { node, name };
-        CommandErrors.SetAction(created, (parsed, cancellationToken) => AskAsync(
-                parsed.GetValue(name)!,
-                new PoolRequest(verb, parsed.GetValue(node)),
-                answer =>
-                {
-                    Console.Out.WriteLine(result(answer));
-                    return ExitCodes.Ok;
-                },
-                cancellationToken
-            ));
-        return created;
+        return Asking(
+            new Command(verb, description) { node, name },
+            parsed => (parsed.GetValue(name)!, new(verb, parsed.GetValue(node))),
+            (_, answer) => Console.Out.WriteLine(result(answer))
+        );
     }
 
-    private static async Task<int> AskAsync(
-        string name,
-        PoolRequest request,
-        Func<PoolAnswer, int> then,
-        CancellationToken cancellationToken
-    )
+    private static Command CreateStop()
     {
-        PoolSocket socket = PoolSocket.Of(name);
-        switch (await PoolClient.AskAsync(socket, request, cancellationToken).ConfigureAwait(false))
+        Argument<string> name = NameArgument();
+        Command command = new("stop", StopDescription) { name };
+        return Asking(command, parsed => (parsed.GetValue(name)!, new(PoolRequest.Stop)), print: null);
+    }
+
+    /// <summary>Makes a command send a request to a pool of this machine, and print a good answer.</summary>
+    private static Command Asking(
+        Command command,
+        Func<ParseResult, (string Pool, PoolRequest Request)> read,
+        Action<ParseResult, PoolAnswer>? print
+    ) => CommandErrors.SetAction(command, async (parsed, stop) =>
         {
-            case null:
+            (string name, PoolRequest request) = read(parsed);
+            if (await PoolClient.AskAsync(PoolSocket.Of(name), request, stop).ConfigureAwait(false) is not { } answer)
                 return Output.Fail(
                     ExitCodes.Absent,
                     $"no pool '{name}' is running here. To start it: paxtor pool start {name}"
                 );
-            case { IsStarting: true } starting:
-                return Output.Fail(ExitCodes.Busy, $"{starting.Error}");
-            case { Error: { } error }:
-                return Output.Fail(ExitCodes.Failed, error);
-            case { } answer:
-                return then(answer);
-        }
-    }
+            if (answer.Error is { } error)
+                return Output.Fail(answer.IsStarting ? ExitCodes.Busy : ExitCodes.Failed, error);
+            print?.Invoke(parsed, answer);
+            return ExitCodes.Ok;
+        });
 
     private static void Print(PoolView view)
     {

@@ -39,7 +39,7 @@ internal static class PoolRunCommand
         Command command = new(Name, Description) { words, input };
         hosts.AddTo(command);
         CommandWords.Check(command, words);
-        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        return CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
         {
             bool isRemote = hosts.AreNamed(parsed) && !hosts.IsOnlyHere(parsed);
             if (parsed.GetValue(input))
@@ -68,7 +68,6 @@ internal static class PoolRunCommand
                 .RunAsync(options, program, shell, variables, bytes, cancellationToken)
                 .ConfigureAwait(false);
         });
-        return command;
     }
 
     /// <summary>

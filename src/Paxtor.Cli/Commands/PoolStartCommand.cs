@@ -45,11 +45,7 @@ internal static class PoolStartCommand
             HelpName = "seconds",
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Warning);
-        Option<bool> untilInputCloses = new("--until-input-closes")
-        {
-            Description = "Also exit when standard input is closed.",
-            Hidden = true,
-        };
+        Option<bool> untilInputCloses = CommonOptions.UntilInputCloses();
         Option<bool> noMasterJobs = new("--no-master-jobs")
         {
             Description = "Has no effect, because the master of this command never takes jobs.",
@@ -59,7 +55,7 @@ internal static class PoolStartCommand
         Command command = new("start", Description) { name, arguments, grace, log, untilInputCloses, noMasterJobs };
         hosts.AddTo(command);
         cluster.AddToClient(command);
-        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        return CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
         {
             PoolOptions options = new()
             {
@@ -82,7 +78,6 @@ internal static class PoolStartCommand
                 )
                 .ConfigureAwait(false);
         });
-        return command;
     }
 
     private static async Task<int> RunAsync(

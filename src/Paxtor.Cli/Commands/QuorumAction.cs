@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Microsoft.Extensions.Logging;
 using Paxtor.Node;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Membership;
@@ -13,36 +12,24 @@ namespace Paxtor.Cli.Commands;
 /// </summary>
 internal static class QuorumAction
 {
-    /// <summary>Adds the options that find the cluster to a command, and sets its action.</summary>
-    /// <param name="command">The command.</param>
-    /// <param name="action">The action. It returns the exit code.</param>
-    /// <param name="changes">Whether the command changes something.</param>
-    public static void Set(
-        Command command,
-        Func<PaxtorQuorum, ParseResult, CancellationToken, Task<int>> action,
-        bool changes = false
-    )
+    /// <summary>Like <see cref="Client.Set"/>. Only a command that changes something needs the key.</summary>
+    public static Command Set(Command command, bool changes, Func<ClientCall, Task<int>> action)
     {
-        ClusterOptions cluster = new();
         Option<string?> data = DataOption();
-        Option<LogLevel> log = Logging.Option(LogLevel.Error);
         command.Add(data);
-        command.Add(log);
-        cluster.AddToClient(command);
-        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        Client client = new(command, withEngines: false);
+        return CommandErrors.SetAction(command, (parsed, stop) =>
         {
-            PaxtorOptions options = cluster.ReadToAsk(parsed);
+            PaxtorOptions options = client.Cluster.ReadToAsk(parsed);
             string? directory = parsed.GetValue(data) ?? Variables.Read(Variables.Data);
             MemberSigner? signer = null;
             if (changes || (options.Quorum.Count == 0 && directory is not null))
                 signer = ReadSigner(directory, options);
-            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-            PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
-            await using (node.ConfigureAwait(false))
+            return client.RunAsync(parsed, options, audit: false, stop, call =>
             {
-                node.Quorum.Signer = signer;
-                return await action(node.Quorum, parsed, cancellationToken).ConfigureAwait(false);
-            }
+                call.Node.Quorum.Signer = signer;
+                return action(call);
+            });
         });
     }
 

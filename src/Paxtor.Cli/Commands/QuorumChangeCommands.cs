@@ -77,16 +77,8 @@ internal static class QuorumChangeCommands
                 "Proceed as long as a majority is healthy, even if another voter is unreachable. "
                 + "That voter may have to be replaced later.",
         };
-        return Create("set", SetDescription, nodes, force, (quorum, parsed, cancellationToken) =>
-            quorum.ChangeVotersAsync(
-                parsed
-                    .GetRequiredValue(nodes)
-                    .SelectMany(static n =>
-                        n.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                    ),
-                parsed.GetValue(force),
-                cancellationToken
-            )
+        return Create("set", SetDescription, nodes, force, call =>
+            call.Node.Quorum.ChangeVotersAsync(CommonOptions.Items(call.Get(nodes)), call.Get(force), call.Stop)
         );
     }
 
@@ -98,8 +90,8 @@ internal static class QuorumChangeCommands
             Description = "The replacement. Default: the node with the same name and an empty data directory.",
             HelpName = "node",
         };
-        return Create("replace", ReplaceDescription, voter, by, (quorum, parsed, cancellationToken) =>
-            quorum.ReplaceAsync(parsed.GetRequiredValue(voter), parsed.GetValue(by), cancellationToken)
+        return Create("replace", ReplaceDescription, voter, by, call =>
+            call.Node.Quorum.ReplaceAsync(call.Get(voter), call.Get(by), call.Stop)
         );
     }
 
@@ -128,27 +120,22 @@ internal static class QuorumChangeCommands
             if (hasTime == parsed.GetValue(off) is not null)
                 parsed.AddError("Specify --readmit-after, --replace-after or both, or else 'off'.");
         });
-        QuorumAction.Set(
-            command,
-            async (quorum, parsed, cancellationToken) =>
+        return QuorumAction.Set(command, changes: true, async call =>
+        {
+            QuorumPolicy policy = new();
+            if (call.Get(off) is null)
             {
-                QuorumPolicy policy = new();
-                if (parsed.GetValue(off) is null)
-                {
-                    QuorumStatus now = await quorum.GetAsync(cancellationToken).ConfigureAwait(false);
-                    policy = new QuorumPolicy(
-                        ReadTime(parsed.GetValue(readmit)) ?? now.Policy.ReadmitAfter,
-                        ReadTime(parsed.GetValue(replace)) ?? now.Policy.ReplaceAfter
-                    );
-                }
+                QuorumStatus now = await call.Node.Quorum.GetAsync(call.Stop).ConfigureAwait(false);
+                policy = new QuorumPolicy(
+                    ReadTime(call.Get(readmit)) ?? now.Policy.ReadmitAfter,
+                    ReadTime(call.Get(replace)) ?? now.Policy.ReplaceAfter
+                );
+            }
 
-                QuorumStatus status = await quorum.SetPolicyAsync(policy, cancellationToken).ConfigureAwait(false);
-                QuorumCommand.Show(status, parsed.GetValue(json));
-                return ExitCodes.Ok;
-            },
-            changes: true
-        );
-        return command;
+            QuorumStatus status = await call.Node.Quorum.SetPolicyAsync(policy, call.Stop).ConfigureAwait(false);
+            QuorumCommand.Show(status, call.Get(json));
+            return ExitCodes.Ok;
+        });
     }
 
     /// <summary>Reads a time such as 90s, 5m, 2h or 1d. Returns null if it is none.</summary>
@@ -178,11 +165,7 @@ internal static class QuorumChangeCommands
             Description = $"{description} For example 90s, 5m or 2h.",
             HelpName = "time",
         };
-        option.Validators.Add(result =>
-        {
-            if (result.Tokens is [{ Value: var text }] && ReadTime(text) is null)
-                result.AddError($"{name} is '{text}'; expected a duration such as 90s, 5m or 2h, up to one year.");
-        });
+        option.Expect("a duration such as 90s, 5m or 2h, up to one year", static text => ReadTime(text) is not null);
         return option;
     }
 
@@ -192,7 +175,7 @@ internal static class QuorumChangeCommands
         string description,
         Argument argument,
         Option option,
-        Func<PaxtorQuorum, ParseResult, CancellationToken, Task<QuorumStatus>> change
+        Func<ClientCall, Task<QuorumStatus>> change
     )
     {
         Option<double?> timeout = new("--timeout", "-t")
@@ -204,45 +187,38 @@ internal static class QuorumChangeCommands
         Option<bool> json = Output.JsonOption();
         Command command = new(name, description) { timeout, json, argument, option };
 
-        QuorumAction.Set(
-            command,
-            async (quorum, parsed, cancellationToken) =>
+        return QuorumAction.Set(command, changes: true, async call =>
+        {
+            TimeSpan limit = call.Get(timeout) is { } seconds
+                ? ClusterOptions.Seconds("--timeout", seconds)
+                : Timeout.InfiniteTimeSpan;
+            QuorumSteps steps = new(Console.Error);
+            call.Node.Quorum.OnProgress = steps.Report;
+            using CancellationTokenSource late = new(limit);
+            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
+                late.Token,
+                call.Stop
+            );
+            try
             {
-                TimeSpan limit = parsed.GetValue(timeout) is { } seconds
-                    ? ClusterOptions.Seconds("--timeout", seconds)
-                    : Timeout.InfiniteTimeSpan;
-                QuorumSteps steps = new(Console.Error);
-                quorum.OnProgress = steps.Report;
-                using CancellationTokenSource late = new(limit);
-                using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
-                    late.Token,
-                    cancellationToken
-                );
-                try
-                {
-                    QuorumStatus status = await change(quorum, parsed, either.Token).ConfigureAwait(false);
-                    QuorumCommand.Show(status, parsed.GetValue(json));
-                    return ExitCodes.Ok;
-                }
-                catch (OperationCanceledException)
-                {
-                    await Console
-                        .Error.WriteLineAsync("The change continues in the background. To check it: paxtor quorum")
-                        .ConfigureAwait(false);
-                    if (cancellationToken.IsCancellationRequested)
-                        throw;
-                    return ExitCodes.Busy;
-                }
-                finally
-                {
-                    if (steps.AdviseRemoved() is { } advice)
-                        await (parsed.GetValue(json) ? Console.Error : Console.Out)
-                            .WriteLineAsync(advice)
-                            .ConfigureAwait(false);
-                }
-            },
-            changes: true
-        );
-        return command;
+                QuorumStatus status = await change(call with { Stop = either.Token }).ConfigureAwait(false);
+                QuorumCommand.Show(status, call.Get(json));
+                return ExitCodes.Ok;
+            }
+            catch (OperationCanceledException)
+            {
+                await Console
+                    .Error.WriteLineAsync("The change continues in the background. To check it: paxtor quorum")
+                    .ConfigureAwait(false);
+                if (call.Stop.IsCancellationRequested)
+                    throw;
+                return ExitCodes.Busy;
+            }
+            finally
+            {
+                if (steps.AdviseRemoved() is { } advice)
+                    await (call.Get(json) ? Console.Error : Console.Out).WriteLineAsync(advice).ConfigureAwait(false);
+            }
+        });
     }
 }

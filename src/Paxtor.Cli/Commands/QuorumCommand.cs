@@ -24,10 +24,10 @@ internal static class QuorumCommand
     {
         Option<bool> json = Output.JsonOption();
         Command command = new("quorum", Description) { json };
-        QuorumAction.Set(command, async (quorum, parsed, cancellationToken) =>
+        QuorumAction.Set(command, changes: false, async call =>
         {
-            QuorumStatus status = await quorum.GetAsync(cancellationToken).ConfigureAwait(false);
-            Show(status, parsed.GetValue(json));
+            QuorumStatus status = await call.Node.Quorum.GetAsync(call.Stop).ConfigureAwait(false);
+            Show(status, call.Get(json));
             return ExitCodes.Ok;
         });
         command.Add(QuorumChangeCommands.CreateSet());
@@ -111,6 +111,5 @@ internal static class QuorumCommand
         return member.IsLeaving ? $"{state}, being replaced" : state;
     }
 
-    private static string Count(int number, string noun) =>
-        string.Create(CultureInfo.InvariantCulture, $"{number} {noun}{(number == 1 ? "" : "s")}");
+    private static string Count(int number, string noun) => $"{number} {noun}{(number == 1 ? "" : "s")}";
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Paxtor.Node;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Storage;
@@ -45,85 +44,59 @@ internal static class QuorumRecoverCommand
             Description = "All lost voters, comma-separated or repeated. The part before the @ is enough.",
             HelpName = "voters",
         };
-        Option<long> above = new("--above")
-        {
-            Description = "A fencing token that all new tokens must exceed: the highest that any resource has seen.",
-            HelpName = "token",
-        };
         Option<bool> show = new("--show") { Description = "Only show the voter and its last log entry." };
-        Command command = new("recover", Description) { data, lost, above, show };
+        Command command = new("recover", Description) { data, lost };
+        Option<long> above = CommonOptions.AddAbove(command);
+        command.Add(show);
         command.Validators.Add(parsed =>
         {
-            if (parsed.GetValue(above) < 0)
-                parsed.AddError("--above must not be negative.");
             if (parsed.GetValue(lost) is not { Length: > 0 } == !parsed.GetValue(show))
                 parsed.AddError("List all lost voters with --lost, or use --show.");
         });
         Confirmation confirmation = new(command, show);
-        command.SetAction(
-            (parsed, cancellationToken) =>
-                StorageErrors.RunAsync(async () =>
-                {
-                    string directory = DataDirectorySetting.Read("--data", parsed.GetValue(data))
-                        ?? parsed.GetRequiredValue(data);
-                    VoterDirectory found = VoterDirectoryReader.Read(directory);
-                    await ShowAsync(found).ConfigureAwait(false);
-                    if (parsed.GetValue(show))
-                        return ExitCodes.Ok;
-                    string[] names =
-                    [
-                        .. parsed
-                            .GetRequiredValue(lost)
-                            .SelectMany(static n =>
-                                n.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                            ),
-                    ];
-                    string others = string.Join(", ", ClusterRecovery.FindLost(found, names));
-                    string warning =
-                        $"\nThis creates a new cluster with {found.Identity.NodeName} as its only voter. All locks and "
-                        + $"sessions will be lost.\nThe disks of {others} must never be used again.";
-                    await confirmation.AskAsync(parsed, warning, cancellationToken).ConfigureAwait(false);
-                    RecoveredCluster made = ClusterRecovery.Make(
-                        PhysicalDisk.OpenDirectory(directory),
-                        new StorageOptions(),
-                        names,
-                        new RestoredTokens(
-                            TimeProvider.System.GetUtcNow(),
-                            parsed.GetValue(above),
-                            HasSmallTokens: true
-                        )
-                    );
-                    Output.Line(
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"""
+        return CommandErrors.SetFileAction(command, async (parsed, cancellationToken) =>
+        {
+            string directory = DataDirectorySetting.Read("--data", parsed.GetValue(data))
+                ?? parsed.GetRequiredValue(data);
+            VoterDirectory found = VoterDirectoryReader.Read(directory);
+            await ShowAsync(found).ConfigureAwait(false);
+            if (parsed.GetValue(show))
+                return ExitCodes.Ok;
+            string[] names = CommonOptions.Items(parsed.GetRequiredValue(lost));
+            string others = string.Join(", ", ClusterRecovery.FindLost(found, names));
+            string warning =
+                $"\nThis creates a new cluster with {found.Identity.NodeName} as its only voter. All locks and "
+                + $"sessions will be lost.\nThe disks of {others} must never be used again.";
+            await confirmation.AskAsync(parsed, warning, cancellationToken).ConfigureAwait(false);
+            RecoveredCluster made = ClusterRecovery.Make(
+                PhysicalDisk.OpenDirectory(directory),
+                new StorageOptions(),
+                names,
+                new RestoredTokens(TimeProvider.System.GetUtcNow(), parsed.GetValue(above), HasSmallTokens: true)
+            );
+            Output.Line(
+                $"""
 
-                            {found.Identity.NodeName} is the only voter of the new cluster {made.ClusterId:x32}.
-                            Its fencing tokens start above {made.TokensAbove}.
-                            The old files are {Path.Combine(directory, made.OldFiles)}*
-                            Never start {others} on the old disks.
+                {found.Identity.NodeName} is the only voter of the new cluster {made.ClusterId:x32}.
+                Its fencing tokens start above {made.TokensAbove}.
+                The old files are {Path.Combine(directory, made.OldFiles)}*
+                Never start {others} on the old disks.
 
-                            Next, start this node. Then start the others with empty data directories, and make
-                            them voters:
-                              paxtor quorum set {string.Join(' ', found.Voters)} --data {directory}
-                            """
-                        )
-                    );
-                    return ExitCodes.Ok;
-                })
-        );
-        return command;
+                Next, start this node. Then start the others with empty data directories, and make
+                them voters:
+                  paxtor quorum set {string.Join(' ', found.Voters)} --data {directory}
+                """
+            );
+            return ExitCodes.Ok;
+        });
     }
 
     private static Task ShowAsync(VoterDirectory found) =>
         Console.Out.WriteLineAsync(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"""
-                {found.Identity.NodeName} of cluster {found.Identity.ClusterId:x32}
-                Last log entry: term {found.LastTerm}, index {found.LastIndex} (revision {found.State.Revision}).
-                Voters: {string.Join(", ", found.Voters)}
-                """
-            )
+            $"""
+            {found.Identity.NodeName} of cluster {found.Identity.ClusterId:x32}
+            Last log entry: term {found.LastTerm}, index {found.LastIndex} (revision {found.State.Revision}).
+            Voters: {string.Join(", ", found.Voters)}
+            """
         );
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Paxtor.Node;
 using Paxtor.Quorum;
 using Paxtor.Quorum.Backup;
@@ -43,65 +42,42 @@ internal static class RestoreCommand
             HelpName = "directory",
             Required = true,
         };
-        Option<long> above = new("--above")
+        Command command = new("restore", Description) { file, quorum, to };
+        Option<long> above = CommonOptions.AddAbove(command);
+        return CommandErrors.SetFileAction(command, async (parsed, _) =>
         {
-            Description = "A fencing token that all new tokens must exceed: the highest that any resource has seen.",
-            HelpName = "token",
-        };
-        Command command = new("restore", Description) { file, quorum, to, above };
-        command.Validators.Add(parsed =>
-        {
-            if (parsed.GetValue(above) < 0)
-                parsed.AddError("--above must not be negative.");
+            IReadOnlyList<VoterAddress> voters = QuorumSetting.Read(parsed.GetRequiredValue(quorum))
+                ?? throw new PaxtorConfigurationException(
+                    $"--quorum is '{PaxtorOptions.SingleQuorum}': list the voters of the new cluster, even if there is only one. Then start that one with 'single' and its name."
+                );
+            string path = Variables.PathOf(parsed.GetRequiredValue(file)),
+                directory = Variables.PathOf(parsed.GetRequiredValue(to));
+            (DateTimeOffset takenAt, long revision, IReadOnlyList<ReadOnlyMemory<byte>> state, bool hasSmallTokens) =
+                BackupFile.Read(path);
+            RestoredTokens tokens = new(TimeProvider.System.GetUtcNow(), parsed.GetValue(above), hasSmallTokens)
+            {
+                TakenAt = takenAt,
+            };
+            (Id128 id, long tokensAbove) = ClusterRestore.Make(
+                state,
+                voters,
+                directory,
+                $"{Path.GetFullPath(path)}, revision {revision}, taken at {takenAt:u}",
+                tokens
+            );
+            Output.Line(
+                $"Restored revision {revision}, backed up at {takenAt:u}, as the new cluster "
+                    + $"{id:x32}. Its fencing tokens start above {tokensAbove}."
+            );
+            foreach (VoterAddress voter in voters)
+                Output.Line($"  {Path.Combine(directory, voter.Name)} is the data directory of {voter.Name}");
+            if (tokens.Above == 0 && (tokens.Now < takenAt || tokens.IsAheadOfClock(tokensAbove)))
+                Output.Warn(
+                    "warning: this machine's clock is behind the backup's timestamp or tokens, "
+                        + "so an earlier restore may have issued greater tokens. If there was one, "
+                        + "restore again with the correct time, or with --above."
+                );
+            return ExitCodes.Ok;
         });
-        command.SetAction(
-            (parsed, _) =>
-                StorageErrors.RunAsync(async () =>
-                {
-                    IReadOnlyList<VoterAddress> voters = QuorumSetting.Read(parsed.GetRequiredValue(quorum))
-                        ?? throw new PaxtorConfigurationException(
-                            $"--quorum is '{PaxtorOptions.SingleQuorum}': list the voters of the new cluster, even if there is only one. Then start that one with 'single' and its name."
-                        );
-                    string path = Variables.PathOf(parsed.GetRequiredValue(file)),
-                        directory = Variables.PathOf(parsed.GetRequiredValue(to));
-                    (
-                        DateTimeOffset takenAt,
-                        long revision,
-                        IReadOnlyList<ReadOnlyMemory<byte>> state,
-                        bool hasSmallTokens
-                    ) = BackupFile.Read(path);
-                    RestoredTokens tokens = new(TimeProvider.System.GetUtcNow(), parsed.GetValue(above), hasSmallTokens)
-                    {
-                        TakenAt = takenAt,
-                    };
-                    (Id128 id, long tokensAbove) = ClusterRestore.Make(
-                        state,
-                        voters,
-                        directory,
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"{Path.GetFullPath(path)}, revision {revision}, taken at {takenAt:u}"
-                        ),
-                        tokens
-                    );
-                    Output.Line(
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"Restored revision {revision}, backed up at {takenAt:u}, as the new cluster "
-                                + $"{id:x32}. Its fencing tokens start above {tokensAbove}."
-                        )
-                    );
-                    foreach (VoterAddress voter in voters)
-                        Output.Line($"  {Path.Combine(directory, voter.Name)} is the data directory of {voter.Name}");
-                    if (tokens.Above == 0 && (tokens.Now < takenAt || tokens.IsAheadOfClock(tokensAbove)))
-                        Output.Warn(
-                            "warning: this machine's clock is behind the backup's timestamp or tokens, "
-                                + "so an earlier restore may have issued greater tokens. If there was one, "
-                                + "restore again with the correct time, or with --above."
-                        );
-                    return ExitCodes.Ok;
-                })
-        );
-        return command;
     }
 }

@@ -72,30 +72,25 @@ internal static class SecretCommand
             else if (parsed.GetResult(file)?.Tokens is [{ Value: "" }])
                 parsed.AddError("FILE is empty. Specify a file, or omit it to print the secret.");
         });
-        make.SetAction(
-            (parsed, _) =>
-                StorageErrors.RunAsync(async () =>
-                {
-                    string secret = parsed.GetValue(from) is { } source
-                        ? Derive(
-                            Variables.PathOf(source),
-                            new PeerAccess(
-                                Enum.Parse<AccessRole>(parsed.GetValue(role)!, ignoreCase: true),
-                                parsed.GetValue(prefixes) is { Length: > 0 } limits ? limits : null
-                            )
-                        )
-                        : ClusterSecret.New().Reveal();
-                    if (parsed.GetValue(file) is { } given && Variables.PathOf(given) is var path)
-                        NewFile.Write(path, stream =>
-                            stream.Write(Encoding.UTF8.GetBytes(secret + Environment.NewLine))
-                        );
-                    else if (parsed.GetValue(json))
-                        Output.Json(new { Secret = secret });
-                    else
-                        await Console.Out.WriteLineAsync(secret).ConfigureAwait(false);
-                    return ExitCodes.Ok;
-                })
-        );
+        CommandErrors.SetFileAction(make, async (parsed, _) =>
+        {
+            string secret = parsed.GetValue(from) is { } source
+                ? Derive(
+                    Variables.PathOf(source),
+                    new PeerAccess(
+                        Enum.Parse<AccessRole>(parsed.GetValue(role)!, ignoreCase: true),
+                        parsed.GetValue(prefixes) is { Length: > 0 } limits ? limits : null
+                    )
+                )
+                : ClusterSecret.New().Reveal();
+            if (parsed.GetValue(file) is { } given && Variables.PathOf(given) is var path)
+                NewFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(secret + Environment.NewLine)));
+            else if (parsed.GetValue(json))
+                Output.Json(new { Secret = secret });
+            else
+                await Console.Out.WriteLineAsync(secret).ConfigureAwait(false);
+            return ExitCodes.Ok;
+        });
         return new Command("secret", "Generates the secrets that nodes use to authenticate each other.") { make };
     }
 

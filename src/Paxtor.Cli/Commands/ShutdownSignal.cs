@@ -8,15 +8,8 @@ internal static class ShutdownSignal
     /// </summary>
     public static async Task WaitAsync(bool whenInputCloses, CancellationToken cancellationToken)
     {
-        TaskCompletionSource requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(
-            static s => ((TaskCompletionSource)s!).TrySetResult(),
-            requested
-        );
-        if (whenInputCloses)
-            await Task.WhenAny(requested.Task, ReadToEndAsync()).ConfigureAwait(false);
-        else
-            await requested.Task.ConfigureAwait(false);
+        Task cancelled = Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
+        await Task.WhenAny(cancelled, whenInputCloses ? ReadToEndAsync() : cancelled).ConfigureAwait(false);
     }
 
     private static async Task ReadToEndAsync()

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Paxtor.Cli.Pools;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Commands;
@@ -10,11 +11,6 @@ namespace Paxtor.Cli.Commands;
 /// </summary>
 internal sealed class StandardOutput : Stream
 {
-    private const int Descriptor = 1;
-    private const int TryAgain = 11;
-    private const int BrokenPipe = 32;
-    private const short Writable = 4;
-
     private readonly Stream? console = OperatingSystem.IsLinux() ? null : Console.OpenStandardOutput();
     private (int Code, string Message)? failure;
 
@@ -53,11 +49,11 @@ internal sealed class StandardOutput : Stream
     /// </param>
     public int ExitCodeFor(int exitCode, bool countsClosedPipe)
     {
-        if (failure is not var (code, message) || code == BrokenPipe && !countsClosedPipe)
+        if (failure is not var (code, message) || code == Descriptor.BrokenPipe && !countsClosedPipe)
             return exitCode;
         // As other programs do when SIGPIPE ends them, so that `| head` prints no error.
         int failed =
-            code == BrokenPipe
+            code == Descriptor.BrokenPipe
                 ? ExitCodes.SignalBase + Libc.SIGPIPE
                 : Output.Fail(
                     ExitCodes.Fatal,
@@ -68,23 +64,20 @@ internal sealed class StandardOutput : Stream
 
     public override void Write(ReadOnlySpan<byte> buffer)
     {
-        if (console is not null)
-        {
-            WriteToConsole(console, buffer);
+        if (HasFailed)
             return;
-        }
-
-        while (!buffer.IsEmpty && failure is null)
+        try
         {
-            nint written = Libc.Write(Descriptor, buffer, buffer.Length);
-            int error = Marshal.GetLastPInvokeError();
-            Libc.PollEntry entry = new() { Descriptor = Descriptor, Wanted = Writable };
-            if (written >= 0)
-                buffer = buffer[(int)written..];
-            else if (error == TryAgain)
-                _ = Libc.Poll(ref entry, 1, -1);
-            else if (error != Libc.Interrupted)
-                failure = (error, Marshal.GetPInvokeErrorMessage(error));
+            if (console is null)
+                Descriptor.Output.Write(buffer);
+            else
+                console.Write(buffer);
+        }
+        catch (IOException e)
+        {
+            failure = console is null
+                ? (e.HResult, Marshal.GetPInvokeErrorMessage(e.HResult))
+                : (0, e.Message.TrimEnd('.'));
         }
     }
 
@@ -97,17 +90,4 @@ internal sealed class StandardOutput : Stream
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
     public override void SetLength(long value) => throw new NotSupportedException();
-
-    private void WriteToConsole(Stream stream, ReadOnlySpan<byte> buffer)
-    {
-        try
-        {
-            if (failure is null)
-                stream.Write(buffer);
-        }
-        catch (IOException e)
-        {
-            failure = (0, e.Message.TrimEnd('.'));
-        }
-    }
 }

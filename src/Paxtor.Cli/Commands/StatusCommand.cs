@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Microsoft.Extensions.Logging;
 using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
@@ -26,14 +25,10 @@ internal static class StatusCommand
           paxtor status --engine postgres --connection-string 'Host=db;Database=shop;Username=shop'
         """;
 
-    private const int MaxNames = 5;
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     public static Command Create()
     {
-        ClusterOptions cluster = new();
-        EngineOptions engine = new();
         Option<double> wait = new("--timeout", "-t")
         {
             Description = "How long to wait for voters that do not respond. Default: 3.",
@@ -41,30 +36,23 @@ internal static class StatusCommand
             HelpName = "seconds",
         };
         Option<bool> json = Output.JsonOption();
-        Option<LogLevel> log = Logging.Option(LogLevel.Error);
-        Command command = new("status", Description) { wait, json, log };
-        cluster.AddToClient(command);
-        engine.AddTo(command);
-        CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
+        Command command = new("status", Description) { wait, json };
+        Client client = new(command);
+        return CommandErrors.SetAction(command, (parsed, cancellationToken) =>
         {
-            PaxtorOptions options = cluster.Read(parsed);
-            if (options.Quorum.Count > 0 && engine.IsEtcdByVariable(parsed))
+            PaxtorOptions options = client.Cluster.Read(parsed);
+            if (options.Quorum.Count > 0 && client.Engine.IsEtcdByVariable(parsed))
                 Output.Warn("PAXTOR_ENGINE is 'etcd', but voters are given; asking those. Add --engine quorum.");
             else
-                engine.Apply(parsed, options);
-            using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-            PaxtorNode node = await PaxtorNode.StartAsync(options, logging, cancellationToken).ConfigureAwait(false);
-            await using (node.ConfigureAwait(false))
+                client.Engine.Apply(parsed, options);
+            return client.RunAsync(parsed, options, audit: false, cancellationToken, async call =>
             {
                 TimeSpan timeout = ClusterOptions.Seconds("--timeout", parsed.GetValue(wait));
                 ClusterView view = options.Engine is PostgresEngine postgres
-                    ? await PostgresStatus.ReadAsync(node, postgres, timeout, cancellationToken).ConfigureAwait(false)
-                    : ClusterView.Of(
-                        options.Cluster,
-                        await PollAsync(node, timeout, cancellationToken).ConfigureAwait(false)
-                    );
+                    ? await PostgresStatus.ReadAsync(call, postgres, timeout).ConfigureAwait(false)
+                    : ClusterView.Of(options.Cluster, await PollAsync(call, timeout).ConfigureAwait(false));
                 if (view.HasQuorum)
-                    view = view with { Credentials = await ReadCredentialsAsync(node).ConfigureAwait(false) };
+                    view = view with { Credentials = await ReadCredentialsAsync(call.Node).ConfigureAwait(false) };
                 if (parsed.GetValue(json))
                     Output.Json(view);
                 else if (options.Engine is PostgresEngine)
@@ -74,20 +62,16 @@ internal static class StatusCommand
                 if (!parsed.GetValue(json) && view.Credentials.Count > 1)
                     Print(view.Credentials);
                 return view is { HasQuorum: true, IsSplit: false } ? ExitCodes.Ok : ExitCodes.NoQuorum;
-            }
+            });
         });
-        return command;
     }
 
     /// <summary>
     /// Polls the voters until all are reached and have a quorum, and one leads, or until the time-out.
     /// </summary>
-    private static async Task<IReadOnlyList<PaxtorVoterStatus>> PollAsync(
-        PaxtorNode node,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
+    private static async Task<IReadOnlyList<PaxtorVoterStatus>> PollAsync(ClientCall call, TimeSpan timeout)
     {
+        PaxtorNode node = call.Node;
         long begun = TimeProvider.System.GetTimestamp();
         using PeriodicTimer timer = new(PollInterval);
         while (true)
@@ -95,8 +79,7 @@ internal static class StatusCommand
             // If the problem is that the engine denies this node access, a read ends the command with the reason.
             if (node.Engine is not null && node.Status is { HasQuorum: true, Problem: not null })
                 await ReadCredentialsAsync(node).ConfigureAwait(false);
-            IReadOnlyList<PaxtorVoterStatus> voters = await node.GetVotersAsync(cancellationToken)
-                .ConfigureAwait(false);
+            IReadOnlyList<PaxtorVoterStatus> voters = await node.GetVotersAsync(call.Stop).ConfigureAwait(false);
             bool complete =
                 voters.All(static v => v is { IsReached: true, HasQuorum: true })
                 && voters.Any(static v => v.Role is "leader" or VoterRoleNames.Unknown)
@@ -104,7 +87,7 @@ internal static class StatusCommand
                 && (node.Engine is null || node.Status.HasQuorum);
             if (complete || TimeProvider.System.GetElapsedTime(begun) >= timeout)
                 return voters;
-            await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
+            await timer.WaitForNextTickAsync(call.Stop).ConfigureAwait(false);
         }
     }
 
@@ -128,10 +111,7 @@ internal static class StatusCommand
         string id = view.ClusterId is { } known ? $", id {known}" : "";
         Output.Line(
             view.HasQuorum
-                ? string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"Cluster {view.Cluster}{id}: {view.Health}; leader {view.Leader ?? "unknown"} of term {view.Term}, {(isEmbedded ? $"{view.Sessions} sessions, " : "")}revision {view.Revision}"
-                )
+                ? $"Cluster {view.Cluster}{id}: {view.Health}; leader {view.Leader ?? "unknown"} of term {view.Term}, {(isEmbedded ? $"{view.Sessions} sessions, " : "")}revision {view.Revision}"
                 : $"Cluster {view.Cluster}{id}: {view.Health}"
         );
         Console.Out.WriteLine();
@@ -216,16 +196,13 @@ internal static class StatusCommand
                 c.Line == 0 ? $"{c.Id}, not in your file" : $"{c.Id}, no. {c.Line} in your file",
                 $"{c.Nodes - c.NotAcceptedBy.Count} of {c.Nodes} nodes",
                 .. certificates,
-                c.NotAcceptedBy.Count == 0 ? "-" : Names(c.NotAcceptedBy),
+                c.NotAcceptedBy.Count == 0 ? "-" : Output.Some(c.NotAcceptedBy),
             ]);
         }
 
         Console.Out.WriteLine();
         Output.Table(rows);
     }
-
-    private static string Names(IReadOnlyList<string> nodes) =>
-        string.Join(", ", nodes.Take(MaxNames)) + (nodes.Count > MaxNames ? $" and {nodes.Count - MaxNames} more" : "");
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using System.Globalization;
 using Paxtor.Sessions;
-using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
@@ -49,10 +49,10 @@ internal static class TokensCommand
     {
         Option<bool> json = Output.JsonOption();
         Command command = new("show", ShowDescription) { json };
-        ClientAction.Set(command, async (node, parsed, _) =>
+        return Client.Set(command, ClusterUse.Reads, async call =>
         {
-            TokenState state = await node.Admin.GetTokensAsync().ConfigureAwait(false);
-            if (parsed.GetValue(json))
+            TokenState state = await call.Node.Admin.GetTokensAsync().ConfigureAwait(false);
+            if (call.Get(json))
                 Output.Json(state);
             else
                 Output.Line(
@@ -60,7 +60,6 @@ internal static class TokensCommand
                 );
             return ExitCodes.Ok;
         });
-        return command;
     }
 
     private static Command CreateRaise()
@@ -72,46 +71,33 @@ internal static class TokensCommand
             HelpName = "token",
             Required = true,
         };
-        above.Validators.Add(result =>
-        {
-            if (
-                result.Tokens is [{ Value: var text }]
-                && (
-                    !long.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out long value)
-                    || value is < 0 or > TokenState.MaxAbove
-                )
-            )
-                result.AddError($"--above is '{text}'; expected a token from 0 to {TokenState.MaxAbove}.");
-        });
-        Command command = new("raise", RaiseDescription) { above, json };
-        ClientAction.Set(
-            command,
-            async (node, parsed, stop) =>
-            {
-                long token = parsed.GetValue(above);
-                Task<(TokenState, bool)> RaiseAsync() => node.Admin.RaiseTokensAsync(token);
-                (TokenState state, bool raised) = await node.Audit()
-                    .RunAsync($"raise the fencing tokens above {token}", AccessRole.Operator, RaiseAsync, stop)
-                    .ConfigureAwait(false);
-                if (parsed.GetValue(json))
-                    Output.Json(
-                        new
-                        {
-                            state.Base,
-                            state.Revision,
-                            state.Highest,
-                            Raised = raised,
-                        }
-                    );
-                else
-                    Output.Line(
-                        $"{(raised ? "Raised: every" : "Nothing to do: every")} token from now on is greater than "
-                            + $"{state.Highest} (base {state.Base}, revision {state.Revision})."
-                    );
-                return ExitCodes.Ok;
-            },
-            ClusterUse.Creates
+        above.Expect($"a token from 0 to {TokenState.MaxAbove}", static text =>
+            long.TryParse(text, CultureInfo.InvariantCulture, out long value)
+            && value is >= 0 and <= TokenState.MaxAbove
         );
-        return command;
+        Command command = new("raise", RaiseDescription) { above, json };
+        return Client.Set(command, ClusterUse.Creates, async call =>
+        {
+            long token = call.Get(above);
+            string change = $"raise the fencing tokens above {token}";
+            Task<(TokenState, bool)> RaiseAsync() => call.Node.Admin.RaiseTokensAsync(token);
+            (TokenState state, bool raised) = await call.ChangeAsync(change, RaiseAsync).ConfigureAwait(false);
+            if (call.Get(json))
+                Output.Json(
+                    new
+                    {
+                        state.Base,
+                        state.Revision,
+                        state.Highest,
+                        Raised = raised,
+                    }
+                );
+            else
+                Output.Line(
+                    $"{(raised ? "Raised: every" : "Nothing to do: every")} token from now on is greater than "
+                        + $"{state.Highest} (base {state.Base}, revision {state.Revision})."
+                );
+            return ExitCodes.Ok;
+        });
     }
 }

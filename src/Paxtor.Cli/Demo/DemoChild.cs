@@ -115,7 +115,7 @@ internal sealed class DemoChild : IAsyncDisposable
         {
             try
             {
-                events.Add(this, DemoEvent.Parse(line));
+                events.Add(Name, DemoEvent.Parse(line));
             }
             catch (JsonException)
             {

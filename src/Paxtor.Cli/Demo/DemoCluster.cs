@@ -38,29 +38,12 @@ internal sealed class DemoCluster : IAsyncDisposable
         return PaxtorNode.StartAsync(options, NullLoggerFactory.Instance, cancellationToken);
     }
 
-    /// <summary>Starts workers with new names, and returns the names.</summary>
-    public string[] StartWorkers(int count)
-    {
-        int first = workers.Count + 1;
-        for (int i = first; i < first + count; i++)
-        {
-            string name = $"worker{i}";
-            workers[name] = StartNode(name, "demo-worker", "--file", CounterFile, "--seed", $"{i}");
-        }
-
-        return [.. Enumerable.Range(first, count).Select(static i => $"worker{i}")];
-    }
+    /// <summary>Starts workers with new names.</summary>
+    public DemoChild[] StartWorkers(int count) =>
+        Start(workers, "worker", count, i => ["--file", CounterFile, "--seed", $"{i}"]);
 
     /// <summary>Starts hosts with new names.</summary>
-    public void StartHosts()
-    {
-        int first = hosts.Count + 1;
-        for (int i = first; i < first + DemoSettings.Hosts; i++)
-        {
-            string name = $"host{i}";
-            hosts[name] = StartNode(name, "demo-host");
-        }
-    }
+    public DemoChild[] StartHosts() => Start(hosts, "host", DemoSettings.Hosts, static _ => []);
 
     public async ValueTask DisposeAsync()
     {
@@ -69,10 +52,16 @@ internal sealed class DemoCluster : IAsyncDisposable
         await Engine.StopAsync().ConfigureAwait(false);
     }
 
-    private DemoChild StartNode(string name, params string[] words)
+    private DemoChild[] Start(Dictionary<string, DemoChild> all, string kind, int count, Func<int, string[]> options)
     {
-        string[] arguments = [.. words, "--name", name, .. Engine.WorkerArguments];
-        return DemoChild.Start(name, arguments, events, connectionString: Engine.ConnectionString);
+        return [.. Enumerable.Range(all.Count + 1, count).Select(StartOne)];
+
+        DemoChild StartOne(int number)
+        {
+            string name = $"{kind}{number}";
+            string[] arguments = [$"demo-{kind}", .. options(number), "--name", name, .. Engine.WorkerArguments];
+            return all[name] = DemoChild.Start(name, arguments, events, connectionString: Engine.ConnectionString);
+        }
     }
 }
 

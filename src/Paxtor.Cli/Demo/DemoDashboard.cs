@@ -10,12 +10,9 @@ internal sealed class DemoDashboard(Narrator narrator, DemoCluster cluster, Paxt
     : IAsyncDisposable
 {
     /// <summary>Opens the browser.</summary>
-    public static async Task<DemoDashboard> StartAsync(
-        Narrator narrator,
-        DemoCluster cluster,
-        CancellationToken cancellationToken
-    )
+    public static async Task<DemoDashboard> StartAsync(DemoStage stage)
     {
+        (Narrator narrator, DemoCluster cluster, _, CancellationToken cancellationToken) = stage;
         PaxtorNode client = await cluster.StartClientAsync("dashboard", cancellationToken).ConfigureAwait(false);
         LocalDashboard page = await LocalDashboard
             .StartAsync(client, null, NullLoggerFactory.Instance, cancellationToken)
@@ -38,9 +35,7 @@ internal sealed class DemoDashboard(Narrator narrator, DemoCluster cluster, Paxt
         }
 
         cluster.StartWorkers(DemoSettings.Workers);
-        string[] before = [.. cluster.Hosts.Keys];
-        cluster.StartHosts();
-        foreach ((_, DemoChild host) in cluster.Hosts.ExceptBy(before, static h => h.Key))
+        foreach (DemoChild host in cluster.StartHosts())
             await host.SendAsync(DemoHost.Call).ConfigureAwait(false);
         narrator.Plain($"The cluster is still running. Explore it at {dashboard.Url} and press Ctrl+C to stop it.");
         try

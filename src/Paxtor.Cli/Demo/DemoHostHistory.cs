@@ -5,7 +5,7 @@ namespace Paxtor.Cli.Demo;
 /// </summary>
 internal sealed class DemoHostHistory
 {
-    private readonly Dictionary<string, List<(long At, Ticket Ticket)>> answers = new(StringComparer.Ordinal);
+    private readonly List<(string Host, long At, Ticket Ticket)> answers = [];
 
     public HashSet<string> Ready { get; } = new(StringComparer.Ordinal);
 
@@ -19,18 +19,13 @@ internal sealed class DemoHostHistory
     /// <summary>Calls that were interrupted because their process was killed.</summary>
     public int Unknown { get; private set; }
 
-    public IReadOnlyCollection<Ticket> Tickets =>
-        [.. answers.Values.SelectMany(static a => a).Select(static a => a.Ticket)];
+    public IReadOnlyCollection<Ticket> Tickets => [.. answers.Select(static a => a.Ticket)];
 
     /// <summary>Returns how many tickets with a token a host got.</summary>
-    public int AnsweredTo(string host, long token) =>
-        answers.TryGetValue(host, out List<(long At, Ticket Ticket)>? reported)
-            ? reported.Count(a => a.Ticket.Token == token)
-            : 0;
+    public int AnsweredTo(string host, long token) => answers.Count(a => a.Host == host && a.Ticket.Token == token);
 
     /// <summary>Returns the time of the first reply after a moment, or null.</summary>
-    public long? FirstAnswerAfter(long at) =>
-        answers.Values.SelectMany(static a => a).Select(static a => a.At).Where(a => a > at).Cast<long?>().Min();
+    public long? FirstAnswerAfter(long at) => answers.Where(a => a.At > at).Min(static a => (long?)a.At);
 
     /// <summary>Records the next event.</summary>
     /// <returns>The run that begins with it, or null.</returns>
@@ -59,9 +54,7 @@ internal sealed class DemoHostHistory
                 run.Given = e.Count;
                 return null;
             case DemoEventKind.Answered:
-                if (!answers.TryGetValue(host, out List<(long At, Ticket Ticket)>? reported))
-                    answers[host] = reported = [];
-                reported.Add((e.At, new Ticket(e.Token, e.Count)));
+                answers.Add((host, e.At, new Ticket(e.Token, e.Count)));
                 return null;
             case DemoEventKind.Unknown:
                 Unknown++;

@@ -9,11 +9,12 @@ namespace Paxtor.Cli.Demo;
 internal sealed class EventStream : IDisposable
 {
     private const long SettleMicros = 40_000;
-    private readonly Channel<(DemoChild From, DemoEvent Event)> arriving = Channel.CreateUnbounded<(
-        DemoChild From,
-        DemoEvent Event
-    )>();
-    private readonly PriorityQueue<(DemoChild From, DemoEvent Event), long> waiting = new();
+    private static readonly UnboundedPrioritizedChannelOptions<(string From, DemoEvent Event)> ByTime = new()
+    {
+        Comparer = Comparer<(string, DemoEvent Event)>.Create(static (a, b) => a.Event.At.CompareTo(b.Event.At)),
+    };
+
+    private readonly Channel<(string From, DemoEvent Event)> waiting = Channel.CreateUnboundedPrioritized(ByTime);
     private readonly CancellationTokenSource failed = new();
     private string? failure;
 
@@ -23,7 +24,7 @@ internal sealed class EventStream : IDisposable
     /// <summary>Cancelled once there is a <see cref="Failure"/>.</summary>
     public CancellationToken Failed => failed.Token;
 
-    public void Add(DemoChild from, DemoEvent e) => arriving.Writer.TryWrite((from, e));
+    public void Add(string from, DemoEvent e) => waiting.Writer.TryWrite((from, e));
 
     public void Fail(string reason)
     {
@@ -34,45 +35,26 @@ internal sealed class EventStream : IDisposable
     public void Dispose() => failed.Dispose();
 
     /// <summary>Returns the next event.</summary>
-    public async Task<(DemoChild From, DemoEvent Event)> NextAsync(CancellationToken cancellationToken)
+    public async Task<(string From, DemoEvent Event)> NextAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            while (arriving.Reader.TryRead(out (DemoChild From, DemoEvent Event) item))
-                waiting.Enqueue(item, item.Event.At);
-            if (!waiting.TryPeek(out _, out long at))
-            {
-                await arriving.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false);
-                continue;
-            }
-
-            long settles = at + SettleMicros - MachineClock.Micros;
-            if (settles <= 0)
-                return waiting.Dequeue();
-            await Task.Delay(TimeSpan.FromMicroseconds(settles), TimeProvider.System, cancellationToken)
-                .ConfigureAwait(false);
-        }
+        await waiting.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false);
+        if (waiting.Reader.TryPeek(out var first))
+            await SettleAsync(first.Event.At, cancellationToken).ConfigureAwait(false);
+        return await waiting.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the next event from before a moment. Null after the last one.</summary>
-    public async Task<(DemoChild From, DemoEvent Event)?> NextBeforeAsync(long at, CancellationToken cancellationToken)
+    /// <summary>Waits until all events up to a moment have arrived.</summary>
+    public static Task SettleAsync(long at, CancellationToken cancellationToken)
     {
-        long settles = at + SettleMicros - MachineClock.Micros;
-        if (settles > 0)
-            await Task.Delay(TimeSpan.FromMicroseconds(settles), TimeProvider.System, cancellationToken)
-                .ConfigureAwait(false);
-        while (arriving.Reader.TryRead(out (DemoChild From, DemoEvent Event) item))
-            waiting.Enqueue(item, item.Event.At);
-        return waiting.TryPeek(out _, out long next) && next <= at ? waiting.Dequeue() : null;
+        TimeSpan left = TimeSpan.FromMicroseconds(Math.Max(0, at + SettleMicros - MachineClock.Micros));
+        return Task.Delay(left, TimeProvider.System, cancellationToken);
     }
 
-    /// <summary>Returns the remaining events. Called at the end, when all child processes are gone.</summary>
-    public IEnumerable<(DemoChild From, DemoEvent Event)> Rest()
+    /// <summary>Passes on the events up to a moment that have arrived.</summary>
+    public void TakeUntil(long at, Action<string, DemoEvent> take)
     {
-        while (arriving.Reader.TryRead(out (DemoChild From, DemoEvent Event) item))
-            waiting.Enqueue(item, item.Event.At);
-        while (waiting.TryDequeue(out (DemoChild From, DemoEvent Event) item, out _))
-            yield return item;
+        while (waiting.Reader.TryPeek(out var next) && next.Event.At <= at && waiting.Reader.TryRead(out next))
+            take(next.From, next.Event);
     }
 }
 

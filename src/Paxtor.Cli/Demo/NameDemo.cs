@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Paxtor.Cli.Demo;
 
 /// <summary>
@@ -7,91 +5,67 @@ namespace Paxtor.Cli.Demo;
 /// singleton. All hosts call the process. The demo kills that host. Both start again on another one, and the count goes
 /// on.
 /// </summary>
-internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStream events)
+internal sealed class NameDemo(DemoStage stage) : DemoAct(stage)
 {
     private readonly DemoHostHistory history = new();
     private string? victim;
     private long killedAt;
 
     /// <returns>Whether all checks hold.</returns>
-    public async Task<bool> RunAsync(CancellationToken cancellationToken)
+    public async Task<bool> RunAsync()
     {
-        narrator.Plain(string.Empty);
-        narrator.Headline(
+        Narrator.Plain(string.Empty);
+        Narrator.Headline(
             $"Virtual actor and leader election: {DemoSettings.Hosts} hosts, one actor that they all call, "
                 + "and one singleton"
         );
-        cluster.StartHosts();
-        await UntilAsync(
-                () => history.Ready.Count == DemoSettings.Hosts && history.Singleton.Count > 0,
-                cancellationToken
-            )
+        Cluster.StartHosts();
+        await UntilAsync(() => history.Ready.Count == DemoSettings.Hosts && history.Singleton.Count > 0)
             .ConfigureAwait(false);
         string host = history.Singleton[0].Host;
-        await cluster.Hosts[host].SendAsync(DemoHost.First).ConfigureAwait(false);
-        await UntilAsync(() => history.Process.Count > 0, cancellationToken).ConfigureAwait(false);
-        narrator.Say(
+        await Cluster.Hosts[host].SendAsync(DemoHost.First).ConfigureAwait(false);
+        await UntilAsync(() => history.Process.Count > 0).ConfigureAwait(false);
+        Narrator.Say(
             history.Process[0].BegunAt,
-            $"{host} runs the actor, token {Text(history.Process[0].Token)}, and the singleton, token "
-                + Text(history.Singleton[0].Token)
+            $"{host} runs the actor, token {history.Process[0].Token}, and the singleton, "
+                + $"token {history.Singleton[0].Token}"
         );
-        foreach (DemoChild child in cluster.Hosts.Values)
+        foreach (DemoChild child in Cluster.Hosts.Values)
             await child.SendAsync(DemoHost.Call).ConfigureAwait(false);
-        await UntilCalledByAsync(cluster.Hosts.Keys, cancellationToken).ConfigureAwait(false);
+        await UntilCalledByAsync(Cluster.Hosts.Keys).ConfigureAwait(false);
         long until = MachineClock.Micros + (long)DemoSettings.WitnessTimeout.TotalMicroseconds;
-        await UntilAsync(() => history.Witnessed.Contains(host) || MachineClock.Micros > until, cancellationToken)
-            .ConfigureAwait(false);
+        await UntilAsync(() => history.Witnessed.Contains(host) || MachineClock.Micros > until).ConfigureAwait(false);
 
         victim = host;
         killedAt = MachineClock.Micros;
-        await cluster.Hosts[host].KillAsync().ConfigureAwait(false);
-        await SettleAsync(cancellationToken).ConfigureAwait(false);
-        narrator.Blow(killedAt, $"{host}, which ran both, was killed after ticket {Text(history.Process[^1].Given)}");
-        await UntilAsync(() => history.Process.Count > 1 && history.Singleton.Count > 1, cancellationToken)
-            .ConfigureAwait(false);
-        await UntilCalledByAsync(cluster.Hosts.Keys.Where(h => h != host), cancellationToken).ConfigureAwait(false);
-        if (narrator.IsVerbose && history.FirstAnswerAfter(history.Process[1].BegunAt) is { } answered)
-            narrator.Say(
+        await Cluster.Hosts[host].KillAsync().ConfigureAwait(false);
+        await SettleAsync(killedAt).ConfigureAwait(false);
+        Narrator.Blow(killedAt, $"{host}, which ran both, was killed after ticket {history.Process[^1].Given}");
+        await UntilAsync(() => history.Process.Count > 1 && history.Singleton.Count > 1).ConfigureAwait(false);
+        await UntilCalledByAsync(Cluster.Hosts.Keys.Where(h => h != host)).ConfigureAwait(false);
+        if (Narrator.IsVerbose && history.FirstAnswerAfter(history.Process[1].BegunAt) is { } answered)
+            Narrator.Say(
                 answered,
                 $"calls resume {DemoChecks.Millis((answered - killedAt) / 1000.0)} after the kill; the new "
-                    + $"activation continues at ticket {Text(history.Process[1].First)}"
+                    + $"activation continues at ticket {history.Process[1].First}"
             );
-        await StopAsync(cancellationToken).ConfigureAwait(false);
+        // The moves that the shutdown causes are checked, but not narrated.
+        await StopAsync(Cluster.Hosts.Values.Where(h => h.Name != host), (from, e) => history.Add(from, e))
+            .ConfigureAwait(false);
         return Conclude(host);
     }
 
-    private Task UntilCalledByAsync(IEnumerable<string> hosts, CancellationToken cancellationToken)
+    private Task UntilCalledByAsync(IEnumerable<string> hosts)
     {
         long token = history.Process[^1].Token;
-        return UntilAsync(
-            () => hosts.All(h => history.AnsweredTo(h, token) >= DemoSettings.CallsEachHost),
-            cancellationToken
-        );
+        return UntilAsync(() => hosts.All(h => history.AnsweredTo(h, token) >= DemoSettings.CallsEachHost));
     }
 
-    private async Task UntilAsync(Func<bool> condition, CancellationToken cancellationToken)
-    {
-        while (!condition())
-        {
-            (DemoChild from, DemoEvent e) = await events.NextAsync(cancellationToken).ConfigureAwait(false);
-            Record(from, e);
-        }
-    }
-
-    /// <summary>
-    /// Records all events from before the kill, so that the narrator's line about it is in the right order.
-    /// </summary>
-    private async Task SettleAsync(CancellationToken cancellationToken)
-    {
-        while (await events.NextBeforeAsync(killedAt, cancellationToken).ConfigureAwait(false) is var (from, e))
-            Record(from, e);
-    }
-
-    private void Record(DemoChild from, DemoEvent e)
+    protected override void Record(string from, DemoEvent e)
     {
         // The first two runs share a line.
         if (
-            history.Add(from.Name, e) is not { } run
+            history.Add(from, e) is not { } run
             || run == history.Process.FirstOrDefault()
             || run == history.Singleton.FirstOrDefault()
         )
@@ -100,21 +74,7 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
         string after = victim is null
             ? string.Empty
             : $"   {DemoChecks.Millis((run.BegunAt - killedAt) / 1000.0)} after {victim} was killed";
-        narrator.Say(
-            run.BegunAt,
-            $"{run.Host} runs {what}, token {run.Token.ToString(CultureInfo.InvariantCulture)}{after}"
-        );
-    }
-
-    private async Task StopAsync(CancellationToken cancellationToken)
-    {
-        DemoChild[] alive = [.. cluster.Hosts.Values.Where(h => h.Name != victim)];
-        foreach (DemoChild host in alive)
-            await host.SendLastAsync(DemoHost.Stop).ConfigureAwait(false);
-        foreach (DemoChild host in alive)
-            await host.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-        foreach ((DemoChild from, DemoEvent e) in events.Rest())
-            history.Add(from.Name, e);
+        Narrator.Say(run.BegunAt, $"{run.Host} runs {what}, token {run.Token}{after}");
     }
 
     private bool Conclude(string killed)
@@ -126,11 +86,9 @@ internal sealed class NameDemo(Narrator narrator, DemoCluster cluster, EventStre
                     < DemoSettings.ShortestExpiry.TotalMicroseconds,
                 $"neither had to wait for the session of {killed} to expire"
             );
-        narrator.Report(checks);
+        Narrator.Report(checks);
         return checks.Holds;
     }
-
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 }
 
 /// <summary>Checks the claims of the <see cref="NameDemo"/> against its history.</summary>

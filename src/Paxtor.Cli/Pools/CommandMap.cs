@@ -6,61 +6,11 @@ using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;
 
-/// <summary>What <c>paxtor pool map</c> runs, and how.</summary>
-[UnsupportedOSPlatform("windows")]
-internal sealed record CommandMapOptions
-{
-    public required CommandTemplate Command { get; init; }
-
-    /// <summary>The command for hosts that lack the shell. Null if sh must not stand in for it.</summary>
-    public CommandTemplate? CommandForSh { get; init; }
-
-    public required CommandInputs Inputs { get; init; }
-
-    /// <summary>The number of inputs, if a placeholder needs it.</summary>
-    public int Total { get; init; }
-
-    public required ShellSettings Settings { get; init; }
-
-    /// <summary>The pool. Null for this machine, without one.</summary>
-    public PoolOptions? Pool { get; init; }
-
-    /// <summary>How many commands run at the same time, on all hosts together as far as that is known.</summary>
-    public int Jobs { get; init; }
-
-    /// <summary>The least time between the starts of two commands.</summary>
-    public TimeSpan Delay { get; init; }
-
-    public JobLog? Log { get; init; }
-
-    /// <summary>The commands that need not run again.</summary>
-    public CompletedCommands? Completed { get; init; }
-
-    /// <summary>Whether <c>{#}</c> names the files of a command, so that an equal one cannot stand in for it.</summary>
-    public bool NamesByNumber { get; init; }
-
-    public HaltRule? Halt { get; init; }
-
-    public bool IsOrdered { get; init; } = true;
-
-    public Grouping Grouping { get; init; }
-
-    /// <summary>Whether each command is shown on standard error before it runs.</summary>
-    public bool Traces { get; init; }
-
-    public Template? Tag { get; init; }
-
-    public ResultFiles? Results { get; init; }
-
-    /// <summary>The files for other hosts. Null without a pool.</summary>
-    public TransferredFiles? Files { get; init; }
-}
-
 /// <summary>Runs a command for each input, on this machine or by a pool, and decides when that ends.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class CommandMap : IDisposable
 {
-    private readonly CommandMapOptions options;
+    private readonly MapPlan options;
     private readonly CommandSource source;
     private readonly long created = TimeProvider.System.GetTimestamp();
 
@@ -79,7 +29,7 @@ internal sealed class CommandMap : IDisposable
 
     /// <param name="options">The options.</param>
     /// <param name="cancellationToken">Ends all commands at once.</param>
-    public CommandMap(CommandMapOptions options, CancellationToken cancellationToken)
+    public CommandMap(MapPlan options, CancellationToken cancellationToken)
     {
         this.options = options;
         source = new CommandSource(options);

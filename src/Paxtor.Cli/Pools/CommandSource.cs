@@ -1,10 +1,11 @@
 using System.Runtime.Versioning;
+using Paxtor.Cli.Commands;
 
 namespace Paxtor.Cli.Pools;
 
 /// <summary>Turns the inputs of a map into commands, without those that a job log has. Not thread-safe.</summary>
 [UnsupportedOSPlatform("windows")]
-internal sealed class CommandSource(CommandMapOptions options)
+internal sealed class CommandSource(MapPlan options)
 {
     /// <summary>A log does not say how many slots its run had. At least so many are tried.</summary>
     private const int SlotsTried = 256;

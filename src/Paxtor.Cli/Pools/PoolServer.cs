@@ -114,37 +114,28 @@ internal sealed class PoolServer : IAsyncDisposable
     {
         if (Volatile.Read(ref pool) is not { } runs)
             return new PoolAnswer("The pool is starting. Try again in a moment.", IsStarting: true);
-        switch (request)
+        try
         {
-            case { Verb: PoolRequest.Status }:
-                return new PoolAnswer(View: runs.View.Read());
-            case { Verb: PoolRequest.Stop }:
-                stopAsked.TrySetResult();
-                await runs.Stopped.ConfigureAwait(false);
-                return new PoolAnswer();
-            case { Verb: PoolRequest.Attach, Node: { } node }:
-                try
-                {
+            switch (request)
+            {
+                case { Verb: PoolRequest.Status }:
+                    return new PoolAnswer(View: runs.View.Read());
+                case { Verb: PoolRequest.Stop }:
+                    stopAsked.TrySetResult();
+                    await runs.Stopped.ConfigureAwait(false);
+                    return new PoolAnswer();
+                case { Verb: PoolRequest.Attach, Node: { } node }:
                     return new PoolAnswer(Attached: await runs.AttachAsync(node, closing.Token).ConfigureAwait(false));
-                }
-                catch (Exception e) when (e is PoolException or ArgumentException)
-                {
-                    return new PoolAnswer(e.Message);
-                }
-
-            case { Verb: PoolRequest.Drain, Node: { } node }:
-                try
-                {
+                case { Verb: PoolRequest.Drain, Node: { } node }:
                     await runs.DrainAsync(node, closing.Token).ConfigureAwait(false);
                     return new PoolAnswer();
-                }
-                catch (Exception e) when (e is PoolException or ArgumentException)
-                {
-                    return new PoolAnswer(e.Message);
-                }
-
-            default:
-                return new PoolAnswer($"Unknown pool request '{request.Verb}'.");
+                default:
+                    return new PoolAnswer($"Unknown pool request '{request.Verb}'.");
+            }
+        }
+        catch (Exception e) when (e is PoolException or ArgumentException)
+        {
+            return new PoolAnswer(e.Message);
         }
     }
 }

@@ -32,13 +32,7 @@ internal sealed record ShellCommand(int Place, int Number, string Text)
 
     /// <summary>Inserts the number of a slot into a text.</summary>
     public static string InSlot(string text, int slot) =>
-        text.Contains(ShellWords.Slot, StringComparison.Ordinal)
-            ? text.Replace(
-                $"{ShellWords.Slot}",
-                slot.ToString(System.Globalization.CultureInfo.InvariantCulture),
-                StringComparison.Ordinal
-            )
-            : text;
+        text.Contains(ShellWords.Slot) ? text.Replace($"{ShellWords.Slot}", $"{slot}", StringComparison.Ordinal) : text;
 }
 
 /// <summary>How commands run.</summary>

@@ -15,9 +15,9 @@ namespace Paxtor.Cli.Running;
 internal sealed class UserProgram(IReadOnlyList<string> arguments)
 {
     private const string Shell = "/bin/sh";
-    private const int NoSuchFile = 2;
+    public const int NoSuchFile = 2;
     private const int NotAProgram = 8;
-    private const int Denied = 13;
+    public const int Denied = 13;
     private const int Exists = 0;
     private const int Executable = 1;
     private const int NoHang = 1;

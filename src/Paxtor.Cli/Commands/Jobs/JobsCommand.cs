@@ -59,13 +59,13 @@ internal static class JobsCommand
     {
         Option<bool> json = Output.JsonOption();
         Command command = new("jobs", Description) { json };
-        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        Client.Set(command, ClusterUse.Reads, async call =>
         {
             SkippedRecords skipped = new();
-            IReadOnlyList<ScheduledJobInfo> jobs = await node
-                .Admin.Jobs.ListAsync(skipped, cancellationToken)
+            IReadOnlyList<ScheduledJobInfo> jobs = await call
+                .Node.Admin.Jobs.ListAsync(skipped, call.Stop)
                 .ConfigureAwait(false);
-            if (parsed.GetValue(json))
+            if (call.Get(json))
                 Output.Json(jobs.Select(JobsView.Json));
             else if (jobs.Count > 0)
                 JobsView.PrintList(jobs, TimeProvider.System.GetUtcNow());
@@ -83,9 +83,9 @@ internal static class JobsCommand
     private static Command CreateShow()
     {
         Option<bool> json = Output.JsonOption();
-        Command command = Create("show", ShowDescription, (_, job, parsed, _) =>
+        Command command = Create("show", ShowDescription, (call, _, job) =>
         {
-            if (parsed.GetValue(json))
+            if (call.Get(json))
                 Output.Json(JobsView.Json(job));
             else
                 JobsView.PrintJob(job, TimeProvider.System.GetUtcNow());
@@ -95,14 +95,9 @@ internal static class JobsCommand
         return command;
     }
 
-    private static async Task RunAsync(
-        IScheduledJobs jobs,
-        ScheduledJobInfo job,
-        ParseResult parsed,
-        CancellationToken cancellationToken
-    )
+    private static async Task RunAsync(ClientCall call, IScheduledJobs jobs, ScheduledJobInfo job)
     {
-        DateTimeOffset due = await jobs.RunNowAsync(job.Key, cancellationToken).ConfigureAwait(false);
+        DateTimeOffset due = await jobs.RunNowAsync(job.Key, call.Stop).ConfigureAwait(false);
         string start =
             job.Leader is null ? " It starts once a node that registers the job takes it over."
             : job.RunningOn is not null ? " It starts after the run in progress."
@@ -110,28 +105,18 @@ internal static class JobsCommand
         Output.Line($"Requested a run of {job.Key}, with the due time {JobsView.Time(due)}.{start}");
     }
 
-    private static async Task PauseAsync(
-        IScheduledJobs jobs,
-        ScheduledJobInfo job,
-        ParseResult parsed,
-        CancellationToken cancellationToken
-    )
+    private static async Task PauseAsync(ClientCall call, IScheduledJobs jobs, ScheduledJobInfo job)
     {
-        await jobs.PauseAsync(job.Key, cancellationToken).ConfigureAwait(false);
+        await jobs.PauseAsync(job.Key, call.Stop).ConfigureAwait(false);
         Output.Line(
             (job.IsPaused ? $"{job.Key} was already paused." : $"Paused {job.Key}.")
                 + (job.RunningOn is { } node ? $" The run in progress on {node} continues." : "")
         );
     }
 
-    private static async Task ResumeAsync(
-        IScheduledJobs jobs,
-        ScheduledJobInfo job,
-        ParseResult parsed,
-        CancellationToken cancellationToken
-    )
+    private static async Task ResumeAsync(ClientCall call, IScheduledJobs jobs, ScheduledJobInfo job)
     {
-        await jobs.ResumeAsync(job.Key, cancellationToken).ConfigureAwait(false);
+        await jobs.ResumeAsync(job.Key, call.Stop).ConfigureAwait(false);
         Output.Line(job.IsPaused ? $"Resumed {job.Key}." : $"{job.Key} was not paused.");
     }
 
@@ -139,35 +124,30 @@ internal static class JobsCommand
     private static Command Create(
         string name,
         string description,
-        Func<IScheduledJobs, ScheduledJobInfo, ParseResult, CancellationToken, Task> action
+        Func<ClientCall, IScheduledJobs, ScheduledJobInfo, Task> action
     )
     {
         KeyArgument argument = new(about: "The key that the application passes to AddClusterSingleton.");
         Command command = new(name, description);
         argument.AddTo(command);
-        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        return Client.Set(command, ClusterUse.Reads, async call =>
         {
-            if (argument.Read(parsed) is not { } given)
-                return ExitCodes.Usage;
-            KeySearch search = await KeySearch
-                .RunAsync(node.Admin.Keys, KeyScope.Singletons, given, cancellationToken)
-                .ConfigureAwait(false);
-            IScheduledJobs jobs = node.Admin.Jobs.As(Environment.UserName);
+            KeySearch search = await argument.SearchAsync(call, KeyScope.Singletons).ConfigureAwait(false);
+            IScheduledJobs jobs = call.Node.Admin.Jobs.As(Environment.UserName);
             try
             {
-                ScheduledJobInfo job = await jobs.GetAsync(search.Meant, cancellationToken).ConfigureAwait(false);
+                ScheduledJobInfo job = await jobs.GetAsync(search.Meant, call.Stop).ConfigureAwait(false);
                 search.Take();
-                await action(jobs, job, parsed, cancellationToken).ConfigureAwait(false);
+                await action(call, jobs, job).ConfigureAwait(false);
                 return ExitCodes.Ok;
             }
             catch (ScheduledJobNotFoundException)
             {
                 string problem = search.Exists
-                    ? $"the singleton {given.Key} has no schedule."
-                    : $"there is no scheduled job {given.Key}.";
+                    ? $"the singleton {search.Given} has no schedule."
+                    : $"there is no scheduled job {search.Given}.";
                 return Output.Fail(ExitCodes.Absent, search.Absent(problem, "To list the jobs: paxtor jobs"));
             }
         });
-        return command;
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Paxtor.Foundation.Text;
+using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
@@ -45,15 +46,18 @@ internal sealed class KeyArgument(string? last = null, string? about = null)
     /// <summary>Returns the last word, which does not belong to the key.</summary>
     public string Last(ParseResult parsed) => parsed.GetValue(texts)![^1];
 
-    /// <summary>Returns the key. If it is malformed, prints the reason and returns null.</summary>
-    public GivenKey? Read(ParseResult parsed)
+    /// <summary>Compares the key with those that the cluster has.</summary>
+    public Task<KeySearch> SearchAsync(ClientCall call, KeyScope scope) => call.SearchAsync(scope, Read(call.Parsed));
+
+    /// <exception cref="CommandException">The key is malformed.</exception>
+    public GivenKey Read(ParseResult parsed)
     {
         string[] words = parsed.GetValue(texts) ?? [];
         return Read(last is null ? words : words[..^1], parsed.GetValue(value));
     }
 
     /// <inheritdoc cref="Read(ParseResult)"/>
-    public static GivenKey? Read(string[] words, string? shown)
+    public static GivenKey Read(string[] words, string? shown)
     {
         try
         {
@@ -69,14 +73,15 @@ internal sealed class KeyArgument(string? last = null, string? about = null)
         }
         catch (FormatException e)
         {
-            Output.Warn($"--value: {e.Message} A string needs quotation marks: --value '\"orders\"'.");
+            throw new CommandException(
+                ExitCodes.Usage,
+                $"--value: {e.Message} A string needs quotation marks: --value '\"orders\"'."
+            );
         }
         catch (ArgumentException e)
         {
-            Output.Warn(e.Message);
+            throw new CommandException(ExitCodes.Usage, e.Message);
         }
-
-        return null;
     }
 
     /// <summary>Returns the option that gives exactly this key, for a POSIX shell.</summary>

@@ -21,9 +21,12 @@ internal sealed class KeySearch
     private string keyHint = "";
     private string classHint = "";
 
-    private KeySearch(LockKey given) => Given = given;
+    private KeySearch(GivenKey given) => (Given, IsExact) = given;
 
     public LockKey Given { get; }
+
+    /// <inheritdoc cref="GivenKey.IsExact"/>
+    public bool IsExact { get; }
 
     public bool Exists { get; private set; }
 
@@ -51,9 +54,9 @@ internal sealed class KeySearch
         CancellationToken cancellationToken
     )
     {
-        KeySearch search = new(given.Key) { Exists = await keys.ExistsAsync(scope, given.Key).ConfigureAwait(false) };
+        KeySearch search = new(given) { Exists = await keys.ExistsAsync(scope, given.Key).ConfigureAwait(false) };
         if (!search.Exists)
-            await search.CompareAsync(keys, scope, given.IsExact, cancellationToken).ConfigureAwait(false);
+            await search.CompareAsync(keys, scope, cancellationToken).ConfigureAwait(false);
         else if (!given.IsExact && await TwinAsync(keys, scope, given.Key).ConfigureAwait(false) is { } twin)
             (search.HasSimilar, search.keyHint) = (
                 true,
@@ -101,7 +104,7 @@ internal sealed class KeySearch
             + $"{string.Join(" or ", named.Select(KeyArgument.Exactly))}";
     }
 
-    private async Task CompareAsync(StoredKeys keys, KeyScope scope, bool isExact, CancellationToken cancellationToken)
+    private async Task CompareAsync(StoredKeys keys, KeyScope scope, CancellationToken cancellationToken)
     {
         string[] words = KeyShape.MeantWordsOf(Given);
         string? className = words.Length is > 1 and < 0x80 ? words[0] : null;
@@ -117,7 +120,7 @@ internal sealed class KeySearch
         LockKey[] readings = [.. types.Select(t => KeyShape.Fit(words, t)).OfType<LockKey>().Where(k => k != Given)];
         bool isUsualType = types.Any(t => KeyShape.TypeOf(t) == KeyShape.TypeOf(Given));
         LockKey typed = KeyShape.Typed(Given);
-        if (!isExact && !isUsualType && readings is [var only] && (only == typed || !KeyShape.HasQuotes(Given)))
+        if (!IsExact && !isUsualType && readings is [var only] && (only == typed || !KeyShape.HasQuotes(Given)))
             Converted = only;
 
         List<LockKey> similar = [.. known.Where(k => Spelling.IsSame(words, KeyShape.WordsOf(k))).Take(MaxNamed)];
@@ -146,7 +149,7 @@ internal sealed class KeySearch
                 true,
                 $" The keys of {className} look like {types[0]}. Specify such a key with --value."
             );
-        else if (Hint.Length == 0 && types.Length == 0 && !isExact && typed != Given)
+        else if (Hint.Length == 0 && types.Length == 0 && !IsExact && typed != Given)
             keyHint = $" Arguments are read as strings. If you mean {typed}, use {KeyArgument.Exactly(typed)}";
 
         Task<List<LockKey>> SampleAsync(byte[] start) => keys.SampleAsync(scope, start, cancellationToken);

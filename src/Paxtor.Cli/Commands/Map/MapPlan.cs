@@ -7,7 +7,7 @@ using Paxtor.Pool.Workers;
 namespace Paxtor.Cli.Commands;
 
 /// <summary>
-/// Makes a map from the options of <c>paxtor pool map</c>. It changes the job log only if all are right.
+/// What <c>paxtor pool map</c> runs, and how. Reading it changes the job log only if all options are right.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class MapPlan : IDisposable
@@ -16,12 +16,11 @@ internal sealed class MapPlan : IDisposable
     private readonly ParseResult parsed;
 
     /// <exception cref="PaxtorConfigurationException">An option is wrong, or a file cannot be used.</exception>
-    public MapPlan(MapFlags flags, ParseResult parsed)
+    public static MapPlan Read(MapFlags flags, ParseResult parsed)
     {
-        (this.flags, this.parsed) = (flags, parsed);
         try
         {
-            Options = Read();
+            return new MapPlan(flags, parsed);
         }
         catch (Exception e) when (CommandInputs.IsUnreadable(e))
         {
@@ -29,76 +28,104 @@ internal sealed class MapPlan : IDisposable
         }
     }
 
-    public CommandMapOptions Options { get; }
-
-    public void Dispose() => Options.Log?.Dispose();
-
-    private CommandMapOptions Read()
+    private MapPlan(MapFlags flags, ParseResult parsed)
     {
-        (PoolOptions? pool, int slots) = Hosts();
+        (this.flags, this.parsed) = (flags, parsed);
+        (Pool, Jobs) = Hosts();
         string shell = parsed.GetValue(flags.Shell) ?? CallerShell.Find();
         MapInputs inputs = new(flags, parsed, ShellWords.DialectOf(shell) ?? Dialect.Posix);
-        CommandTemplate command = inputs.Command;
+        Command = inputs.Command;
         bool mayUseSh = (parsed.GetValue(flags.Shell) ?? CallerShell.Chosen) is null;
         if (
             mayUseSh
             && !parsed.GetValue(flags.Quote)
-            && CallerShell.YieldsToSh(shell, ByteText.ToOs(command.Template.Text.Replace(ShellLexer.Hole, 'x')))
+            && CallerShell.YieldsToSh(shell, ByteText.ToOs(Command.Template.Text.Replace(ShellLexer.Hole, 'x')))
         )
-            (shell, command) = ("sh", command.ForSh());
+            (shell, Command) = ("sh", Command.ForSh());
         PlaceholderSyntax syntax = inputs.Syntax;
-        HaltRule? halt = HaltRule.Parse(parsed.GetValue(flags.Halt) ?? "never");
-        Template? tag =
+        Halt = HaltRule.Parse(parsed.GetValue(flags.Halt) ?? "never");
+        Tag =
             parsed.GetValue(flags.TagString) is { } text ? new Template(ByteText.Unescape(ByteText.From(text)), syntax)
             : parsed.GetValue(flags.Tag) ? new Template("{}", PlaceholderSyntax.Default)
             : null;
-        ResultFiles? results = parsed.GetValue(flags.Results) is { } name ? new ResultFiles(name, syntax) : null;
-        TransferredFiles? files = pool is null ? null : Files(syntax);
-        Grouping grouping =
+        Results = parsed.GetValue(flags.Results) is { } name ? new ResultFiles(name, syntax) : null;
+        Files = Pool is null ? null : ReadFiles(syntax);
+        Grouping =
             parsed.GetValue(flags.Ungroup) ? Grouping.None
             : parsed.GetValue(flags.LineBuffer) ? Grouping.Lines
             : Grouping.Commands;
-        ShellSettings settings = Settings(
+        Settings = ReadSettings(
             shell,
-            isRemote: pool is not null,
-            isLive: grouping == Grouping.None && results is null
+            isRemote: Pool is not null,
+            isLive: Grouping == Grouping.None && Results is null
         );
-        TimeSpan delay = parsed.GetValue(flags.Delay) is { } pause
+        Delay = parsed.GetValue(flags.Delay) is { } pause
             ? MapValues.Time("--delay", pause, allowsZero: true)
             : TimeSpan.Zero;
         string? log = parsed.GetValue(flags.Log);
         bool failedAgain = parsed.GetValue(flags.ResumeFailed);
-        CompletedCommands? completed =
-            failedAgain || parsed.GetValue(flags.Resume) ? JobLog.Read(log!, failedAgain) : null;
-        Template?[] templates = [inputs.Command.Template, tag, results?.Template, .. files?.Templates ?? []];
+        Completed = failedAgain || parsed.GetValue(flags.Resume) ? JobLog.Read(log!, failedAgain) : null;
+        Template?[] templates = [inputs.Command.Template, Tag, Results?.Template, .. Files?.Templates ?? []];
         bool counts =
-            halt?.IsShare == true || templates.Any(static t => t?.Placeholders.Any(static p => p.NeedsTotal) == true);
-        CommandInputs opened = inputs.Open(slots, pool is not null, counts);
-        return new CommandMapOptions
-        {
-            Command = command,
-            CommandForSh = mayUseSh && pool is not null ? command.ForSh() : null,
-            Inputs = opened,
-            Total = counts ? opened.Count!.Value : 0,
-            Settings = settings,
-            Pool = pool,
-            Jobs = slots,
-            Delay = delay,
-            Completed = completed,
-            NamesByNumber = templates[2..]
-                .Any(static t => t?.Placeholders.Any(static p => p is { TakesValue: false, IsSlot: false }) == true),
-            Halt = halt,
-            IsOrdered =
-                !parsed.GetValue(flags.AsTheyEnd)
-                && (grouping == Grouping.Commands || grouping == Grouping.Lines && parsed.GetValue(flags.KeepsOrder)),
-            Grouping = grouping,
-            Traces = parsed.GetValue(flags.Trace),
-            Tag = tag,
-            Results = results,
-            Files = files,
-            Log = log is null || parsed.GetValue(flags.DryRun) ? null : new JobLog(log, completed),
-        };
+            Halt?.IsShare == true || templates.Any(static t => t?.Placeholders.Any(static p => p.NeedsTotal) == true);
+        Inputs = inputs.Open(Jobs, Pool is not null, counts);
+        Total = counts ? Inputs.Count!.Value : 0;
+        CommandForSh = mayUseSh && Pool is not null ? Command.ForSh() : null;
+        NamesByNumber = templates[2..]
+            .Any(static t => t?.Placeholders.Any(static p => p is { TakesValue: false, IsSlot: false }) == true);
+        IsOrdered =
+            !parsed.GetValue(flags.AsTheyEnd)
+            && (Grouping == Grouping.Commands || Grouping == Grouping.Lines && parsed.GetValue(flags.KeepsOrder));
+        Traces = parsed.GetValue(flags.Trace);
+        Log = log is null || parsed.GetValue(flags.DryRun) ? null : new JobLog(log, Completed);
     }
+
+    public CommandTemplate Command { get; }
+
+    /// <summary>The command for hosts that lack the shell. Null if sh must not stand in for it.</summary>
+    public CommandTemplate? CommandForSh { get; }
+
+    public CommandInputs Inputs { get; }
+
+    /// <summary>The number of inputs, if a placeholder needs it.</summary>
+    public int Total { get; }
+
+    public ShellSettings Settings { get; }
+
+    /// <summary>The pool. Null for this machine, without one.</summary>
+    public PoolOptions? Pool { get; }
+
+    /// <summary>How many commands run at the same time, on all hosts together as far as that is known.</summary>
+    public int Jobs { get; }
+
+    /// <summary>The least time between the starts of two commands.</summary>
+    public TimeSpan Delay { get; }
+
+    public JobLog? Log { get; }
+
+    /// <summary>The commands that need not run again.</summary>
+    public CompletedCommands? Completed { get; }
+
+    /// <summary>Whether <c>{#}</c> names the files of a command, so that an equal one cannot stand in for it.</summary>
+    public bool NamesByNumber { get; }
+
+    public HaltRule? Halt { get; }
+
+    public bool IsOrdered { get; }
+
+    public Grouping Grouping { get; }
+
+    /// <summary>Whether each command is shown on standard error before it runs.</summary>
+    public bool Traces { get; }
+
+    public Template? Tag { get; }
+
+    public ResultFiles? Results { get; }
+
+    /// <summary>The files for other hosts. Null without a pool.</summary>
+    public TransferredFiles? Files { get; }
+
+    public void Dispose() => Log?.Dispose();
 
     /// <summary>Returns the pool, if one is needed, and the number of slots on all hosts.</summary>
     private (PoolOptions? Pool, int Slots) Hosts()
@@ -158,7 +185,7 @@ internal sealed class MapPlan : IDisposable
             : host;
     }
 
-    private TransferredFiles Files(PlaceholderSyntax syntax)
+    private TransferredFiles ReadFiles(PlaceholderSyntax syntax)
     {
         string[] both = parsed.GetValue(flags.SendAndFetch) ?? [];
         string[] input =
@@ -170,7 +197,7 @@ internal sealed class MapPlan : IDisposable
         );
     }
 
-    private ShellSettings Settings(string shell, bool isRemote, bool isLive)
+    private ShellSettings ReadSettings(string shell, bool isRemote, bool isLive)
     {
         string[] names = [.. (parsed.GetValue(flags.Variables) ?? []).SelectMany(MapValues.Names)];
         TimeSpan? timeout = parsed.GetValue(flags.Timeout) is { } limit

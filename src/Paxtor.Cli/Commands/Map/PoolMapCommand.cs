@@ -39,20 +39,19 @@ internal static class PoolMapCommand
     {
         Command command = new(Name, Description);
         MapFlags flags = new(command);
-        CommandErrors.SetAction(command, (parsed, cancellationToken) =>
+        return CommandErrors.SetAction(command, (parsed, cancellationToken) =>
             OperatingSystem.IsLinux()
                 ? RunAsync(flags, parsed, cancellationToken)
                 : throw new PaxtorConfigurationException(CommandPlatform.NeedsLinux)
         );
-        return command;
     }
 
     [UnsupportedOSPlatform("windows")]
     private static async Task<int> RunAsync(MapFlags flags, ParseResult parsed, CancellationToken cancellationToken)
     {
         // It may wait for a header, or count all inputs. Until this call has returned, a signal kills this process.
-        using MapPlan plan = new(flags, parsed);
-        using CommandMap map = new(plan.Options, cancellationToken);
+        using MapPlan plan = MapPlan.Read(flags, parsed);
+        using CommandMap map = new(plan, cancellationToken);
         try
         {
             return parsed.GetValue(flags.DryRun)

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
@@ -10,24 +9,19 @@ internal static class PostgresStatus
 
     /// <summary>Waits until the server can be used, or until the time-out.</summary>
     /// <inheritdoc cref="PostgresEngine.ConnectAsync" path="/exception"/>
-    public static async Task<ClusterView> ReadAsync(
-        PaxtorNode node,
-        PostgresEngine engine,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
+    public static async Task<ClusterView> ReadAsync(ClientCall call, PostgresEngine engine, TimeSpan timeout)
     {
         long begun = TimeProvider.System.GetTimestamp();
-        string? silence = await engine.ConnectAsync(node, timeout, cancellationToken).ConfigureAwait(false);
+        string? silence = await engine.ConnectAsync(call.Node, timeout, call.Stop).ConfigureAwait(false);
         using PeriodicTimer timer = new(PollInterval);
         PaxtorVoterStatus server;
-        do server = (await node.GetVotersAsync(cancellationToken).ConfigureAwait(false))[0];
+        do server = (await call.Node.GetVotersAsync(call.Stop).ConfigureAwait(false))[0];
         while (
             !server.HasQuorum
             && TimeProvider.System.GetElapsedTime(begun) < timeout
-            && await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false)
+            && await timer.WaitForNextTickAsync(call.Stop).ConfigureAwait(false)
         );
-        return ClusterView.Of(node.Cluster, [server with { Problem = server.Problem ?? silence }]) with
+        return ClusterView.Of(call.Node.Cluster, [server with { Problem = server.Problem ?? silence }]) with
         {
             Health =
                 !server.HasQuorum ? "UNAVAILABLE"
@@ -39,9 +33,7 @@ internal static class PostgresStatus
     public static void Print(ClusterView view)
     {
         PaxtorVoterStatus server = view.Voters[0];
-        string figures = view.HasQuorum
-            ? string.Create(CultureInfo.InvariantCulture, $"; {view.Sessions} sessions, revision {view.Revision}")
-            : "";
+        string figures = view.HasQuorum ? $"; {view.Sessions} sessions, revision {view.Revision}" : "";
         Output.Line($"Cluster {view.Cluster} on PostgreSQL at {server.Endpoint}: {view.Health}{figures}");
         if (server.Problem is { } problem)
             Output.Line(problem);

@@ -47,10 +47,12 @@ internal static class SessionsCommand
     {
         Option<bool> json = Output.JsonOption();
         Command command = new("sessions", Description) { json, CreateEnd(), CreateResume() };
-        ClientAction.Set(command, async (node, parsed, stop) =>
+        return Client.Set(command, ClusterUse.Reads, async call =>
         {
-            NodeSession[] all = await ClusterUsers.ReadSessionsAsync(node, stop).ConfigureAwait(false);
-            var left = await EngineLeases.ReadAsync(node, [.. all.Select(static s => s.Lease)]).ConfigureAwait(false);
+            NodeSession[] all = await ClusterUsers.ReadSessionsAsync(call.Node, call.Stop).ConfigureAwait(false);
+            var left = await EngineLeases
+                .ReadAsync(call.Node, [.. all.Select(static s => s.Lease)])
+                .ConfigureAwait(false);
             var rows = all.Select(s => new
             {
                 s.Record?.Node,
@@ -58,7 +60,7 @@ internal static class SessionsCommand
                 s.Locks,
                 SecondsLeft = left.TryGetValue(s.Lease.Value, out TimeSpan time) ? (long?)time.TotalSeconds : null,
             });
-            if (parsed.GetValue(json))
+            if (call.Get(json))
                 Output.Json(rows);
             else
                 Output.Table([
@@ -66,12 +68,13 @@ internal static class SessionsCommand
                     .. rows.Select(static r => new[] { r.Node ?? "?", r.Session, $"{r.Locks}", $"{r.SecondsLeft}" }),
                 ]);
             // That of the node's status lags behind.
-            string problem = await node.OnStoreAsync<string>(s => new(((IStoreStatus)s).Problem)).ConfigureAwait(false);
+            string problem = await call
+                .Node.OnStoreAsync<string>(s => new(((IStoreStatus)s).Problem))
+                .ConfigureAwait(false);
             if (problem.Length > 0)
                 Output.Warn(problem);
             return ExitCodes.Ok;
         });
-        return command;
     }
 
     private static Command CreateEnd()
@@ -85,12 +88,12 @@ internal static class SessionsCommand
         };
         Command command = new("end", EndDescription) { target, watch };
         Confirmation confirmation = new(command);
-        ClientAction.Set(command, async (node, parsed, stop) =>
+        return Client.Set(command, ClusterUse.Reads, async call =>
         {
-            string name = parsed.GetRequiredValue(target);
-            await RequireOperatorAsync(node, $"end the session of {name}", stop).ConfigureAwait(false);
-            TimeSpan? time = parsed.GetValue(watch) is { } seconds ? ClusterOptions.Seconds("--watch", seconds) : null;
-            NodeSession[] all = await ClusterUsers.ReadSessionsAsync(node, stop).ConfigureAwait(false);
+            string name = call.Get(target);
+            await RequireOperatorAsync(call, $"end the session of {name}").ConfigureAwait(false);
+            TimeSpan? time = call.Get(watch) is { } seconds ? ClusterOptions.Seconds("--watch", seconds) : null;
+            NodeSession[] all = await ClusterUsers.ReadSessionsAsync(call.Node, call.Stop).ConfigureAwait(false);
             NodeSession[] found = Array.FindAll(all, s => s.Names.Contains(name));
             if (found.Length > 1)
                 return Output.Fail(ExitCodes.Usage, $"'{name}' has several sessions. Give an id of: paxtor sessions");
@@ -102,23 +105,22 @@ internal static class SessionsCommand
             }
 
             string warning = $"This ends {session}. If that node still runs, its locks and actors get a second owner.";
-            await confirmation.AskAsync(parsed, warning, stop).ConfigureAwait(false);
+            await confirmation.AskAsync(call.Parsed, warning, call.Stop).ConfigureAwait(false);
             bool? isRenewed = false;
             if (time != TimeSpan.Zero)
-                isRenewed = await EngineLeases.IsRenewedAsync(node, session, time, stop).ConfigureAwait(false);
+                isRenewed = await EngineLeases
+                    .IsRenewedAsync(call.Node, session, time, call.Stop)
+                    .ConfigureAwait(false);
             if (isRenewed is true)
                 return Output.Fail(ExitCodes.Busy, $"{session} was just renewed, so its node is alive. Stop the node.");
-            all = await ClusterUsers.ReadSessionsAsync(node, stop).ConfigureAwait(false);
+            all = await ClusterUsers.ReadSessionsAsync(call.Node, call.Stop).ConfigureAwait(false);
             if (isRenewed is null && all.Any(s => s.Lease == session.Lease))
                 return Output.Fail(ExitCodes.Busy, $"cannot watch {session}. If its node is dead, add --watch 0.");
-            Task<bool> EndAsync() => node.Admin.EndSessionAsync(session.Lease);
-            bool ended = await node.Audit()
-                .RunAsync($"end {session}", AccessRole.Operator, EndAsync, stop)
-                .ConfigureAwait(false);
+            Task<bool> EndAsync() => call.Node.Admin.EndSessionAsync(session.Lease);
+            bool ended = await call.ChangeAsync($"end {session}", EndAsync).ConfigureAwait(false);
             Output.Line(ended ? $"Ended {session}." : $"Nothing to do: {session} has ended meanwhile.");
             return ExitCodes.Ok;
         });
-        return command;
     }
 
     private static Command CreateResume()
@@ -126,23 +128,22 @@ internal static class SessionsCommand
         const string Warning = "A node that still owns locks from before the pause would run beside their next owners.";
         Command command = new("resume", ResumeDescription);
         Confirmation confirmation = new(command);
-        ClientAction.Set(command, async (node, parsed, stop) =>
+        return Client.Set(command, ClusterUse.Reads, async call =>
         {
-            await RequireOperatorAsync(node, "end any pause", stop).ConfigureAwait(false);
-            await confirmation.AskAsync(parsed, Warning, stop).ConfigureAwait(false);
-            Task<bool> ResumeAsync() => EngineLeases.ResumeAsync(node);
-            bool ended = await node.Audit()
-                .RunAsync("end any pause", AccessRole.Operator, ResumeAsync, stop)
+            await RequireOperatorAsync(call, "end any pause").ConfigureAwait(false);
+            await confirmation.AskAsync(call.Parsed, Warning, call.Stop).ConfigureAwait(false);
+            bool ended = await call.ChangeAsync("end any pause", () => EngineLeases.ResumeAsync(call.Node))
                 .ConfigureAwait(false);
             Output.Line(ended ? "Resumed: locks are granted again." : "The cluster is not paused.");
             return ExitCodes.Ok;
         });
-        return command;
     }
 
-    private static Task RequireOperatorAsync(PaxtorNode node, string change, CancellationToken stop)
+    private static Task RequireOperatorAsync(ClientCall call, string change)
     {
-        string reason = $"The credential has the role {node.Role}, but only an operator may do this.";
-        return node.Role == AccessRole.Operator ? Task.CompletedTask : node.Audit().DenyAsync(change, reason, stop);
+        string reason = $"The credential has the role {call.Node.Role}, but only an operator may do this.";
+        return call.Node.Role == AccessRole.Operator
+            ? Task.CompletedTask
+            : call.Audit.DenyAsync(change, reason, call.Stop);
     }
 }

@@ -61,16 +61,14 @@ internal static class SingleStateCommands
         Option<bool> raw = new("--raw") { Description = "Write the stored bytes unchanged." };
         Command command = new("show", ShowDescription) { raw };
         argument.AddTo(command);
-        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        return Client.Set(command, ClusterUse.Reads, async call =>
         {
-            if (await argument.FindAsync(node, parsed, cancellationToken).ConfigureAwait(false) is not { } target)
-                return ExitCodes.Usage;
-            StateAddress address = target.Take();
-            if (await FindAsync(node, address).ConfigureAwait(false) is not (true, var record))
-                return ExitCodes.Refused;
+            KeySearch search = await argument.SearchAsync(call).ConfigureAwait(false);
+            StateAddress address = argument.AddressOf(call, search.Take());
+            StateRecord? record = await FindAsync(call, address).ConfigureAwait(false);
             if (record?.Value is not { } value)
-                return await AbsentAsync(node, address, record, target.Search).ConfigureAwait(false);
-            if (parsed.GetValue(raw))
+                return await AbsentAsync(call, address, record, search).ConfigureAwait(false);
+            if (call.Get(raw))
                 Print(value.Span);
             else if (StateJson.Read(value.Span) is { IsPortable: true })
                 Output.Json(JsonElement.Parse(value.Span));
@@ -80,7 +78,6 @@ internal static class SingleStateCommands
                 return NotJson(address);
             return ExitCodes.Ok;
         });
-        return command;
     }
 
     public static Command CreateSet()
@@ -94,73 +91,62 @@ internal static class SingleStateCommands
         Option<bool> stop = StopOption();
         Command command = new("set", SetDescription) { version, stop };
         argument.AddTo(command);
-        ClientAction.Set(
-            command,
-            async (node, parsed, cancellationToken) =>
+        return Client.Set(command, ClusterUse.Changes, async call =>
+        {
+            string word = argument.Last(call.Parsed);
+            StateJson state;
+            try
             {
-                string word = argument.Last(parsed);
-                StateJson state;
-                try
-                {
-                    if (HasInvalidArguments(parsed))
-                        throw new InputException(
-                            "the command line is not valid UTF-8. "
-                                + "The terminal or script probably uses Windows-1252 or another legacy encoding. "
-                                + "Switch it to UTF-8."
-                        );
-                    state = await Task.Run(() => ReadState(word), cancellationToken)
-                        .WaitAsync(cancellationToken)
-                        .ConfigureAwait(false);
-                }
-                catch (InputException e) when (e.IsSyntax)
-                {
-                    string source = word == "-" ? "standard input" : $"the last argument, '{Output.Shorten(word)}',";
-                    return Output.Fail(ExitCodes.Usage, $"{source} is not a valid JSON state: {e.Message}");
-                }
-                catch (Exception e) when (e is InputException or IOException or UnauthorizedAccessException)
-                {
-                    return Output.Fail(ExitCodes.Refused, $"nothing was stored: {e.Message}");
-                }
-
-                if (await argument.FindAsync(node, parsed, cancellationToken).ConfigureAwait(false) is not { } target)
-                    return ExitCodes.Usage;
-                KeySearch search = target.Search;
-                bool isNew = !search.Exists && search.Meant == search.Given;
-                if (isNew && search.IsDoubtful && !target.IsExact)
-                    Output.Warn(
-                        $"{search.Given} is a new key; if you mean it, use {KeyArgument.Exactly(search.Given)}."
-                            + search.Hint
+                if (HasInvalidArguments(call.Parsed))
+                    throw new InputException(
+                        "the command line is not valid UTF-8. "
+                            + "The terminal or script probably uses Windows-1252 or another legacy encoding. "
+                            + "Switch it to UTF-8."
                     );
-                else if (isNew && (target.IsExact ? search.HasSimilar : search.Hint.Length > 0))
-                    Output.Warn($"{search.Given} is a new key.{search.Hint}");
-                StateAddress address = target.Take();
-                if (await FindAsync(node, address).ConfigureAwait(false) is not (true, var present))
-                    return ExitCodes.Refused;
-                if (present?.Value is { } old && StateJson.Read(old.Span) is null)
-                    return NotJson(address);
-                (string? problem, bool isRefused) = StateJson.Check(state.Bytes.Span, present?.Value);
-                if (isRefused)
-                    return Output.Fail(ExitCodes.Refused, $"nothing was stored: {problem}");
-                if (problem is not null)
-                    Output.Warn(problem);
-                Task<Pid?> SetAsync() => node.Admin.States.ChangeAsync(address, Next);
-                return await ChangeAsync(node, "set", address, parsed.GetValue(stop), SetAsync, cancellationToken)
-                    .ConfigureAwait(false);
+                state = await Task.Run(() => ReadState(word), call.Stop).WaitAsync(call.Stop).ConfigureAwait(false);
+            }
+            catch (InputException e) when (e.IsSyntax)
+            {
+                string source = word == "-" ? "standard input" : $"the last argument, '{Output.Shorten(word)}',";
+                return Output.Fail(ExitCodes.Usage, $"{source} is not a valid JSON state: {e.Message}");
+            }
+            catch (Exception e) when (e is InputException or IOException or UnauthorizedAccessException)
+            {
+                return Output.Fail(ExitCodes.Refused, $"nothing was stored: {e.Message}");
+            }
 
-                StateRecord Next(StateRecord? record)
+            KeySearch search = await argument.SearchAsync(call).ConfigureAwait(false);
+            bool isNew = !search.Exists && search.Meant == search.Given;
+            if (isNew && search.IsDoubtful && !search.IsExact)
+                Output.Warn(
+                    $"{search.Given} is a new key; if you mean it, use {KeyArgument.Exactly(search.Given)}."
+                        + search.Hint
+                );
+            else if (isNew && (search.IsExact ? search.HasSimilar : search.Hint.Length > 0))
+                Output.Warn($"{search.Given} is a new key.{search.Hint}");
+            StateAddress address = argument.AddressOf(call, search.Take());
+            StateRecord? present = await FindAsync(call, address).ConfigureAwait(false);
+            if (present?.Value is { } old && StateJson.Read(old.Span) is null)
+                return NotJson(address);
+            (string? problem, bool isRefused) = StateJson.Check(state.Bytes.Span, present?.Value);
+            if (isRefused)
+                return Output.Fail(ExitCodes.Refused, $"nothing was stored: {problem}");
+            if (problem is not null)
+                Output.Warn(problem);
+            Task<Pid?> SetAsync() => call.Node.Admin.States.ChangeAsync(address, Next);
+            return await ChangeAsync(call, "set", address, call.Get(stop), SetAsync).ConfigureAwait(false);
+
+            StateRecord Next(StateRecord? record)
+            {
+                record ??= new StateRecord { Class = KeyText.LeadingText(address.Key.Encoded) ?? "" };
+                return record with
                 {
-                    record ??= new StateRecord { Class = KeyText.LeadingText(address.Key.Encoded) ?? "" };
-                    return record with
-                    {
-                        Value = state.Bytes,
-                        Version = parsed.GetValue(version) ?? record.Version,
-                        Number = record.Number + 1,
-                    };
-                }
-            },
-            ClusterUse.Changes
-        );
-        return command;
+                    Value = state.Bytes,
+                    Version = call.Get(version) ?? record.Version,
+                    Number = record.Number + 1,
+                };
+            }
+        });
     }
 
     public static Command CreateDelete()
@@ -169,36 +155,27 @@ internal static class SingleStateCommands
         Option<bool> stop = StopOption();
         Command command = new("delete", DeleteDescription) { stop };
         argument.AddTo(command);
-        ClientAction.Set(
-            command,
-            async (node, parsed, cancellationToken) =>
+        return Client.Set(command, ClusterUse.Changes, async call =>
+        {
+            KeySearch search = await argument.SearchAsync(call).ConfigureAwait(false);
+            // Never another key: a command that is repeated would delete "42" first, and then 42.
+            StateAddress address = argument.AddressOf(call, search.Exists ? search.Take() : search.Given);
+            try
             {
-                if (await argument.FindAsync(node, parsed, cancellationToken).ConfigureAwait(false) is not { } target)
-                    return ExitCodes.Usage;
-                // Never another key: a command that is repeated would delete "42" first, and then 42.
-                StateAddress address = target.Search.Exists ? target.Take() : target.Given;
-                try
-                {
-                    StateRecord? present = await node.Admin.States.FindAsync(address).ConfigureAwait(false);
-                    if (present?.Value is null && await IsElsewhereAsync(node, address, present).ConfigureAwait(false))
-                        return Output.Fail(ExitCodes.Refused, Elsewhere(address));
-                    if (present is null)
-                        return await AbsentAsync(node, address, present, target.Search).ConfigureAwait(false);
-                }
-                catch (ForeignValueException e)
-                {
-                    Output.Warn(
-                        $"deleting the record of {address.Key}, which cannot be read: {e.InnerException?.Message}"
-                    );
-                }
+                StateRecord? present = await call.Node.Admin.States.FindAsync(address).ConfigureAwait(false);
+                if (present?.Value is null && await IsElsewhereAsync(call, address, present).ConfigureAwait(false))
+                    return Output.Fail(ExitCodes.Refused, Elsewhere(address));
+                if (present is null)
+                    return await AbsentAsync(call, address, present, search).ConfigureAwait(false);
+            }
+            catch (ForeignValueException e)
+            {
+                Output.Warn($"deleting the record of {address.Key}, which cannot be read: {e.InnerException?.Message}");
+            }
 
-                Task<Pid?> DeleteAsync() => node.Admin.States.DeleteAsync(address);
-                return await ChangeAsync(node, "delete", address, parsed.GetValue(stop), DeleteAsync, cancellationToken)
-                    .ConfigureAwait(false);
-            },
-            ClusterUse.Changes
-        );
-        return command;
+            Task<Pid?> DeleteAsync() => call.Node.Admin.States.DeleteAsync(address);
+            return await ChangeAsync(call, "delete", address, call.Get(stop), DeleteAsync).ConfigureAwait(false);
+        });
     }
 
     public static string InUse(StateAddress address, Pid pid) =>
@@ -243,33 +220,34 @@ internal static class SingleStateCommands
             Console.Out.Write(VisibleText.Lines(Encoding.UTF8.GetString(bytes)));
     }
 
-    /// <summary>Reads a record. If it cannot be read, prints the reason and the remedy.</summary>
-    private static async Task<(bool IsRead, StateRecord? Record)> FindAsync(PaxtorNode node, StateAddress address)
+    /// <summary>Reads a record. If it cannot be read, ends the command with the reason and the remedy.</summary>
+    private static async Task<StateRecord?> FindAsync(ClientCall call, StateAddress address)
     {
         try
         {
-            return (true, await node.Admin.States.FindAsync(address).ConfigureAwait(false));
+            return await call.Node.Admin.States.FindAsync(address).ConfigureAwait(false);
         }
         catch (ForeignValueException e)
         {
-            Output.Warn(Unreadable.Describe(address.Record, (e.InnerException ?? e).Message));
-            return (false, null);
+            throw new CommandException(
+                ExitCodes.Refused,
+                Unreadable.Describe(address.Record, (e.InnerException ?? e).Message)
+            );
         }
     }
 
     /// <summary>Makes a change, which returns the process that prevents it. Returns the exit code.</summary>
     private static Task<int> ChangeAsync(
-        PaxtorNode node,
+        ClientCall call,
         string verb,
         StateAddress address,
         bool stops,
-        Func<Task<Pid?>> change,
-        CancellationToken cancellationToken
+        Func<Task<Pid?>> change
     )
     {
         string owner = address.IsSingleton ? "singleton" : "actor";
         string text = $"{verb} the state of the {owner} {address.Key}{(stops ? " with --stop" : "")}";
-        return node.Audit().RunOnKeyAsync(text, address.Key, MakeAsync, cancellationToken);
+        return call.Audit.RunOnKeyAsync(text, address.Key, MakeAsync, call.Stop);
 
         async Task<int> MakeAsync()
         {
@@ -280,21 +258,21 @@ internal static class SingleStateCommands
                 if (!stops || address.IsSingleton || left == 0)
                     throw new TimeoutException(InUse(address, pid));
                 // The next process may start before the change. Then that one is ended too.
-                Task end = node.Processes.WaitForExitAsync(pid, cancellationToken);
-                node.Processes.Exit(pid, ExitReason.Killed);
+                Task end = call.Node.Processes.WaitForExitAsync(pid, call.Stop);
+                call.Node.Processes.Exit(pid, ExitReason.Killed);
                 await end.ConfigureAwait(false);
             }
         }
     }
 
     /// <summary>Whether the class of a name has its states in an <see cref="IStateStore"/>.</summary>
-    private static async Task<bool> IsElsewhereAsync(PaxtorNode node, StateAddress address, StateRecord? record) =>
-        (await node.Admin.States.GetStoresAsync().ConfigureAwait(false)).ContainsKey(
+    private static async Task<bool> IsElsewhereAsync(ClientCall call, StateAddress address, StateRecord? record) =>
+        (await call.Node.Admin.States.GetStoresAsync().ConfigureAwait(false)).ContainsKey(
             record is { Class.Length: > 0 } ? record.Class : KeyText.LeadingText(address.Key.Encoded) ?? ""
         );
 
     private static async Task<int> AbsentAsync(
-        PaxtorNode node,
+        ClientCall call,
         StateAddress address,
         StateRecord? record,
         KeySearch search
@@ -304,7 +282,7 @@ internal static class SingleStateCommands
         string problem = $"{address.Key} has no state{(record is null ? "" : ", only reminders")}.";
         return Output.Fail(
             ExitCodes.Absent,
-            await IsElsewhereAsync(node, address, record).ConfigureAwait(false) ? Elsewhere(address)
+            await IsElsewhereAsync(call, address, record).ConfigureAwait(false) ? Elsewhere(address)
                 : address.Key == search.Given ? search.Absent(problem, Listed)
                 : $"{problem} {Listed}"
         );

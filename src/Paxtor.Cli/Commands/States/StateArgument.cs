@@ -22,23 +22,22 @@ internal sealed class StateArgument(string? last = null)
     /// <summary>See <see cref="KeyArgument.Last"/>.</summary>
     public string Last(ParseResult parsed) => key.Last(parsed);
 
-    /// <summary>Looks the key up. If it is malformed, prints the reason and returns null.</summary>
-    public async Task<StateTarget?> FindAsync(PaxtorNode node, ParseResult parsed, CancellationToken cancellationToken)
+    public StateAddress AddressOf(ClientCall call, LockKey found) => new(found, call.Get(singleton));
+
+    /// <summary>Looks the key up among the states of actors, or those of singletons.</summary>
+    public async Task<KeySearch> SearchAsync(ClientCall call)
     {
-        if (key.Read(parsed) is not { } given)
-            return null;
-        bool isSingleton = parsed.GetValue(singleton);
+        bool isSingleton = call.Get(singleton);
         (KeyScope own, KeyScope other) = isSingleton
             ? (KeyScope.Singletons, KeyScope.States)
             : (KeyScope.States, KeyScope.Singletons);
-        StoredKeys keys = node.Admin.Keys;
-        KeySearch search = await KeySearch.RunAsync(keys, own, given, cancellationToken).ConfigureAwait(false);
-        if (!search.Exists && await keys.ExistsAsync(other, given.Key).ConfigureAwait(false))
+        KeySearch search = await key.SearchAsync(call, own).ConfigureAwait(false);
+        if (!search.Exists && await call.Node.Admin.Keys.ExistsAsync(other, search.Given).ConfigureAwait(false))
             search.Suggest(
                 isSingleton
                     ? "An actor has this key. To select it, omit --singleton."
                     : "A cluster singleton has this key. To select it, pass --singleton."
             );
-        return new StateTarget(search, given.IsExact, isSingleton);
+        return search;
     }
 }

@@ -31,15 +31,15 @@ internal static class StateCommand
     {
         Option<bool> json = Output.JsonOption();
         Command command = new("state", Description) { json };
-        ClientAction.Set(command, async (node, parsed, cancellationToken) =>
+        Client.Set(command, ClusterUse.Reads, async call =>
         {
-            Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
+            Dictionary<string, string> stores = await call.Node.Admin.States.GetStoresAsync().ConfigureAwait(false);
             DateTimeOffset now = TimeProvider.System.GetUtcNow();
             List<(string Key, object View)> states = [];
-            bool asJson = parsed.GetValue(json);
+            bool asJson = call.Get(json);
             SkippedRecords skipped = new();
             await foreach (
-                StateInfo state in node.Admin.States.ListAsync(skipped, cancellationToken).ConfigureAwait(false)
+                StateInfo state in call.Node.Admin.States.ListAsync(skipped, call.Stop).ConfigureAwait(false)
             )
                 states.Add((state.Address.Key.ToString(), asJson ? View(state, stores) : Row(state, stores, now)));
             states.Sort(static (a, b) => string.CompareOrdinal(a.Key, b.Key));

@@ -24,13 +24,13 @@ internal static class StateExportCommand
     public static Command Create()
     {
         Command command = new("export", Description);
-        ClientAction.Set(command, static async (node, _, cancellationToken) =>
+        return Client.Set(command, ClusterUse.Reads, static async call =>
         {
             SkippedRecords skipped = new();
             using (BufferedStream output = new(StandardOutput.Bytes, 1 << 16))
             {
                 await foreach (
-                    StateInfo state in node.Admin.States.ExportAsync(skipped, cancellationToken).ConfigureAwait(false)
+                    StateInfo state in call.Node.Admin.States.ExportAsync(skipped, call.Stop).ConfigureAwait(false)
                 )
                 {
                     output.Write(StateLine.Write(state).Span);
@@ -40,12 +40,14 @@ internal static class StateExportCommand
                 }
             }
 
-            foreach ((string className, string store) in await node.Admin.States.GetStoresAsync().ConfigureAwait(false))
+            foreach (
+                (string className, string store) in await call.Node.Admin.States.GetStoresAsync().ConfigureAwait(false)
+            )
                 Output.Warn($"the states of {className} are not in the cluster, but in {store}. Copy them from there.");
             // An unreadable history takes nothing from the export.
             foreach (
-                ScheduledJobInfo job in await node
-                    .Admin.Jobs.ListAsync(new SkippedRecords(), cancellationToken)
+                ScheduledJobInfo job in await call
+                    .Node.Admin.Jobs.ListAsync(new SkippedRecords(), call.Stop)
                     .ConfigureAwait(false)
             )
             {
@@ -55,6 +57,5 @@ internal static class StateExportCommand
 
             return Unreadable.Report(skipped);
         });
-        return command;
     }
 }

@@ -6,7 +6,7 @@ using Paxtor.Transport;
 namespace Paxtor.Cli.Commands;
 
 /// <summary><c>paxtor state import</c>: saves the records of an export.</summary>
-internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Dictionary<string, string> stores)
+internal sealed class StateImportCommand(ClientCall call, bool replaces, Dictionary<string, string> stores)
 {
     private const string Description = """
         Imports states and reminders from the output of 'paxtor state export' on standard input.
@@ -38,40 +38,28 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
     {
         Option<bool> replace = new("--replace") { Description = "Overwrite existing states and reminders." };
         Command command = new("import", Description) { replace };
-        ClientAction.Set(
-            command,
-            async (node, parsed, cancellationToken) =>
+        return Client.Set(command, ClusterUse.Creates, async call =>
+        {
+            using ImportFile file = new();
+            try
             {
-                using ImportFile file = new();
-                try
-                {
-                    await Task.Run(() => file.Load(Console.OpenStandardInput()), cancellationToken)
-                        .WaitAsync(cancellationToken)
-                        .ConfigureAwait(false);
-                }
-                catch (InputException e)
-                {
-                    return Output.Fail(ExitCodes.Refused, $"nothing was imported: {e.Message}");
-                }
-
-                Dictionary<string, string> stores = await node.Admin.States.GetStoresAsync().ConfigureAwait(false);
-                StateImportCommand import = new(node, parsed.GetValue(replace), stores);
-                string change = $"import {file.Count} states{(parsed.GetValue(replace) ? " with --replace" : "")}";
-                return await node.Audit()
-                    .RunAsync(
-                        change,
-                        AccessRole.Member,
-                        () => import.RunAsync(file, cancellationToken),
-                        cancellationToken
-                    )
+                await Task.Run(() => file.Load(Console.OpenStandardInput()), call.Stop)
+                    .WaitAsync(call.Stop)
                     .ConfigureAwait(false);
-            },
-            ClusterUse.Creates
-        );
-        return command;
+            }
+            catch (InputException e)
+            {
+                return Output.Fail(ExitCodes.Refused, $"nothing was imported: {e.Message}");
+            }
+
+            Dictionary<string, string> stores = await call.Node.Admin.States.GetStoresAsync().ConfigureAwait(false);
+            StateImportCommand import = new(call, call.Get(replace), stores);
+            string change = $"import {file.Count} states{(call.Get(replace) ? " with --replace" : "")}";
+            return await call.ChangeAsync(change, () => import.RunAsync(file), AccessRole.Member).ConfigureAwait(false);
+        });
     }
 
-    private async Task<int> RunAsync(ImportFile file, CancellationToken cancellationToken)
+    private async Task<int> RunAsync(ImportFile file)
     {
         foreach ((long line, string reason) in file.Problems)
             Count(line, reason);
@@ -86,13 +74,13 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
                     || (running.Count > 0 && running.Sum(static r => r.Bytes) + bytes > ParallelBytes)
                     || running.Any(r => r.Address == address)
                 )
-                    await FinishOldestAsync(cancellationToken).ConfigureAwait(false);
+                    await FinishOldestAsync().ConfigureAwait(false);
                 running.Enqueue((line, address, bytes, SaveAsync(address, record, isJson)));
                 lastLine = line;
             }
 
             while (running.Count > 0)
-                await FinishOldestAsync(cancellationToken).ConfigureAwait(false);
+                await FinishOldestAsync().ConfigureAwait(false);
         }
         finally
         {
@@ -107,10 +95,10 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
         return refused == 0 ? ExitCodes.Ok : ExitCodes.Refused;
     }
 
-    private async Task FinishOldestAsync(CancellationToken cancellationToken)
+    private async Task FinishOldestAsync()
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        string? problem = await running.Peek().Problem.WaitAsync(cancellationToken).ConfigureAwait(false);
+        call.Stop.ThrowIfCancellationRequested();
+        string? problem = await running.Peek().Problem.WaitAsync(call.Stop).ConfigureAwait(false);
         Count(running.Dequeue().Line, problem);
     }
 
@@ -137,8 +125,8 @@ internal sealed class StateImportCommand(PaxtorNode node, bool replaces, Diction
         (string? Problem, bool IsRefused) check = default;
         try
         {
-            Pid? owner = await node
-                .Admin.States.ChangeAsync(address, present =>
+            Pid? owner = await call
+                .Node.Admin.States.ChangeAsync(address, present =>
                 {
                     // An empty record is what a process leaves that has deleted its state and then crashed.
                     bool isSame =

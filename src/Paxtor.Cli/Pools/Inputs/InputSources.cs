@@ -78,7 +78,7 @@ internal sealed class InputSources
         }
         catch (IOException e)
         {
-            throw new PaxtorConfigurationException($"The inputs cannot be read: {e.Message}", e);
+            throw CommandInputs.Unreadable(e);
         }
     }
 

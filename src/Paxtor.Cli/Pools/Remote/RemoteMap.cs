@@ -1,12 +1,13 @@
 using System.Runtime.Versioning;
 using System.Text;
+using Paxtor.Cli.Commands;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Pools;
 
 /// <summary>Runs the commands of a map on the workers of a pool.</summary>
 [UnsupportedOSPlatform("windows")]
-internal sealed class RemoteMap(CommandMap map, CommandMapOptions options, PoolOptions settings)
+internal sealed class RemoteMap(CommandMap map, MapPlan options, PoolOptions settings)
 {
     /// <summary>The maximum length of a block, which is in memory on both sides.</summary>
     public const int MaxBlockBytes = 256 << 20;

@@ -1,10 +1,11 @@
 using System.Runtime.Versioning;
+using Paxtor.Cli.Commands;
 
 namespace Paxtor.Cli.Pools;
 
 /// <summary>Runs the commands of a map on this machine, with a thread for each slot.</summary>
 [UnsupportedOSPlatform("windows")]
-internal sealed class LocalMap(CommandMap map, CommandMapOptions options)
+internal sealed class LocalMap(CommandMap map, MapPlan options)
 {
     private int running;
 

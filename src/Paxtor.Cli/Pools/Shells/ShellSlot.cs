@@ -201,13 +201,25 @@ internal sealed class ShellSlot
 
         ShellStart shell = findShell();
         text = shell.ScriptOf(text);
-        if (text.Length <= MaxArgumentBytes)
-            return WithShell(() =>
-                Run([.. shell.Words, "-c", ByteText.ToOs(text is ['-' or '+', ..] ? " " + text : text)], descriptors)
+        try
+        {
+            if (text.Length <= MaxArgumentBytes)
+                return Run(
+                    [.. shell.Words, "-c", ByteText.ToOs(text is ['-' or '+', ..] ? " " + text : text)],
+                    descriptors
+                );
+            using Descriptor script = Descriptor.InMemory("a long command");
+            script.Write(ByteText.ToBytes(text + "\n"));
+            return Run([.. shell.Words, "/dev/fd/9"], [.. descriptors, (script.Number, 9)]);
+        }
+        catch (Win32Exception e) when (e.NativeErrorCode is UserProgram.NoSuchFile or UserProgram.Denied)
+        {
+            throw new PaxtorConfigurationException(
+                $"The shell '{settings.Shell}' cannot be started: {e.Message}. "
+                    + "Choose another with --shell, such as sh.",
+                e
             );
-        using Descriptor script = Descriptor.InMemory("a long command");
-        script.Write(ByteText.ToBytes(text + "\n"));
-        return WithShell(() => Run([.. shell.Words, "/dev/fd/9"], [.. descriptors, (script.Number, 9)]));
+        }
 
         int Run(List<string> arguments, (int, int)[] streams) =>
             new UserProgram(arguments)
@@ -218,24 +230,5 @@ internal sealed class ShellSlot
                 LeadsSession = true,
                 RunsScripts = false,
             }.Start();
-    }
-
-    /// <summary>Starts the shell.</summary>
-    private T WithShell<T>(Func<T> start)
-    {
-        const int NoSuchFile = 2;
-        const int Denied = 13;
-        try
-        {
-            return start();
-        }
-        catch (Win32Exception e) when (e.NativeErrorCode is NoSuchFile or Denied)
-        {
-            throw new PaxtorConfigurationException(
-                $"The shell '{settings.Shell}' cannot be started: {e.Message}. "
-                    + "Choose another with --shell, such as sh.",
-                e
-            );
-        }
     }
 }

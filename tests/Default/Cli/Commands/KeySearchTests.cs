@@ -153,7 +153,7 @@ public sealed class KeySearchTests : IAsyncLifetime
             )
         );
 
-    private Task<KeySearch> SearchAsync(string words) => SearchAsync(KeyArgument.Read(words.Split('|'), null)!.Value);
+    private Task<KeySearch> SearchAsync(string words) => SearchAsync(KeyArgument.Read(words.Split('|'), null));
 
     private Task<KeySearch> SearchAsync(GivenKey key) =>
         KeySearch.RunAsync(cluster.Node.Admin.Keys, KeyScope.States, key, default);

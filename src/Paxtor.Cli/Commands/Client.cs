@@ -1,0 +1,95 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Microsoft.Extensions.Logging;
+using Paxtor.Node;
+using Paxtor.Transport;
+
+namespace Paxtor.Cli.Commands;
+
+/// <summary>Joins a cluster as a client, for as long as a command runs.</summary>
+internal sealed class Client
+{
+    private readonly Option<LogLevel> log = Logging.Option(LogLevel.Error);
+
+    /// <summary>Adds the options that find the cluster to a command.</summary>
+    public Client(Command command, bool withEngines = true)
+    {
+        command.Add(log);
+        Cluster.AddToClient(command);
+        if (withEngines)
+            Engine.AddTo(command);
+    }
+
+    public ClusterOptions Cluster { get; } = new();
+
+    public EngineOptions Engine { get; } = new();
+
+    /// <summary>Makes a command run an action on any engine, as <see cref="AskAsync"/> does.</summary>
+    public static Command Set(Command command, ClusterUse use, Func<ClientCall, Task<int>> action)
+    {
+        Client client = new(command);
+        return CommandErrors.SetAction(command, (parsed, stop) => client.AskAsync(parsed, use, stop, action));
+    }
+
+    /// <summary>Runs a short action on the engine that the command line chooses, and returns its exit code.</summary>
+    public Task<int> AskAsync(
+        ParseResult parsed,
+        ClusterUse use,
+        CancellationToken stop,
+        Func<ClientCall, Task<int>> action
+    )
+    {
+        CommandResult parent = (CommandResult)parsed.CommandResult.Parent!;
+        if (parent.Children.OfType<OptionResult>().FirstOrDefault(static o => !o.Implicit) is { Option: var early })
+        {
+            string slip =
+                $"{early.Name} has no effect before '{parsed.CommandResult.Command.Name}'. Put it after that word.";
+            // The other commands have accepted this in a release.
+            if (parent.Command.Name == "sessions")
+                throw new CommandException(ExitCodes.Usage, slip);
+            Output.Warn(slip);
+        }
+
+        PaxtorOptions options = Cluster.ReadToAsk(parsed);
+        Engine.Apply(parsed, options, use);
+        // Without voters, only this process has the audit entries.
+        bool audit = options.Engine is not null && parsed.GetResult(log) is not { Implicit: false };
+        return RunAsync(parsed, options, audit, stop, async call =>
+        {
+            await PostgresEngine.PrepareAsync(call.Node, options, stop).ConfigureAwait(false);
+            return await action(call).ConfigureAwait(false);
+        });
+    }
+
+    /// <summary>Starts the node, runs an action, and stops the node. See also <see cref="Logging.Factory"/>.</summary>
+    public async Task<T> RunAsync<T>(
+        ParseResult parsed,
+        PaxtorOptions options,
+        bool audit,
+        CancellationToken stop,
+        Func<ClientCall, Task<T>> action
+    )
+    {
+        using ILoggerFactory loggers = Logging.Factory(parsed.GetValue(log), audit);
+        PaxtorNode node = await PaxtorNode.StartAsync(options, loggers, stop).ConfigureAwait(false);
+        await using (node.ConfigureAwait(false))
+            return await action(new ClientCall(node, parsed, loggers, stop)).ConfigureAwait(false);
+    }
+}
+
+/// <summary>One run of a command on its <see cref="Client"/>. SIGINT and SIGTERM cancel <c>Stop</c>.</summary>
+internal sealed record ClientCall(PaxtorNode Node, ParseResult Parsed, ILoggerFactory Loggers, CancellationToken Stop)
+{
+    public OperatorAudit Audit => Node.Admin.Audit(Environment.UserName);
+
+    public T? Get<T>(Option<T> option) => Parsed.GetValue(option);
+
+    public T Get<T>(Argument<T> argument) => Parsed.GetValue(argument)!;
+
+    /// <summary>Makes a change, and records it in the audit log under the user's name.</summary>
+    public Task<T> ChangeAsync<T>(string change, Func<Task<T>> make, AccessRole needs = AccessRole.Operator) =>
+        Audit.RunAsync(change, needs, make, Stop);
+
+    public Task<KeySearch> SearchAsync(KeyScope scope, GivenKey key) =>
+        KeySearch.RunAsync(Node.Admin.Keys, scope, key, Stop);
+}
