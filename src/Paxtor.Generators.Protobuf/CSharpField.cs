@@ -49,7 +49,7 @@ internal sealed class CSharpField
     public string Members =>
         $"public const int {name}Field = {declared.Number};\n{CSharpFile.Summary(declared)}"
         + (
-            IsRepeated ? $"public RepeatedField {name} {{ get; }}"
+            IsRepeated ? $"public RepeatedField {name} => {Variable};\nprivate readonly RepeatedField {Variable};"
             : HasFlag ? $"public {type} {name} {{ get; init; }}\npublic bool Has{name} {{ get; init; }}"
             : declared.IsOptional ? $"public {type}? {name} {{ get; init; }}"
             : type == "string" ? $"[AllowNull] public string {name} {{ get => field ?? \"\"; init; }}"
@@ -64,7 +64,7 @@ internal sealed class CSharpField
     public string Case =>
         $"case {declared.Number}: "
         + (
-            IsRepeated ? $"{name} = {name}.With(reader, field); reader.{(read == "String" ? "Bytes" : read)}();"
+            IsRepeated ? $"{Variable}.Add(reader, field); reader.{(read == "String" ? "Bytes" : read)}();"
             : HasFlag ? $"{name} = reader.Bytes(); Has{name} = true;"
             : $"{name} = ({type})reader.{read}();"
         )

@@ -24,7 +24,7 @@ public sealed class ProtoGenerator : IIncrementalGenerator
     {
         try
         {
-            return text.Contains("// C#:") ? new CSharpFile(new ProtoFile(text)).ToString() : "";
+            return new CSharpFile(new ProtoFile(text)).ToString();
         }
         catch (FormatException e)
         {

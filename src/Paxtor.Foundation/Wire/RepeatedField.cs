@@ -15,13 +15,13 @@ internal ref struct RepeatedField
     public ReadOnlySpan<byte> Current { readonly get; private set; }
 
     /// <summary>Adds the value that a reader is about to read.</summary>
-    public readonly RepeatedField With(ProtoReader at, int field) =>
-        new()
-        {
-            reader = Count == 0 ? at : reader,
-            number = field,
-            Count = Count + 1,
-        };
+    public void Add(ProtoReader at, int field)
+    {
+        if (Count++ > 0)
+            return;
+        reader = at;
+        number = field;
+    }
 
     /// <summary>Ignores the values beyond a limit.</summary>
     public readonly RepeatedField Take(int most) => this with { Count = Math.Min(Count, most) };
