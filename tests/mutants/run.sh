@@ -34,7 +34,7 @@ done <"$here/table.txt"
 for name in "$@"; do
     [ -n "${seeds[$name]:-}" ] || { echo "there is no deliberate bug $name in table.txt"; exit 1; }
 done
-for file in "$here"/*.patch; do
+for file in "$here"/*/*.patch; do
     name=$(basename "$file" .patch)
     [ -n "${seeds[$name]:-}" ] || { echo "SURVIVED $name: its patch is not in table.txt"; failed=1; }
 done
@@ -46,7 +46,8 @@ if grep -rlw DeliberateBug src tests; then echo "the tree itself knows of delibe
 
 # into NAME: puts a bug into the copy, or says why it cannot.
 into() {
-    local file="$here/$1.patch" asked project
+    local file asked project
+    file=$(find "$here" -name "$1.patch")
     [ -f "$file" ] || { echo "SURVIVED $1: it has no patch"; return 1; }
     asked=$(grep '^+' "$file" | grep -oE 'DeliberateBug\.Is\([^)]*\)' | sort -u)
     [ "$asked" = "DeliberateBug.Is(\"$1\")" ] || { echo "SURVIVED $1: its patch must ask for DeliberateBug.Is(\"$1\") and no other; it has: ${asked:-none}"; return 1; }
