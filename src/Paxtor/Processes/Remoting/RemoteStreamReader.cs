@@ -102,7 +102,11 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
     }
 
     protected override void Grant(int count) =>
-        Link.SendOnConnection((id, count), static (w, s) => new CreditFrame(s.id.Index, s.id.Version, (uint)s.count).Write(w), Epoch);
+        Link.SendOnConnection(
+            (id, count),
+            static (w, s) => new CreditFrame(s.id.Index, s.id.Version, (uint)s.count).Write(w),
+            Epoch
+        );
 
     protected override void Cancel() => remoting.Loop.Post(static r => r.ReleaseSlot(), this);
 

@@ -19,6 +19,10 @@ public sealed partial class TidyTests
     }
 
     [Fact]
+    public void Folders_HaveAtMost35Files() =>
+        Assert.DoesNotContain(Tree.Files("src", "*").CountBy(static f => Path.GetDirectoryName(f)!), static d => d.Value > 35);
+
+    [Fact]
     public void SourceLines_FitOnAScreen()
     {
         List<string> wide = [];
