@@ -89,9 +89,9 @@ internal static class FileErrors
         {
             return await call().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception e) when (Of(e, path) is { } local)
+        catch (Exception e) when (Of(e, path) is not null)
         {
-            throw local;
+            throw Of(e, path)!;
         }
     }
 

@@ -19,9 +19,10 @@ namespace Paxtor.Locks;
 /// reader behind it. W is cancelled, and the reader gets the lock. Then the owner becomes exclusive beside it.</para>
 /// <para>Each change compares the revision of the one before. So a late copy changes nothing.</para>
 /// </remarks>
-internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord record)
+internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord entered)
 {
     private readonly LoopAutoResetEvent writes = new(held.Loop);
+    private LockQueueRecord record = entered;
     private UpgradeStage upgrade;
     private LockUpgrade? asked;
 

@@ -37,7 +37,7 @@ internal class Activation : SessionResource, IProcessTenure
     public NameTenure Public => new(this);
 
     /// <inheritdoc/>
-    public virtual ActorState? State => null;
+    public virtual ActivationState? State => null;
 
     public NameHost Host => host;
 

@@ -11,7 +11,7 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
         ISavingActivation
 {
     // Set by Read, before the actor runs. They stay null if the record cannot be decoded.
-    private ActorState? state;
+    private ActivationState? state;
     private ActivationReminders? reminders;
     private StateMigration? migration;
 
@@ -23,7 +23,7 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
     /// <inheritdoc cref="StateMigration.Problem"/>
     public string? Problem => migration?.Problem;
 
-    public override ActorState? State => state;
+    public override ActivationState? State => state;
 
     public override int StateVersion =>
         state is null ? 0 : Math.Max(state.Writer.Record.Version, migration?.Target.Record.Version ?? 0);
@@ -54,7 +54,7 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
         bool hasState = declaration.Info.StateType is not null;
         if (hasState && declaration.Names.StateStore is { } external)
             migration = new(this, new ExternalState(external, Key, declaration.Name, Runtime.Scheduler.Time), recorded);
-        state = new ActorState(this, declaration, writer, migration);
+        state = new ActivationState(this, declaration, writer, migration);
         reminders = new ActivationReminders(this, state);
         if (hasState && recorded is not null && migration is null)
             return StateMigration.OtherStore(state, Runtime.Node, recorded, "the coordination store");
@@ -71,7 +71,7 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
     }
 
     /// <inheritdoc cref="ActivationReminders.CloseAsync"/>
-    public ValueTask<bool> CloseAsync() => reminders?.CloseAsync() ?? new(false);
+    public ValueTask<bool> CloseAsync() => reminders is null ? new(false) : reminders.CloseAsync();
 
     public void OnRecordChanged() => reminders!.ScheduleNext();
 

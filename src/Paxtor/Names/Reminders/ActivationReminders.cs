@@ -9,7 +9,7 @@ namespace Paxtor.Names;
 /// <see cref="ReminderRetries"/> decides when a failed one is retried. On the loop, except for the callbacks of the
 /// <see cref="ReminderMessage"/>, which run with the actor.
 /// </summary>
-internal sealed class ActivationReminders(StatefulActivation activation, ActorState state)
+internal sealed class ActivationReminders(StatefulActivation activation, ActivationState state)
 {
     /// <summary>The time after a start in which callers reach the mailbox before a reminder, in milliseconds.</summary>
     private const long CallsFirstMs = 250;

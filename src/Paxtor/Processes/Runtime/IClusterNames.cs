@@ -62,7 +62,7 @@ internal interface IProcessTenure
     NameTenure Public { get; }
 
     /// <summary>The durable state of the process; null when its class has none.</summary>
-    ActorState? State { get; }
+    ActivationState? State { get; }
 
     /// <summary>Whether the process has the name, by the clock at this moment.</summary>
     bool IsHeld { get; }

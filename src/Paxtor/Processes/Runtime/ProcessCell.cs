@@ -416,7 +416,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     public override IReadOnlyList<ReminderInfo> GetReminders() => Reminded().GetReminders();
 
-    private ActorState Reminded() =>
+    private ActivationState Reminded() =>
         target is null or IReminderHandler && clusterName?.State is { } state
             ? state
             : throw new InvalidOperationException(

@@ -10,23 +10,25 @@ namespace Paxtor.State;
 /// </summary>
 /// <param name="activation">The activation.</param>
 /// <param name="target">Its state in the state store.</param>
-/// <param name="recorded">The store that the first activation of the class has recorded. It never changes.</param>
-internal sealed class StateMigration(ISavingActivation activation, ExternalState target, string? recorded)
+/// <param name="known">The store that the first activation of the class has recorded. It never changes.</param>
+internal sealed class StateMigration(ISavingActivation activation, ExternalState target, string? known)
 {
+    private string? recorded = known;
+
     public ExternalState Target => target;
 
     /// <summary>Why another node must activate the actor; null when this one can, or has not found out.</summary>
     public string? Problem { get; private set; }
 
-    public static string OtherStore(ActorState state, string node, string recorded, string store) =>
+    public static string OtherStore(ActivationState state, string node, string recorded, string store) =>
         $"The states of {state.Declaration.Name} are in the state store '{recorded}', but {node} looks for them in "
         + $"'{store}': set the same NameOptions.StateStore on every node.";
 
-    public static string TooNew(ActorState state, string node, int version) =>
+    public static string TooNew(ActivationState state, string node, int version) =>
         $"The state of {state.Key} has version {version}, but {state.Declaration.Name} on {node} has StateVersion "
         + $"{state.ClassVersion}: only nodes with the newer application version can start it.";
 
-    public async ValueTask OpenAsync(ActorState state, CancellationToken cancellationToken)
+    public async ValueTask OpenAsync(ActivationState state, CancellationToken cancellationToken)
     {
         string store = await target.GetStoreIdAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         recorded ??= await RecordStoreAsync(state, store, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
@@ -48,7 +50,7 @@ internal sealed class StateMigration(ISavingActivation activation, ExternalState
 
     /// <summary>Records where the states of the class are. Returns the store that is recorded.</summary>
     private async ValueTask<string> RecordStoreAsync(
-        ActorState state,
+        ActivationState state,
         string store,
         CancellationToken cancellationToken
     )

@@ -1,3 +1,4 @@
+using Paxtor.Pool;
 using System.Reflection;
 using System.Text;
 using Paxtor;

@@ -261,7 +261,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
         Trace?.Enter();
         try
         {
-            disposing = items?.DisposeAsync() ?? default;
+            disposing = items is null ? default : items.DisposeAsync();
             if (!disposing.IsCompleted)
             {
                 disposing.GetAwaiter().UnsafeOnCompleted(Disposed);

@@ -1,3 +1,4 @@
+using Paxtor.Processes;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Hosting;

@@ -9,7 +9,7 @@ namespace Paxtor.State;
 /// <param name="declaration">Its class.</param>
 /// <param name="writer">Its record in the coordination store, which always holds the reminders.</param>
 /// <param name="migration">Null unless the class keeps its states in an <see cref="IStateStore"/>.</param>
-internal sealed class ActorState(
+internal sealed class ActivationState(
     ISavingActivation activation,
     ProcessDeclaration declaration,
     StateWriter writer,
@@ -213,7 +213,7 @@ internal sealed class ActorState(
         SetSaving(true);
         try
         {
-            result = await new LoopCall<(ActorState State, Func<StateRecord, StateRecord> Change), SaveResult>(
+            result = await new LoopCall<(ActivationState State, Func<StateRecord, StateRecord> Change), SaveResult>(
                 writer.Store.Loop,
                 static s => s.State.ChangeOnLoopAsync(s.Change),
                 (this, change)
