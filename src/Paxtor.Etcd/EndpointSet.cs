@@ -184,7 +184,9 @@ internal sealed partial class EndpointSet : IDisposable
     /// </summary>
     public void Suspect(EtcdEndpoint endpoint, string why)
     {
-        endpoint.Failure = why;
+        // This node closes a connection because of a failure, which is the one to report.
+        if (why != Http2Connection.WasClosed || string.IsNullOrEmpty(endpoint.Failure))
+            endpoint.Failure = why;
         if (endpoint != current || suspect || disposed)
             return;
         suspect = true;
@@ -209,6 +211,13 @@ internal sealed partial class EndpointSet : IDisposable
             endpoint.Probe?.Cancel();
             endpoint.Reconnect();
         }
+    }
+
+    /// <summary>Frees the connections' threads, even if the loop has failed. Thread-safe.</summary>
+    public void Disconnect()
+    {
+        foreach (EtcdEndpoint endpoint in endpoints)
+            endpoint.Channel.Dispose();
     }
 
     private void OnTick()

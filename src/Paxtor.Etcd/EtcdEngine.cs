@@ -39,12 +39,14 @@ internal sealed class EtcdEngine : StoreEngine
     public override ICoordinationStore CreateStore(StoreEngineContext context)
     {
         ILogger logger = context.LoggerFactory.CreateLogger("Paxtor.Etcd");
-        return new EtcdStore(
+        EtcdStore store = new(
             context.Loop,
             Read(context.Cluster, context.RequestTimeout, logger),
             logger,
             context.Node is { } node ? node.LoseSession : null
         );
+        context.Node?.Shutdown.Add(StopPhase.Close, store.Disconnect);
+        return store;
     }
 
     internal override SettingOrigin ReadServers()

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Etcd.Wire;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.Pool;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Etcd;
@@ -91,8 +90,15 @@ internal sealed partial class EtcdLogin(
         else if (now >= notBefore || IsRefused)
         {
             CancellationTokenSource cancellation = new(Timeout, TimeProvider.System);
-            pending = new Attempt(endpoint, endpoint.Channel, now, now, cancellation);
-            _ = SendAsync(endpoint.Channel, now < notBefore ? refusedPassword : null, cancellation.Token);
+            (GrpcChannel channel, string? skipped) = (endpoint.Channel, now < notBefore ? refusedPassword : null);
+            pending = new Attempt(endpoint, channel, now, now, cancellation);
+            // The password may be in a slow file, and the pool may be starved.
+            _ = Task.Factory.StartNew(
+                () => SendAsync(channel, skipped, cancellation.Token),
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
         }
     }
 
@@ -118,8 +124,6 @@ internal sealed partial class EtcdLogin(
     /// <summary>Reads the password, and sends it unless it is the one to skip.</summary>
     private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationToken cancellationToken)
     {
-        // The password may be in a file, which the loop must not read.
-        await new PoolSwitch();
         string password = user!.ReadPassword();
         GrpcReply? reply = null;
         if (password != skipped)

@@ -221,6 +221,9 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         return ValueTask.CompletedTask;
     }
 
+    /// <inheritdoc cref="EndpointSet.Disconnect"/>
+    internal void Disconnect() => endpoints.Disconnect();
+
     private static void Check(string? refusal)
     {
         if (refusal is not null)

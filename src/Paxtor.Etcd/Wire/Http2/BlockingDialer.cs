@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 
 namespace Paxtor.Etcd.Wire;
 
@@ -12,9 +13,12 @@ internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
     /// <summary>The limit for a write. A thread that is blocked in one cannot time a ping.</summary>
     private const int SendMilliseconds = 20_000;
 
+    /// <summary>A lookup cannot be cancelled. One runs per member, so a hung resolver strands few threads.</summary>
+    private static readonly ConditionalWeakTable<Uri, SemaphoreSlim> Lookups = [];
+
+    private readonly CancellationTokenSource disposal = new();
     private readonly Lock gate = new();
     private Socket? socket;
-    private bool disposed;
 
     /// <summary>Resolves the host, connects, and completes the TLS handshake.</summary>
     public Stream Connect()
@@ -42,14 +46,14 @@ internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
     public void Dispose()
     {
         lock (gate)
-            disposed = true;
+            disposal.Cancel();
         socket?.Dispose();
     }
 
     private Socket ConnectSocket()
     {
         SocketError failure = SocketError.HostNotFound;
-        foreach (IPAddress host in Dns.GetHostAddresses(address.IdnHost))
+        foreach (IPAddress host in Resolve())
         {
             try
             {
@@ -66,11 +70,25 @@ internal sealed class BlockingDialer(Uri address, EtcdTls? tls) : IDisposable
         throw new IOException($"{new SocketException((int)failure).Message} ({address.IdnHost}:{address.Port})");
     }
 
+    private IPAddress[] Resolve()
+    {
+        SemaphoreSlim turn = Lookups.GetValue(address, static _ => new(1));
+        turn.Wait(disposal.Token);
+        try
+        {
+            return Dns.GetHostAddresses(address.IdnHost);
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
     private Socket NextSocket(AddressFamily family)
     {
         lock (gate)
         {
-            ObjectDisposedException.ThrowIf(disposed, this);
+            ObjectDisposedException.ThrowIf(disposal.IsCancellationRequested, this);
             socket?.Dispose();
             socket = new Socket(family, SocketType.Stream, ProtocolType.Tcp)
             {

@@ -56,8 +56,11 @@ internal sealed class Http2Connection(Uri address, EtcdTls? tls, TimeSpan connec
     /// <summary>The server's limit of concurrent streams; a guess until <see cref="hasSettings"/>.</summary>
     private int maxStreams = sibling?.maxStreams ?? 100;
 
-    /// <summary>Whether the server's settings have arrived. No call is sent before.</summary>
+    /// <summary>Whether the server's settings have arrived. Only one call is sent before.</summary>
     private bool hasSettings;
+
+    /// <summary>Whether the preface is written. From then on, only the thread that writes does so.</summary>
+    private bool hasPreface;
 
     /// <summary>Null until connected. The thread that writes disposes of it.</summary>
     private Stream? connected;
@@ -259,6 +262,12 @@ internal sealed class Http2Connection(Uri address, EtcdTls? tls, TimeSpan connec
         );
         Http2Frame.Write(batch, Http2FrameType.WindowUpdate, 0, ReceiveWindow - DefaultWindow);
         stream.Write(batch.WrittenSpan);
+        lock (gate)
+        {
+            hasPreface = true;
+            Monitor.Pulse(gate);
+        }
+
         return new BufferedStream(stream, Http2Frame.MaxPayloadBytes);
     }
 
@@ -280,7 +289,7 @@ internal sealed class Http2Connection(Uri address, EtcdTls? tls, TimeSpan connec
             while (!isClosed)
             {
                 TimeSpan wait = CheckSilence();
-                if (hasSettings && Fill(batch))
+                if (hasPreface && Fill(batch))
                     return true;
                 Monitor.Wait(gate, (int)wait.TotalMilliseconds + 1);
             }
@@ -323,7 +332,7 @@ internal sealed class Http2Connection(Uri address, EtcdTls? tls, TimeSpan connec
         batch.Write(control.WrittenSpan);
         control.ResetWrittenCount();
         int begun = 0;
-        for (; begun < waiting.Count && open.Count < maxStreams; begun++)
+        for (; begun < waiting.Count && open.Count < (hasSettings ? maxStreams : 1); begun++)
             Begin(waiting[begun], batch);
         waiting.RemoveRange(0, begun);
         for (int left = sending.Count; left > 0 && window > 0; left--)
