@@ -28,10 +28,16 @@ internal ref struct RepeatedField
 
     public readonly T[] Select<T>(Func<ReadOnlySpan<byte>, T> read)
     {
-        T[] values = Count == 0 ? [] : new T[Count];
+        // Millions of malformed values must not take their memory before the first is rejected.
+        T[] values = Count == 0 ? [] : new T[Math.Min(Count, 1024)];
         int i = 0;
         foreach (ReadOnlySpan<byte> value in this)
+        {
+            if (i == values.Length)
+                Array.Resize(ref values, Math.Min(Count, 2 * i));
             values[i++] = read(value);
+        }
+
         return values;
     }
 

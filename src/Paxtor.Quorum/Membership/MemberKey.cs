@@ -60,9 +60,15 @@ internal sealed class MemberKey
             return Load(disk);
         ECDsa made = Create(fillRandom);
         byte[] body = made.ExportPkcs8PrivateKey();
-        VoterFiles.Replace(disk, FileName, SnapshotFormat.WithPrefix(Magic, 1, body));
-        CryptographicOperations.ZeroMemory(body);
-        return new MemberKey(made);
+        try
+        {
+            VoterFiles.Replace(disk, FileName, SnapshotFormat.WithPrefix(Magic, 1, body));
+            return new MemberKey(made);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(body);
+        }
     }
 
     /// <summary>Reads the key of a directory.</summary>

@@ -38,7 +38,7 @@ internal class NodeLocks(LockService service) : ILocks, IFenceChecker
         return StartAsync(default, all, options, static result => result, cancellationToken);
     }
 
-    public Task<LockHandle> AcquireAsync(
+    public virtual Task<LockHandle> AcquireAsync(
         LockKey key,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default
@@ -52,7 +52,7 @@ internal class NodeLocks(LockService service) : ILocks, IFenceChecker
             cancellationToken
         );
 
-    public Task<LockHandle?> TryAcquireAsync(
+    public virtual Task<LockHandle?> TryAcquireAsync(
         LockKey key,
         TimeSpan timeout = default,
         CancellationToken cancellationToken = default

@@ -134,7 +134,10 @@ internal sealed class NodeCommands(
         }
 
         OperatorCommand command = new(
-            read.Kind,
+            // A newer command must not be passed on without the fields that this node has skipped.
+            Enum.IsDefined(read.Kind)
+                ? read.Kind
+                : NodeCommandKind.Unknown,
             read.Node,
             read.By,
             read.Key.IsEmpty ? default : new LockKey(read.Key.ToArray()),

@@ -47,6 +47,20 @@ public sealed class MessageTests
         }
     }
 
+    [Fact]
+    public void RepeatedField_TakesMemoryOnlyForWhatItHasRead()
+    {
+        ProtoWriter writer = new();
+        for (int i = 0; i < 100_000; i++)
+            writer.StringAlways(CallContextProto.KeysField, "");
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Throws<WireFormatException>(() =>
+            CallContextProto.Read(writer.Written).Keys.Select<Guid>(static _ => throw new WireFormatException("bad"))
+        );
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 400_000);
+        Assert.Equal(Enumerable.Repeat("", 100_000), CallContextProto.Read(writer.Written).Keys.Strings());
+    }
+
     [Theory]
     [InlineData("double a = 1;", "The type 'double' of 'a'")]
     [InlineData("Missing a = 1;", "The type 'Missing' of 'a'")]

@@ -20,7 +20,9 @@ public sealed partial class TidyTests
 
     [Fact]
     public void Folders_HaveAtMost35Files() =>
-        Assert.DoesNotContain(Tree.Files("src", "*").CountBy(static f => Path.GetDirectoryName(f)!), static d => d.Value > 35);
+        Assert.DoesNotContain(Tree.Files("src", "*").CountBy(static f => Path.GetDirectoryName(f)!), static d =>
+            d.Value > 35
+        );
 
     [Fact]
     public void SourceLines_FitOnAScreen()

@@ -1,8 +1,8 @@
-using Paxtor.Pool;
 using System.Reflection;
 using System.Text;
 using Paxtor;
 using Paxtor.Foundation.Wire;
+using Paxtor.Pool;
 using Paxtor.Pool.Code;
 using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Load;

@@ -119,8 +119,10 @@ public ref struct PayloadReader
     /// <summary>Reads the value of a field, wherever it is. Returns <paramref name="missing"/> without one.</summary>
     internal readonly T Find<T>(int field, T missing = default!)
     {
-        PayloadReader rest = this;
-        return rest.SkipTo(field) ? rest.Read<T>() : missing;
+        T value = missing;
+        for (PayloadReader rest = this; rest.SkipTo(field); )
+            value = rest.Read<T>();
+        return value;
     }
 
     /// <summary>Reads the values of a repeated field, of which none may be null.</summary>

@@ -233,7 +233,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
         if (!served!.PoolsCalls)
             return address;
         ReplyAddress to = address;
-        (served, address) = (null, default);
+        (served, address, Next) = (null, default, null);
         ObjectPool<IncomingCall<TContract, TRequest, TResult>>.ReturnShared(this);
         return to;
     }

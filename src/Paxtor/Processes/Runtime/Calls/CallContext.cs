@@ -107,8 +107,8 @@ internal sealed class CallContext
             throw new WireFormatException("the request context is too large");
         CallContext context = Empty;
         CallContextProto read = CallContextProto.Read(bytes);
-        if (read.Values.Count > read.Keys.Count)
-            throw new WireFormatException("a value has no key");
+        if (read.Values.Count != read.Keys.Count)
+            throw new WireFormatException("the keys and values do not pair up");
         foreach (ulong chain in read.Chains.Numbers())
             context = context.WithChain(chain);
         try

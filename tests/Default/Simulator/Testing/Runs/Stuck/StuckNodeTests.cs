@@ -1,9 +1,9 @@
-using Paxtor.Processes;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Hosting;
 using Paxtor.Loop;
 using Paxtor.Names;
+using Paxtor.Processes;
 using Paxtor.Testing.Tests.Runs.Faults;
 
 namespace Paxtor.Testing.Tests.Runs.Stuck;
