@@ -131,7 +131,8 @@ public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
     static ChildSpec IBuiltInPayload<ChildSpec>.Read(PayloadReader reader)
     {
         string? key = reader.Find<string?>(ChildSpecProto.KeyField);
-        if (string.IsNullOrEmpty(key) || reader.Find<ProcessSpec?>(ChildSpecProto.ProcessField) is not { } process)
+        ProcessSpec? process = reader.Find<ProcessSpec?>(ChildSpecProto.ProcessField);
+        if (string.IsNullOrEmpty(key) || process is null)
             throw new Foundation.Wire.WireFormatException("a supervisor's child is missing its key or actor");
         return new(key)
         {
