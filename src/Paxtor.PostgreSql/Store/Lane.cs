@@ -205,8 +205,24 @@ internal sealed class Lane : IDisposable
         private void Call()
         {
             link ??= new Link(lane.settings, spare ?? lane.connector.Open(), lane.log);
-            call!(link, known);
-            endpoint ??= link.Endpoint;
+            long begun = lane.loop.Time.GetTimestamp();
+            while (true)
+            {
+                try
+                {
+                    call!(link, known);
+                    endpoint ??= link.Endpoint;
+                    return;
+                }
+                catch (PostgresException e)
+                    when (e is { SqlState: PostgresErrorCodes.LockNotAvailable, InvariantSeverity: "ERROR" }
+                        && !ends
+                        && lane.loop.Time.GetElapsedTime(begun) < lane.loop.StallAllowance
+                    )
+                {
+                    // It was rolled back. The stored routines fix the lock timeout, so only a repetition lengthens it.
+                }
+            }
         }
 
         private void Close()

@@ -91,6 +91,45 @@ public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<Postg
         Assert.All(load.Kept, static held => Assert.True(held.IsHeld));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task WriterThatStalls_IsReported_OnlyBeyondTheStallAllowance(bool hasAllowance)
+    {
+        string database = await server.CreateDatabaseAsync();
+        string address = EngineServer.At(server.Port, database);
+        await using EngineNodes nodes = new();
+        PaxtorNode node = await nodes.StartAsync("a", address, o =>
+            o.StallAllowance = hasAllowance ? Wait.Limit : TimeSpan.Zero
+        );
+        await node.PairAsync("k");
+        Task<long> pair;
+        await using (NpgsqlConnection writer = new($"{address};Pooling=false"))
+        {
+            await writer.OpenAsync();
+            await using NpgsqlCommand stall = new(
+                "BEGIN; SELECT paxtor.paxtor_lock(cluster) FROM paxtor.paxtor_head",
+                writer
+            );
+            await stall.ExecuteNonQueryAsync();
+            pair = node.PairAsync("k");
+
+            // A node has two connections for calls, so the third wait follows a lock timeout.
+            string latest =
+                "SELECT max(query_start) FROM pg_stat_activity "
+                + $"WHERE datname = '{database}' AND wait_event = 'advisory'";
+            HashSet<DateTime> waits = [];
+            await Wait.UntilAsync(async () =>
+                await server.ExecuteAsync(latest) is DateTime at && waits.Add(at) && waits.Count == 3
+            );
+            if (!hasAllowance)
+                await nodes.LogOf(node).UntilAsync("is blocked");
+        }
+
+        await pair;
+        Assert.Equal(!hasAllowance, nodes.LogOf(node).Has("is blocked"));
+    }
+
     [Fact]
     public async Task AThousandWaiters_NeedThreeConnections()
     {
