@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Compression;
+using System.Text.Json;
 using System.Xml.Linq;
 
 namespace Repository;
@@ -32,6 +33,31 @@ public sealed class PackageTests
             Projects.Select(static p => Path.GetDirectoryName(p) + "/packages.lock.json").Order(StringComparer.Ordinal),
             kept.Order(StringComparer.Ordinal)
         );
+    }
+
+    /// <summary>The solution's restore checks this too, but leaves out the peers of the benchmarks.</summary>
+    [Fact]
+    public void LockFiles_RequestTheCentralVersions()
+    {
+        ILookup<string?, string> central = XDocument
+            .Parse(Tree.Read("Directory.Packages.props"))
+            .Descendants("PackageVersion")
+            .ToLookup(
+                static p => (string?)p.Attribute("Include"),
+                static p => $"[{p.Attribute("Version")?.Value}, )",
+                StringComparer.Ordinal
+            );
+        JsonProperty[] requested =
+        [
+            .. Tree.Files("bench", "packages.lock.json")
+                .SelectMany(static f =>
+                    JsonElement.Parse(File.ReadAllText(f)).GetProperty("dependencies").EnumerateObject()
+                )
+                .SelectMany(static framework => framework.Value.EnumerateObject())
+                .Where(p => central.Contains(p.Name) && p.Value.TryGetProperty("requested", out _)),
+        ];
+        Assert.NotEmpty(requested);
+        Assert.All(requested, p => Assert.Contains(p.Value.GetProperty("requested").GetString(), central[p.Name]));
     }
 
     [Fact]
