@@ -21,7 +21,7 @@ if (args is ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
 if (args is [LockCommand.Name, ..] or ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
     TerminalMode.Keep();
 
-RootCommand root = CommandTree.For(args);
+RootCommand root = CommandTree.Create();
 ParseResult parsed;
 try
 {

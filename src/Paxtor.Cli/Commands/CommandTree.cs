@@ -5,16 +5,6 @@ namespace Paxtor.Cli.Commands;
 /// <summary>All commands of <c>paxtor</c>.</summary>
 internal static class CommandTree
 {
-    /// <summary>Returns the commands that a command line needs. To make all takes as long as 50 short jobs.</summary>
-    public static RootCommand For(string[] args)
-    {
-        if (args is not ["pool", PoolMapCommand.Name, ..])
-            return Create();
-        RootCommand root = [new Command("pool") { PoolMapCommand.Create() }];
-        ProgramHelp.Use(root);
-        return root;
-    }
-
     public static RootCommand Create()
     {
         RootCommand root = new("Paxtor: distributed locks, virtual actors, leader election and worker pools.")

@@ -68,9 +68,6 @@ internal static partial class Libc
     [LibraryImport("libc", EntryPoint = "waitid")]
     public static unsafe partial int WaitAny(int kind, int id, int* about, int options);
 
-    [LibraryImport("libc", EntryPoint = "syscall")]
-    public static partial nint SystemCall(nint number, nint first, nint second);
-
     [LibraryImport("libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int Execute(string program, string?[] arguments);
 

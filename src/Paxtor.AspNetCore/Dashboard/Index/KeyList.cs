@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using Paxtor.Coordination;
@@ -29,14 +28,6 @@ internal abstract class KeyList
 {
     /// <summary>The number of searches whose results are kept.</summary>
     private const int MaxViews = 4;
-
-    /// <summary>The characters that stand for themselves in the text of a string.</summary>
-    private static readonly SearchValues<byte> PlainText = SearchValues.Create([
-        .. Enumerable
-            .Range(' ', '~' - ' ' + 1)
-            .Select(static c => (byte)c)
-            .Where(static c => c is not (byte)'"' and not (byte)'\\'),
-    ]);
 
     private readonly Dictionary<long, OwnerSession> sessions = [];
     private readonly HashSet<StoreKey> unreadable = [];
@@ -96,23 +87,8 @@ internal abstract class KeyList
     }
 
     /// <summary>Returns the text of a key in UTF-8. Null when the bytes are not those of a key.</summary>
-    protected static byte[]? TextOf(ReadOnlySpan<byte> encoded)
-    {
-        // The usual key is a short string without special characters. Its text is the string in quotation marks.
-        if (
-            encoded is [(byte)KeyKind.String, < 0x80 and var length, .. var plain]
-            && length == plain.Length
-            && !plain.ContainsAnyExcept(PlainText)
-        )
-        {
-            byte[] text = new byte[length + 2];
-            text[0] = text[^1] = (byte)'"';
-            plain.CopyTo(text.AsSpan(1));
-            return text;
-        }
-
-        return LockKey.Read(encoded) is { } key ? Encoding.UTF8.GetBytes(key.ToString()) : null;
-    }
+    protected static byte[]? TextOf(ReadOnlySpan<byte> encoded) =>
+        LockKey.Read(encoded) is { } key ? Encoding.UTF8.GetBytes(key.ToString()) : null;
 
     /// <summary>
     /// Adds or changes the entry for a key of the store. False if the key or its value cannot be read.

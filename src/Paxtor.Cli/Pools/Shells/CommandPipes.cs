@@ -9,13 +9,9 @@ namespace Paxtor.Cli.Pools;
 /// The standard streams of one run of a command. They are pipes, because a command that opens <c>/dev/stdout</c> would
 /// empty a file, and a command that cannot write to a full disk may still exit with 0. Not thread-safe.
 /// </summary>
-/// <param name="expectsLittle">
-/// Whether the output will probably fit into a pipe, so that it need not be read at once.
-/// </param>
-internal sealed class CommandPipes(bool expectsLittle) : IDisposable
+internal sealed class CommandPipes : IDisposable
 {
     private const int CheckMs = 100;
-    private const int QuickMs = 5;
 
     /// <summary>
     /// How long the output of processes counts that outlive the command, as behind <c>&gt;(sort)</c>.
@@ -32,9 +28,6 @@ internal sealed class CommandPipes(bool expectsLittle) : IDisposable
         new() { Descriptor = -1 },
     ];
     private readonly List<(int From, int To)> others = [];
-
-    /// <summary>The number of bytes that the command has printed.</summary>
-    public long Printed { get; private set; }
 
     /// <summary>Opens the pipes.</summary>
     /// <param name="hasInput">Whether the command gets standard input.</param>
@@ -67,8 +60,6 @@ internal sealed class CommandPipes(bool expectsLittle) : IDisposable
     public int Serve(int id, IEnumerable<ReadOnlyMemory<byte>> input, ICommandOutput output, byte[] buffer)
     {
         CloseOthers();
-        if (own[0].Descriptor < 0 && expectsLittle)
-            AwaitQuickExit(id);
         TimeProvider time = TimeProvider.System;
         using IEnumerator<ReadOnlyMemory<byte>> pieces = input.GetEnumerator();
         ReadOnlyMemory<byte> rest = default;
@@ -112,24 +103,6 @@ internal sealed class CommandPipes(bool expectsLittle) : IDisposable
             Close(stream);
     }
 
-    /// <summary>
-    /// A short command would wake this thread for its output, for the end of each pipe, and for its exit. This wakes it
-    /// once. Linux before 5.3 cannot do that.
-    /// </summary>
-    private static void AwaitQuickExit(int id)
-    {
-        const int OpenProcess = 434;
-        Libc.PollEntry exit = new()
-        {
-            Descriptor = (int)Libc.SystemCall(OpenProcess, id, 0),
-            Wanted = Descriptor.Readable,
-        };
-        if (exit.Descriptor < 0)
-            return;
-        _ = Libc.Poll(ref exit, 1, QuickMs);
-        _ = Libc.Close(exit.Descriptor);
-    }
-
     private void Add(int stream, Descriptor near, Descriptor far, short wanted)
     {
         own[stream] = new Libc.PollEntry { Descriptor = near.Number, Wanted = wanted };
@@ -159,7 +132,6 @@ internal sealed class CommandPipes(bool expectsLittle) : IDisposable
                 (own[stream].Result & Descriptor.Readable) == 0
                     ? 0
                     : new Descriptor(own[stream].Descriptor, "a command's output").Read(buffer);
-            Printed += count;
             if (count > 0)
                 output.Write(isError: stream == 2, buffer.AsSpan(0, count));
             else

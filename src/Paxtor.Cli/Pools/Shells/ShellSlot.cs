@@ -23,7 +23,6 @@ internal sealed class ShellSlot
     private readonly bool readsWords;
     private readonly bool lacksShell;
     private ShellStart? own;
-    private long lastPrinted;
 
     /// <param name="settings">How commands run.</param>
     /// <param name="number">The number of the slot.</param>
@@ -135,14 +134,13 @@ internal sealed class ShellSlot
         int id = 0;
         try
         {
-            using CommandPipes pipes = new(expectsLittle: lastPrinted < buffer.Length);
+            using CommandPipes pipes = new();
             id = Start(text, words, Shell, directory, pipes.Open(command.Data is not null, !settings.SharesTerminal));
             guard?.Note(Number, id);
             GroupStopper stopper = new(id, settings.Timeout, cancellationToken);
             int code;
             using (stopper)
                 code = pipes.Serve(id, InputOf(command), output, buffer);
-            lastPrinted = pipes.Printed;
             if (stopper.WasStopped && !stopper.TimedOut)
                 cancellationToken.ThrowIfCancellationRequested();
             return (code, stopper.TimedOut);
