@@ -13,30 +13,18 @@ namespace Paxtor.Coordination;
 /// </remarks>
 public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation[] Else)
 {
-    private Activity? trace;
-    private LoopCompletion<bool>? ordered;
-    private StoreKey lazyUnderPrefix;
-
     /// <summary>
     /// The activity that the transaction belongs to, for traces. Usually null. It does not change what the transaction
     /// does.
     /// </summary>
-    public Activity? Trace
-    {
-        get => trace;
-        init => trace = value;
-    }
+    public Activity? Trace { get; init; }
 
     /// <summary>
     /// Completed when all later requests will see the changes of the transaction, although they are not durable yet. If
     /// the leader fails at that moment, they may be lost, or come later. The result says what has happened. Null, the
     /// default, if no caller needs this. Some engines never complete it.
     /// </summary>
-    public LoopCompletion<bool>? Ordered
-    {
-        get => ordered;
-        init => ordered = value;
-    }
+    public LoopCompletion<bool>? Ordered { get; init; }
 
     /// <summary>
     /// The prefix of a queue that the transaction changes. The leader may delay it by about 1 ms, so that it shares a
@@ -44,11 +32,7 @@ public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation
     /// these bytes, since no one waits for the change then. Without, it does so if several do and stay, since the
     /// caller has to wait anyway. Empty, the default: no delay.
     /// </summary>
-    public StoreKey LazyUnderPrefix
-    {
-        get => lazyUnderPrefix;
-        init => lazyUnderPrefix = value;
-    }
+    public StoreKey LazyUnderPrefix { get; init; }
 
     /// <summary>Makes a transaction without conditions.</summary>
     /// <param name="operations">The operations, in order.</param>
@@ -58,11 +42,4 @@ public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation
     public bool IsReadOnly =>
         Array.TrueForAll(Then, static o => o.Kind == OperationKind.Get)
         && Array.TrueForAll(Else, static o => o.Kind == OperationKind.Get);
-
-    /// <summary>Prepares the transaction for its next use. See <see cref="IKeepsNoTransaction"/>.</summary>
-    internal Transaction Reuse(Activity? trace, LoopCompletion<bool>? ordered, StoreKey lazyUnderPrefix)
-    {
-        (this.trace, this.ordered, this.lazyUnderPrefix) = (trace, ordered, lazyUnderPrefix);
-        return this;
-    }
 }

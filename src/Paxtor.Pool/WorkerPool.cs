@@ -91,8 +91,6 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
             _ = UserHome.Directory();
         string here = options.Host
             ?? (options.Node is null && hosts.All(static h => h.IsHere) ? "localhost" : System.Net.Dns.GetHostName());
-        if (!PoolMaster.IsForThisMachine(options, here))
-            TlsWarmUp.Begin();
         PoolMaster started = await PoolMaster
             .StartAsync(options, hosts, here, loggerFactory, cancellationToken)
             .ConfigureAwait(false);

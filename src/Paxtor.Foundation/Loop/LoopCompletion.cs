@@ -15,7 +15,6 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
     private T? result;
     private Exception? error;
     private bool completed;
-    private bool isTaken;
     private Action<object?>? continuation;
     private object? continuationState;
 
@@ -56,17 +55,6 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
         return true;
     }
 
-    /// <summary>
-    /// Makes it as new, if its result was taken. The caller must know that no one else still uses it.
-    /// </summary>
-    internal bool TryReset()
-    {
-        if (!isTaken)
-            return false;
-        (result, continuationState, completed, isTaken) = (default, null, false, false);
-        return true;
-    }
-
     private void Complete()
     {
         completed = true;
@@ -103,7 +91,6 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
             throw new InvalidOperationException("The result was asked for before it was there.");
         if (error is not null)
             System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(error);
-        isTaken = true;
         return result!;
     }
 

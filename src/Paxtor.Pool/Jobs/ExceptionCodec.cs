@@ -25,8 +25,7 @@ internal static class ExceptionCodec
     /// <returns>Nothing if the exception, or one of its inner exceptions, has a value that cannot be sent.</returns>
     public static ReadOnlyMemory<byte> Write(Exception exception, FaultInfo fault, IPayloadSerializer serializer)
     {
-        ProtoWriter writer = FrameWriter.Take();
-        writer.LimitBytes = BytesMax;
+        ProtoWriter writer = new(128) { LimitBytes = BytesMax };
         try
         {
             return TryWrite(writer, exception, fault, serializer) && !writer.IsOverLimit
@@ -38,10 +37,6 @@ internal static class ExceptionCodec
 #pragma warning restore CA1031
         {
             return default;
-        }
-        finally
-        {
-            FrameWriter.Return(writer);
         }
     }
 

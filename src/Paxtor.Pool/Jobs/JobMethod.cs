@@ -226,15 +226,13 @@ internal sealed class JobMethod
     {
         if (resultCodec is null)
             return default;
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         PayloadWriter payload = new(writer, serializer);
         resultCodec.Write(ref payload, 1, value);
         // A large result keeps the buffer, so that it is not copied.
         if (writer.Length > LargeValue.InlineBytesMax)
             return writer.WrittenMemory;
-        byte[] bytes = writer.Written.ToArray();
-        FrameWriter.Return(writer);
-        return bytes;
+        return writer.Written.ToArray();
     }
 
     /// <summary>Reads a result.</summary>

@@ -100,13 +100,7 @@ internal sealed partial class PoolMaster
 
         next.Options.MasterGrace = node.Limits.MasterGrace;
         string host = NodeName.HostOf(node.Name);
-        PoolMaster master = new(
-            next.Options,
-            host,
-            new WorkerStarter(next.Options, []),
-            node,
-            node.Loggers.CreateLogger("Paxtor.Pool")
-        )
+        PoolMaster master = new(next.Options, host, node, node.Loggers.CreateLogger("Paxtor.Pool"))
         {
             credentials = credentials with
             {

@@ -43,11 +43,11 @@ internal sealed partial class PoolMaster
     private Task? stop;
     private long incarnations;
 
-    private PoolMaster(PoolOptions options, string here, WorkerStarter starter, PoolNode node, ILogger log)
+    private PoolMaster(PoolOptions options, string here, PoolNode node, ILogger log)
     {
         this.options = options;
         this.here = here;
-        this.starter = starter;
+        starter = new WorkerStarter(options);
         this.log = log;
         Node = node;
         wanted = new WantedWorkers(here);
@@ -71,7 +71,7 @@ internal sealed partial class PoolMaster
 
     /// <summary>
     /// Starts the master's node and its lifelines. No node can join before <see cref="OpenAsync"/>, but workers can be
-    /// started from now on. Those on this machine begin to load their program at once, while the node starts.
+    /// started from now on.
     /// </summary>
     public static async Task<PoolMaster> StartAsync(
         PoolOptions options,
@@ -81,34 +81,18 @@ internal sealed partial class PoolMaster
         CancellationToken cancellationToken
     )
     {
-        // Not if the application has a cluster: one of its nodes may run there already, and is attached instead.
-        WorkerLocation[] early = options.Node is null
-            ? [.. WorkerLocation.Of(hosts, options.Name, here).Where(static p => p.IsHere).Take(WorkerStarts.AtOnce)]
-            : [];
-        WorkerStarter made = new(options, early);
-        PoolNode node;
-        JoinCredentials given;
-        try
-        {
-            (node, given) = await PoolNode
-                .BeginMasterAsync(
-                    options.Name,
-                    here,
-                    IsForThisMachine(options, here),
-                    PoolLimits.Of(options, hosts),
-                    JobPool.Declare,
-                    loggers,
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
-        }
-        catch
-        {
-            await made.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-
-        PoolMaster master = new(options, here, made, node, loggers.CreateLogger("Paxtor.Pool")) { hosts = hosts };
+        (PoolNode node, JoinCredentials given) = await PoolNode
+            .BeginMasterAsync(
+                options.Name,
+                here,
+                IsForThisMachine(options, here),
+                PoolLimits.Of(options, hosts),
+                JobPool.Declare,
+                loggers,
+                cancellationToken
+            )
+            .ConfigureAwait(false);
+        PoolMaster master = new(options, here, node, loggers.CreateLogger("Paxtor.Pool")) { hosts = hosts };
         try
         {
             master.lifelines = ServeLifelines(node, given, master.IsKept, master.OnLifelineEnded, master.log);
@@ -520,7 +504,6 @@ internal sealed partial class PoolMaster
         try
         {
             await AbandonStartsAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await starter.DisposeAsync().ConfigureAwait(false);
             PoolMemberInfo[] others = [.. Node.Members.Where(m => m.Node != Node.Name)];
             Task[] gone =
             [

@@ -10,7 +10,7 @@ internal sealed class CallWriter(bool isShared)
     private List<LargeValue>? large;
 
     /// <summary>The writer. <see cref="TakeOut"/> replaces it.</summary>
-    public ProtoWriter Writer { get; private set; } = FrameWriter.Take();
+    public ProtoWriter Writer { get; private set; } = new(128);
 
     /// <summary>Takes the last value out of the call if it is large.</summary>
     /// <param name="mark">The length of the call without the value.</param>
@@ -35,7 +35,6 @@ internal sealed class CallWriter(bool isShared)
     {
         large?.ForEach(value => value.Reference.Write(Writer, JobCallProto.FetchedField));
         byte[] bytes = Writer.Written.ToArray();
-        FrameWriter.Return(Writer);
         long own = bytes.Length - (before?.Bytes.Length ?? 0);
         return large is null
             ? new EncodedCall(bytes, before?.Values, own)

@@ -19,8 +19,7 @@ internal sealed class LargeValue(ReadOnlyMemory<byte> bytes, bool isReceiver, bo
     public const int SharedInlineBytesMax = 4 * 1024;
 
     /// <summary>
-    /// The size of the pieces in which values travel. The buffers for smaller messages are used again, and arrays of
-    /// this size are not on the large object heap.
+    /// The size of the pieces in which values travel. Arrays of this size are not on the large object heap.
     /// </summary>
     public const int PieceBytes = 64_000;
 

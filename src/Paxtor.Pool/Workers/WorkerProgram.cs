@@ -31,10 +31,7 @@ internal static class WorkerProgram
         {
             WorkerSettings settings = WorkerSettings.Read(SettingsInput.ReadLine());
             if (!settings.Credentials.IsLoopbackOnly)
-            {
-                TlsWarmUp.Begin();
                 MasterRoute.Find(settings, Environment.GetEnvironmentVariable("SSH_CONNECTION"));
-            }
 
             settings.Culture?.Check(settings.Name);
             settings.Culture?.MakeDefault();

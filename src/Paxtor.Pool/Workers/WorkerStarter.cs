@@ -8,8 +8,7 @@ namespace Paxtor.Pool.Workers;
 
 /// <summary>Starts workers, each by a shell. On another machine, the shell runs through the remote shell.</summary>
 /// <param name="options">The settings of the pool.</param>
-/// <param name="early">Workers on this machine whose shells start at once. They wait for their settings.</param>
-internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocation> early) : IAsyncDisposable
+internal sealed class WorkerStarter(PoolOptions options)
 {
     private readonly Lock gate = new();
     private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
@@ -18,28 +17,6 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 
     /// <summary>The first shell of each start that is under way.</summary>
     private readonly ConcurrentDictionary<string, ShellProcess> underWay = new(StringComparer.Ordinal);
-
-    /// <summary>
-    /// The shells that were started with the master's node, and that no start has taken yet. Their workers load the
-    /// program meanwhile, and wait for their settings, or for this process to exit. The taker gets any error.
-    /// </summary>
-    private readonly ConcurrentDictionary<string, Task<ShellProcess>> prestarted = new(
-        early.Select(one => KeyValuePair.Create(one.Node, Task.Run(() => RunHere(options, one)))),
-        StringComparer.Ordinal
-    );
-
-    /// <summary>Ends workers whose shells were started early, and which are not needed.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        foreach (string node in prestarted.Keys)
-        {
-            if (!prestarted.TryRemove(node, out Task<ShellProcess>? shell))
-                continue;
-            await ((Task)shell).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (shell.IsCompletedSuccessfully)
-                await EndAsync(await shell.ConfigureAwait(false)).ConfigureAwait(false);
-        }
-    }
 
     /// <summary>Whether a worker is being started, and the shell on its host has answered.</summary>
     public bool HasAnswered(WorkerLocation location) =>
@@ -68,9 +45,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         };
         try
         {
-            shell = prestarted.TryRemove(location.Node, out Task<ShellProcess>? begun)
-                ? await begun.ConfigureAwait(false)
-                : Run(location);
+            shell = Run(location);
             underWay[location.Node] = shell;
             string? verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             if (verdict == ShellScript.Missing)
@@ -177,7 +152,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
         return new PoolStartFailure(location.Host, location.Node, reason, ran ? location.OutputFile : null, lines);
     }
 
-    private static ShellProcess RunHere(PoolOptions options, WorkerLocation location)
+    private ShellProcess RunHere(WorkerLocation location)
     {
         WorkerPlatform.Check();
         ProgramCache.Fill(WorkerFiles.OfThisProcess());
@@ -195,7 +170,7 @@ internal sealed class WorkerStarter(PoolOptions options, IEnumerable<WorkerLocat
 
     private ShellProcess Run(WorkerLocation location) =>
         location.IsHere
-            ? RunHere(options, location)
+            ? RunHere(location)
             : RunThere(
                 location.Settings,
                 ShellScript.Start(location, NewId(), options.DotNet, options),

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.ObjectPools;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Voter;
@@ -19,7 +18,6 @@ namespace Paxtor.Quorum.Client;
 /// </remarks>
 internal sealed class QuorumCallDispatcher(EventLoop loop, VoterSet voters, QuorumStoreOptions options)
 {
-    private readonly ObjectPool<StoreCall> pool = new(options.MaxInFlight);
     private readonly SlotTable<StoreCall> inFlight = new(options.MaxInFlight, loop.Random);
 
     /// <summary>The unanswered calls. All have the same time-out, so they are ordered by deadline.</summary>
@@ -50,9 +48,15 @@ internal sealed class QuorumCallDispatcher(EventLoop loop, VoterSet voters, Quor
     {
         long now = loop.Time.GetTimestamp();
         loop.AssertCurrent();
-        StoreCall call = pool.Rent() ?? new(loop, pool);
-        call.Begin(kind, transaction, lease, timeToLive, now + timeoutTicks);
-        call.Exchange = exchange;
+        StoreCall call = new(loop)
+        {
+            Kind = kind,
+            Transaction = transaction,
+            Lease = lease,
+            TimeToLive = timeToLive,
+            Deadline = now + timeoutTicks,
+            Exchange = exchange,
+        };
         if (refusal is not null)
         {
             call.SetException(new InvalidStoreRequestException(refusal));

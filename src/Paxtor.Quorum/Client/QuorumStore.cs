@@ -20,12 +20,7 @@ namespace Paxtor.Quorum.Client;
 /// answer late or never. They have authenticated, so they are trusted. If a frame is malformed all the same, its
 /// connection is closed.
 /// </remarks>
-internal sealed partial class QuorumStore
-    : ICoordinationStore,
-        IStoreStatus,
-        IKeepsNoTransaction,
-        INetworkHandler,
-        ILocalClient
+internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, INetworkHandler, ILocalClient
 {
     private readonly VoterSet voters;
     private readonly QuorumCallDispatcher calls;

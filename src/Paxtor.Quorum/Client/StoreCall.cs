@@ -2,7 +2,6 @@ using System.Runtime.ExceptionServices;
 using System.Threading.Tasks.Sources;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.ObjectPools;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Wire;
@@ -22,11 +21,8 @@ internal enum CallKind
     Report,
 }
 
-/// <summary>
-/// A call of the store: its request, its result, and the continuation of its caller. The object is pooled, and is
-/// reused after its result was taken. A second use of its task throws.
-/// </summary>
-internal sealed class StoreCall(EventLoop loop, ObjectPool<StoreCall> pool)
+/// <summary>A call of the store: its request, its result, and the continuation of its caller.</summary>
+internal sealed class StoreCall(EventLoop loop)
     : LoopItem,
         IValueTaskSource<TransactionResult>,
         IValueTaskSource<TimeSpan>,
@@ -38,22 +34,21 @@ internal sealed class StoreCall(EventLoop loop, ObjectPool<StoreCall> pool)
     private TimeSpan timeToLiveResult;
     private Exception? error;
     private bool completed;
-    private short version;
 
-    public CallKind Kind { get; private set; }
+    public CallKind Kind { get; init; }
 
-    public Transaction? Transaction { get; private set; }
+    public Transaction? Transaction { get; init; }
 
-    public LeaseId Lease { get; private set; }
+    public LeaseId Lease { get; init; }
 
     /// <summary>Grant: the requested time to live.</summary>
-    public TimeSpan TimeToLive { get; private set; }
+    public TimeSpan TimeToLive { get; init; }
 
     /// <summary>What a call sends and gets that is not about the store; null for other calls.</summary>
-    public LeaderExchange? Exchange { get; set; }
+    public LeaderExchange? Exchange { get; init; }
 
     /// <summary>The timestamp at which the call times out.</summary>
-    public long Deadline { get; private set; }
+    public long Deadline { get; init; }
 
     /// <summary>The voter it was sent to; null while it waits to be sent.</summary>
     public VoterLink? Voter { get; set; }
@@ -85,20 +80,11 @@ internal sealed class StoreCall(EventLoop loop, ObjectPool<StoreCall> pool)
             _ => RequestOperation.Write,
         };
 
-    public ValueTask<TransactionResult> TransactionTask => new(this, version);
+    public ValueTask<TransactionResult> TransactionTask => new(this, 0);
 
-    public ValueTask<TimeSpan> TimeToLiveTask => new(this, version);
+    public ValueTask<TimeSpan> TimeToLiveTask => new(this, 0);
 
-    public ValueTask Task => new(this, version);
-
-    public void Begin(CallKind kind, Transaction? transaction, LeaseId lease, TimeSpan timeToLive, long deadline)
-    {
-        Kind = kind;
-        Transaction = transaction;
-        Lease = lease;
-        TimeToLive = timeToLive;
-        Deadline = deadline;
-    }
+    public ValueTask Task => new(this, 0);
 
     public void SetResult(TransactionResult result)
     {
@@ -139,29 +125,24 @@ internal sealed class StoreCall(EventLoop loop, ObjectPool<StoreCall> pool)
             loop.Post(this);
     }
 
-    public ValueTaskSourceStatus GetStatus(short token)
-    {
-        CheckToken(token);
-        return !completed ? ValueTaskSourceStatus.Pending
-            : error is null ? ValueTaskSourceStatus.Succeeded
-            : ValueTaskSourceStatus.Faulted;
-    }
+    public ValueTaskSourceStatus GetStatus(short token) =>
+        !completed ? ValueTaskSourceStatus.Pending
+        : error is null ? ValueTaskSourceStatus.Succeeded
+        : ValueTaskSourceStatus.Faulted;
 
     TransactionResult IValueTaskSource<TransactionResult>.GetResult(short token)
     {
-        TransactionResult? result = transactionResult;
-        Finish(token);
-        return result!;
+        ThrowUnlessSucceeded();
+        return transactionResult!;
     }
 
     TimeSpan IValueTaskSource<TimeSpan>.GetResult(short token)
     {
-        TimeSpan result = timeToLiveResult;
-        Finish(token);
-        return result;
+        ThrowUnlessSucceeded();
+        return timeToLiveResult;
     }
 
-    void IValueTaskSource.GetResult(short token) => Finish(token);
+    void IValueTaskSource.GetResult(short token) => ThrowUnlessSucceeded();
 
     public void OnCompleted(
         Action<object?> continuation,
@@ -171,7 +152,6 @@ internal sealed class StoreCall(EventLoop loop, ObjectPool<StoreCall> pool)
     )
     {
         loop.AssertCurrent();
-        CheckToken(token);
         if (this.continuation is not null)
             throw new InvalidOperationException("A call is awaited once.");
         this.continuation = continuation;
@@ -180,29 +160,12 @@ internal sealed class StoreCall(EventLoop loop, ObjectPool<StoreCall> pool)
             loop.Post(this);
     }
 
-    /// <summary>Takes the result, and returns the object to the pool.</summary>
-    private void Finish(short token)
+    private void ThrowUnlessSucceeded()
     {
-        CheckToken(token);
         if (!completed)
             throw new InvalidOperationException("The result was asked for before it was there.");
-        Exception? thrown = error;
-        version++;
-        completed = false;
-        error = null;
-        transactionResult = null;
-        Transaction = null;
-        Exchange = null;
-        loop.AssertCurrent();
-        pool.Return(this);
-        if (thrown is not null)
-            ExceptionDispatchInfo.Throw(thrown);
-    }
-
-    private void CheckToken(short token)
-    {
-        if (token != version)
-            throw new InvalidOperationException("The result of a call was already taken.");
+        if (error is not null)
+            ExceptionDispatchInfo.Throw(error);
     }
 }
 

@@ -8,7 +8,7 @@ namespace Paxtor.Quorum.StateMachine;
 /// <summary>
 /// Changes for watches. All watches of the same keys share the object, so the changes are encoded once.
 /// </summary>
-internal sealed class WatchBatch
+internal sealed class WatchBatch(long upTo)
 {
     private readonly List<StoreChange> changes = [];
     private readonly ProtoWriter encoded = new(256);
@@ -17,7 +17,7 @@ internal sealed class WatchBatch
     public ReadOnlySpan<StoreChange> Changes => CollectionsMarshal.AsSpan(changes);
 
     /// <summary>The revision up to which all changes are reported after this batch.</summary>
-    public long Revision { get; private set; }
+    public long Revision { get; private set; } = upTo;
 
     /// <summary>The size of its keys and values in bytes.</summary>
     public long DataBytes { get; private set; }
@@ -48,15 +48,6 @@ internal sealed class WatchBatch
         }
 
         return events;
-    }
-
-    /// <summary>Empties the batch for changes up to a revision.</summary>
-    internal void Reset(long revision)
-    {
-        changes.Clear();
-        encoded.Clear();
-        DataBytes = 0;
-        Revision = revision;
     }
 
     /// <summary>Sets <see cref="Revision"/> to a later one.</summary>

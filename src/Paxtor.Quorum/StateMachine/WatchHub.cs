@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Paxtor.Coordination;
-using Paxtor.Foundation.ObjectPools;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.StateMachine;
@@ -28,8 +27,6 @@ internal sealed partial class WatchHub
 
     /// <summary>The groups with changes that were not delivered yet.</summary>
     private readonly List<WatchGroup> touched = [];
-
-    private readonly ObjectPool<WatchBatch> spareBatches = new(int.MaxValue);
 
     /// <summary>The watches that were closed during an enumeration of their groups.</summary>
     private readonly List<StoreWatcher> closedMeanwhile = [];
@@ -126,13 +123,12 @@ internal sealed partial class WatchHub
     public void Progress(long minimumLag)
     {
         DeliverWaiting();
-        WatchBatch batch = TakeBatch(revision);
+        WatchBatch batch = new(revision);
         walks++;
         WatchGroup[] groups = [.. singles.Values, .. ranges]; // a copy, because sinks may open watches
         foreach (WatchGroup group in groups)
             NotifyProgress(group, batch, minimumLag);
         EndWalk();
-        spareBatches.Return(batch);
     }
 
     private static void NotifyProgress(WatchGroup group, WatchBatch batch, long minimumLag)
@@ -186,13 +182,6 @@ internal sealed partial class WatchHub
         closedMeanwhile.Clear();
     }
 
-    private WatchBatch TakeBatch(long upTo)
-    {
-        WatchBatch batch = spareBatches.Rent() ?? new WatchBatch();
-        batch.Reset(upTo);
-        return batch;
-    }
-
     // Delivery to the sinks.
 
     /// <summary>
@@ -234,7 +223,6 @@ internal sealed partial class WatchHub
 
             batch.Extend(revision);
             Deliver(group, batch);
-            spareBatches.Return(batch);
             group.Pending = null;
         }
 
@@ -263,10 +251,7 @@ internal sealed partial class WatchHub
         history = newHistory;
         revision = newRevision;
         foreach (WatchGroup group in touched)
-        {
-            spareBatches.Return(group.Pending!);
             group.Pending = null; // the new history has these changes
-        }
 
         touched.Clear();
         List<StoreWatcher> all = [];
@@ -298,7 +283,7 @@ internal sealed partial class WatchHub
     {
         if (group.Pending is null)
         {
-            group.Pending = TakeBatch(change.Revision);
+            group.Pending = new WatchBatch(change.Revision);
             touched.Add(group);
         }
 
@@ -340,7 +325,6 @@ internal sealed partial class WatchHub
 
     private void Feed(StoreWatcher watcher)
     {
-        WatchBatch? batch = null;
         long next = watcher.NextRevision;
         while (!watcher.IsClosed && next <= revision)
         {
@@ -352,14 +336,11 @@ internal sealed partial class WatchHub
                 break;
             }
 
-            batch ??= TakeBatch(0);
+            WatchBatch batch = new(next);
             next = Fill(batch, watcher.Group, next) + 1;
             if (batch.Changes.Length > 0 && !Offer(watcher, batch, batch.Changes[0].Revision))
                 break;
         }
-
-        if (batch is not null)
-            spareBatches.Return(batch);
     }
 
     /// <summary>
@@ -367,7 +348,6 @@ internal sealed partial class WatchHub
     /// </summary>
     private long Fill(WatchBatch batch, WatchGroup group, long from)
     {
-        batch.Reset(from);
         int index = history.IndexOf(from);
         while (index < history.Count && batch.Changes.Length < batchChangesMax && batch.DataBytes < BatchDataBytesMax)
         {

@@ -68,7 +68,7 @@ internal sealed partial class QuorumVoter
 
     private void OnRaft(PeerConnection from, ReadOnlySpan<byte> bytes)
     {
-        RaftMessage message = RaftCodec.Read(bytes, received);
+        RaftMessage message = RaftCodec.Read(bytes);
         if (driver is null || !from.IsBound)
             return;
         if (message.From != from.VoterId || message.To != driver.Raft.Id)

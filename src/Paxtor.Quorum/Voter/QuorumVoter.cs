@@ -60,7 +60,6 @@ internal sealed partial class QuorumVoter : INetworkHandler
     private readonly ElectionTimer elections;
     private readonly LeaderDelays delays;
     private readonly Wake wake;
-    private readonly LogMemory received = new();
     private RecoveredState? recovered;
     private RaftDriver? driver;
     private MembershipLeader? membership;

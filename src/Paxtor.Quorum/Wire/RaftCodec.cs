@@ -37,7 +37,7 @@ internal static class RaftCodec
 
     /// <summary>Reads a frame, without the byte of its kind. The data of the entries are slices of one copy.</summary>
     /// <exception cref="WireFormatException">The bytes are not a message, or the core would refuse it.</exception>
-    public static RaftMessage Read(ReadOnlySpan<byte> message, LogMemory memory)
+    public static RaftMessage Read(ReadOnlySpan<byte> message)
     {
         RaftProto raft = RaftProto.Read(message);
         if (raft.Type is <= 0 or > (int)RaftMessageType.CommitNotice or (int)RaftMessageType.InstallSnapshot)
@@ -55,17 +55,17 @@ internal static class RaftCodec
             RejectHint = raft.RejectHint,
             Reject = raft.Reject,
             Transfer = raft.Transfer,
-            Entries = raft.Entries.Count == 0 ? null : ReadEntries(raft, message, memory),
+            Entries = raft.Entries.Count == 0 ? null : ReadEntries(raft, message),
         };
     }
 
-    private static RaftEntry[] ReadEntries(in RaftProto raft, ReadOnlySpan<byte> message, LogMemory memory)
+    private static RaftEntry[] ReadEntries(in RaftProto raft, ReadOnlySpan<byte> message)
     {
         if (raft.Type != (int)RaftMessageType.Append)
             throw new WireFormatException("a Raft message that is not an append has entries");
         if (raft.LogIndex > ulong.MaxValue - (ulong)raft.Entries.Count)
             throw new WireFormatException("an append has an invalid log position");
-        ReadOnlyMemory<byte> copy = memory.Copy(message);
+        ReadOnlyMemory<byte> copy = message.ToArray();
         RaftEntry[] entries = new RaftEntry[raft.Entries.Count];
         int i = 0;
         foreach (ReadOnlySpan<byte> bytes in raft.Entries)

@@ -107,12 +107,7 @@ internal static class StoreCodec
         if (!answer.HasTransaction)
             throw Unexpected(answer);
         TransactionResultProto result = TransactionResultProto.Read(answer.Transaction);
-        RepeatedField results = result.Results;
-        if (results.Count > 2)
-            return new TransactionResult(result.Succeeded, result.Revision, results.Select(ReadOperationResult));
-        OperationResult? first = results.MoveNext() ? ReadOperationResult(results.Current) : null;
-        OperationResult? second = results.MoveNext() ? ReadOperationResult(results.Current) : null;
-        return new TransactionResult(result.Succeeded, result.Revision, CommonResults.Of(first, second));
+        return new TransactionResult(result.Succeeded, result.Revision, result.Results.Select(ReadOperationResult));
     }
 
     /// <summary>Writes the answer to a grant or keep-alive; with 0, the answer to a revocation.</summary>
@@ -198,9 +193,7 @@ internal static class StoreCodec
         OperationResultProto result = OperationResultProto.Read(bytes);
         if (result.Kind is < OperationKind.Get or > OperationKind.Delete)
             throw new WireFormatException("the result of an operation is of an unknown kind");
-        return result.Items.Count == 0
-            ? CommonResults.WithoutItems(result.Kind, result.Count)
-            : new OperationResult(result.Kind, result.Items.Select(ReadKeyValue), result.Count);
+        return new OperationResult(result.Kind, result.Items.Select(ReadKeyValue), result.Count);
     }
 
     private static Exception Unexpected(in StoreResponseProto answer) =>

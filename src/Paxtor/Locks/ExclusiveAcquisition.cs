@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
@@ -24,7 +23,7 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
     : QueueProtocol(service, owner, pid, key),
         ILockQueueObserver
 {
-    private readonly KeyRange queue = service.QueueKeys.QueueOf(key);
+    private readonly KeyRange queue = LockQueueKeys.QueueOf(key);
     private StoreKey entryKey;
     private long slot = -1;
 
@@ -82,7 +81,6 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
     }
 
     /// <inheritdoc/>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
     protected override async ValueTask<bool> WaitForTurnAsync(Session session)
     {
         RetryBackoff backoff = new(Loop.Random);
@@ -157,7 +155,7 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
         ReadAsync(
             session,
             Operation.Get(entryKey),
-            QueueTransactions.ReadEnd(queue, last: true, CreateRevision == 0 ? long.MaxValue : CreateRevision - 1)
+            ReadEnd(last: true, CreateRevision == 0 ? long.MaxValue : CreateRevision - 1)
         );
 
     protected override Entered OnEntered(OperationResult[] results) => Found(results[0].First, CreateRevision);
@@ -187,7 +185,15 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
         results[0].First is { } first && first.Key != entryKey ? [first] : [];
 
     protected override Transaction EnterLast(Session session) =>
-        Service.Transactions.EnterLast(session, queue, entryKey, NewRecord(), Trace);
+        new(
+            [session.Fence.Compare, Compare.CreateIs(entryKey, 0)],
+            [ReadEnd(last: true), Operation.Put(entryKey, Service.Encode(NewRecord()), session.Lease)],
+            session.ReadKey
+        )
+        {
+            Trace = Trace,
+            LazyUnderPrefix = queue.Start,
+        };
 
     protected override Transaction EnterIfFree(Session session) =>
         new(
@@ -205,7 +211,7 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
     protected override void TakeSlots(Session session)
     {
         slot = Service.Slots.Take(Key, this);
-        entryKey = Service.QueueKeys.EntryIn(Key, queue, session.Lease, slot);
+        entryKey = LockQueueKeys.EntryIn(queue, session.Lease, slot);
         isPassedOn = false;
         base.TakeSlots(session);
     }
@@ -236,9 +242,23 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
             : null;
 
     protected override Transaction NewRemoval(LoopCompletion<bool>? ordered, Activity? trace) =>
-        Service.Transactions.Remove(queue, entryKey, readsFirst: successor is not null, trace, ordered);
+        new(
+            [],
+            successor is null ? [Operation.Delete(entryKey)] : [Operation.Delete(entryKey), ReadEnd(last: false)],
+            []
+        )
+        {
+            Trace = trace,
+            Ordered = ordered,
+            LazyUnderPrefix = ordered is null ? default : queue.Start,
+        };
 
-    protected override void Recycle(Transaction transaction) => Service.Transactions.Return(transaction);
+    /// <summary>Reads the first or the last entry of the queue.</summary>
+    private Operation ReadEnd(bool last, long upTo = 0) =>
+        Operation.Get(queue, SortTarget.CreateRevision, last, limit: 1, maxCreateRevision: upTo) with
+        {
+            IgnoresCount = true,
+        };
 
     /// <remarks>
     /// <para>If an acquisition of the same session waits for this one, the same transaction reads, after the deletion,

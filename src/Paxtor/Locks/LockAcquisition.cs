@@ -24,12 +24,8 @@ internal abstract class LockAcquisition(LockService service, LockOwnerState? own
     /// </summary>
     public static readonly TimeSpan RecordedWait = TimeSpan.FromSeconds(1);
 
-    private const int MaxPooledRequests = 16;
-
-    private static readonly List<LockRequest> NoRequests = [];
-
     /// <summary>The requests without an answer. It has some exactly while it is pending.</summary>
-    private List<LockRequest> requests = service.RequestLists.Rent() ?? new(1);
+    private readonly List<LockRequest> requests = new(1);
     private LoopAutoResetEvent? wake;
 
     /// <summary>Made at the first wait, if a caller has other locks.</summary>
@@ -378,9 +374,7 @@ internal abstract class LockAcquisition(LockService service, LockOwnerState? own
             Give(request);
         calls?.Dispose();
         requests.Clear();
-        if (requests.Capacity <= MaxPooledRequests)
-            Service.RequestLists.Return(requests);
-        requests = NoRequests;
+        requests.TrimExcess();
     }
 
     private void Give(LockRequest request)

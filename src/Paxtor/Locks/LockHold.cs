@@ -1,9 +1,7 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.ObjectPools;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 
@@ -118,9 +116,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
         // While a listener blocks this caller, the lock is still held, and the handle says so.
         Activity? span = Spans.HasListeners ? Trace = LockSpan.Begin(this) : null;
         MarkDisposed();
-        Release release = ObjectPool<Release>.RentShared() ?? new Release();
-        release.Hold = this;
-        acquisition.Loop.Post(release);
+        acquisition.Loop.PostPaced(static hold => hold.Finish(), this);
         // A lost lock needs no release. So the caller does not wait for the loop, which may have stopped.
         Task released = acquisition.IsLost ? Task.CompletedTask : done.Task;
         if (span is not null)
@@ -130,7 +126,6 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
 
     private void Finish() => LoopTasks.Run(acquisition.Loop, FinishAsync());
 
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder))]
     private async ValueTask FinishAsync()
     {
         await acquisition.ReleaseAsync(this).ConfigureAwait(false);
@@ -142,21 +137,5 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
         WaiveFailFast();
         CallerLock?.Leave();
         disposed = true;
-    }
-
-    /// <summary>Takes a release to the loop.</summary>
-    private sealed class Release : LoopItem
-    {
-        public LockHold? Hold { get; set; }
-
-        internal override bool IsPaced => true;
-
-        public override void Run()
-        {
-            LockHold hold = Hold!;
-            Hold = null;
-            ObjectPool<Release>.ReturnShared(this);
-            hold.Finish();
-        }
     }
 }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.ObjectPools;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.Sessions;
@@ -56,7 +55,6 @@ internal sealed class LockService
         LockMetrics.Publish();
         Store = new AdmittingStore(store, log);
         Loop = store.Loop;
-        Transactions = new QueueTransactions(store);
         Admission = new AdmissionGate(Store);
         Sessions = sessions;
         this.node = new Pid(node, incarnation, 0).Node;
@@ -108,13 +106,6 @@ internal sealed class LockService
 
     /// <summary>The slots of this node's acquisitions in their queues.</summary>
     public LockQueueSlots Slots { get; } = new();
-
-    public QueueTransactions Transactions { get; }
-
-    public RecentQueueKeys QueueKeys { get; } = new();
-
-    /// <summary>The lists in which acquisitions keep their requests until they own the lock.</summary>
-    public ObjectPool<List<LockRequest>> RequestLists { get; } = new(512);
 
     /// <summary>Guards the making and the cancelling of <see cref="LockHandle.Lost"/>.</summary>
     public Lock LostGate { get; } = new();

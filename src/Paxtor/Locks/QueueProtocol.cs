@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
@@ -48,7 +47,6 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
     /// Runs until the lock is owned. If no request needs the acquisition any more, it ends when its entries are
     /// removed, or when the session has ended.
     /// </summary>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder))]
     public async ValueTask RunAsync()
     {
         if (!Service.Leftovers.IsEmpty)
@@ -151,9 +149,6 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
     /// <summary>Called when the entries are gone, with the response to their removal if there was one.</summary>
     protected virtual void OnRemoved(TransactionResult? result) { }
 
-    /// <summary>Takes back an answered transaction of <see cref="EnterLast"/> or <see cref="NewRemoval"/>.</summary>
-    protected virtual void Recycle(Transaction transaction) { }
-
     /// <summary>Waits in the queue until anything has changed.</summary>
     protected ValueTask<bool> WaitForChangeAsync() => MustAnswerTries ? AnswerTriesAsync() : WakeUp.WaitAsync();
 
@@ -176,7 +171,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
         }
 
         PassOn();
-        LoopCompletion<bool> firstTry = Service.Transactions.RentOrdered();
+        LoopCompletion<bool> firstTry = new(Loop);
         LoopTasks.Run(Loop, RemoveAsync(Session!, firstTry, trace));
         return new ValueTask(firstTry, 0);
     }
@@ -186,7 +181,6 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
     /// once. Otherwise these requests are answered with the present owner.
     /// </summary>
     /// <returns>Null when the store has no entry and never will, or the lease has ended.</returns>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
     private async ValueTask<Entered?> EnterAsync(Session session)
     {
         TakeSlots(session);
@@ -202,8 +196,6 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
             {
                 Transaction transaction = waits ? EnterLast(session) : EnterIfFree(session);
                 commit = session.Fence.Judge(await Service.Store.CommitAsync(transaction).ConfigureAwait(false), used);
-                if (waits)
-                    Recycle(transaction);
             }
             catch (InvalidStoreRequestException e)
             {
@@ -273,7 +265,6 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
     /// <param name="session">The session of the entries.</param>
     /// <param name="firstTry">Completed when the caller of the release need not wait any longer, or null.</param>
     /// <param name="trace">The activity of the release, or null.</param>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder))]
     private async ValueTask RemoveAsync(Session session, LoopCompletion<bool>? firstTry, Activity? trace = null)
     {
         RetryBackoff backoff = new(Loop.Random);
@@ -284,9 +275,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
         {
             try
             {
-                Transaction transaction = NewRemoval(firstTry, trace);
-                result = await Service.Store.CommitAsync(transaction).ConfigureAwait(false);
-                Recycle(transaction);
+                result = await Service.Store.CommitAsync(NewRemoval(firstTry, trace)).ConfigureAwait(false);
                 break;
             }
             catch (StoreException e) when (StoreErrors.MayPass(e))
@@ -304,8 +293,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
 
         ReturnSlots(mayComeLate);
         OnRemoved(result);
-        if (firstTry?.TrySetResult(true) == false)
-            Service.Transactions.Return(firstTry);
+        firstTry?.TrySetResult(true);
     }
 
     private async ValueTask<bool> AnswerTriesAsync()

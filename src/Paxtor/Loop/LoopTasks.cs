@@ -1,7 +1,5 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.ObjectPools;
 
 namespace Paxtor.Loop;
 
@@ -15,7 +13,7 @@ internal static class LoopTasks
     public static void Run(EventLoop loop, ValueTask recipe)
     {
         if (!recipe.IsCompletedSuccessfully)
-            (ObjectPool<Observer>.RentShared() ?? new Observer()).Watch(loop, recipe);
+            _ = ObserveAsync(loop, recipe);
     }
 
     /// <summary>
@@ -60,40 +58,17 @@ internal static class LoopTasks
     }
 
     /// <summary>Takes the outcome of a task that no one awaits.</summary>
-    private sealed class Observer
+    private static async Task ObserveAsync(EventLoop loop, ValueTask recipe)
     {
-        private readonly Action onEnded;
-        private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter awaiter;
-        private EventLoop? loop;
-
-        public Observer() => onEnded = OnEnded;
-
-        public void Watch(EventLoop on, ValueTask recipe)
+        try
         {
-            (loop, awaiter) = (on, recipe.ConfigureAwait(false).GetAwaiter());
-            if (awaiter.IsCompleted)
-                OnEnded();
-            else
-                awaiter.UnsafeOnCompleted(onEnded);
+            await recipe.ConfigureAwait(false);
         }
-
-        private void OnEnded()
-        {
-            try
-            {
-#pragma warning disable VSTHRD002 // The task is completed.
-                awaiter.GetResult();
-#pragma warning restore VSTHRD002
-            }
 #pragma warning disable CA1031 // The loop throws it again, and reports it to the node.
-            catch (Exception e)
+        catch (Exception e)
 #pragma warning restore CA1031
-            {
-                loop!.Post(static error => ExceptionDispatchInfo.Throw(error), e);
-            }
-
-            (loop, awaiter) = (null, default);
-            ObjectPool<Observer>.ReturnShared(this);
+        {
+            loop.Post(static error => ExceptionDispatchInfo.Throw(error), e);
         }
     }
 }

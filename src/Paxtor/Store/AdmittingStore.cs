@@ -2,7 +2,6 @@ using System.Threading.Tasks.Sources;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.ObjectPools;
 
 namespace Paxtor.Store;
 
@@ -36,7 +35,6 @@ internal sealed partial class AdmittingStore : ICoordinationStore
     private readonly ICoordinationStore engine;
     private readonly ILogger log;
     private readonly Queue<Call> queue = new();
-    private readonly ObjectPool<Call> idle = new(MaxWindow);
     private double window = InitialWindow;
     private int inFlight;
     private int queuedAbove;
@@ -60,8 +58,8 @@ internal sealed partial class AdmittingStore : ICoordinationStore
 
     public bool HasQuorum => engine.HasQuorum;
 
-    /// <summary>How long the engine takes for writes.</summary>
-    public CommitLatency Latency { get; } = new();
+    /// <summary>The number of writes and the sum of their latencies, since their reader reset them.</summary>
+    public (long Count, TimeSpan Sum) Latency { get; set; }
 
     /// <summary>The number of transactions that the engine may have at once.</summary>
     public int Window => (int)window;
@@ -85,7 +83,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
     public ValueTask<TransactionResult> CommitAsync(Transaction transaction)
     {
         Loop.AssertCurrent();
-        Call call = idle.Rent() ?? new Call(this);
+        Call call = new(this);
         if (queue.Count > 0 || inFlight >= Window)
         {
             call.Queued = transaction;
@@ -94,7 +92,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
         }
         else if (!call.TrySend(transaction))
         {
-            return call.TakeOutcome();
+            return call.Outcome;
         }
 
         return call.Task;
@@ -171,24 +169,18 @@ internal sealed partial class AdmittingStore : ICoordinationStore
     private static partial void LogSlowedDown(ILogger log, int queued, long milliseconds, int window);
 
     /// <summary>
-    /// One transaction. It is pooled, and its caller continues directly after the engine's task. So a transaction that
-    /// does not queue costs neither an allocation nor an item of the loop.
+    /// One transaction. Its caller continues directly after the engine's task, so a transaction that does not queue
+    /// costs no item of the loop.
     /// </summary>
-    private sealed class Call : LoopItem, IValueTaskSource<TransactionResult>
+    private sealed class Call(AdmittingStore store) : LoopItem, IValueTaskSource<TransactionResult>
     {
-        private readonly AdmittingStore store;
-        private readonly Action onEnded;
         private ManualResetValueTaskSourceCore<bool> completion;
-        private ValueTask<TransactionResult> outcome;
         private long sentAt;
         private int position;
-        private int weight;
+        private bool isMeasured;
 
-        public Call(AdmittingStore store)
-        {
-            this.store = store;
-            onEnded = OnEnded;
-        }
+        /// <summary>The task of the engine.</summary>
+        public ValueTask<TransactionResult> Outcome { get; private set; }
 
         /// <summary>The transaction, while it queues.</summary>
         public Transaction? Queued { get; set; }
@@ -201,32 +193,23 @@ internal sealed partial class AdmittingStore : ICoordinationStore
         /// <summary>Gives the transaction to the engine. Returns false if it has ended at once.</summary>
         public bool TrySend(Transaction transaction)
         {
-            outcome = store.engine.CommitAsync(transaction);
-            if (outcome.IsCompleted)
+            Outcome = store.engine.CommitAsync(transaction);
+            if (Outcome.IsCompleted)
                 return false;
             sentAt = store.Loop.Time.GetTimestamp();
             position = ++store.inFlight;
-            weight = store.Latency.Weigh(transaction);
-            outcome.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(onEnded);
+            // Nobody waits for the commit of a release, which may therefore be delayed on purpose.
+            isMeasured = transaction.Ordered is null && !transaction.IsReadOnly;
+            Outcome.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(OnEnded);
             return true;
         }
 
         public void Refuse()
         {
-            outcome = ValueTask.FromException<TransactionResult>(
+            Outcome = ValueTask.FromException<TransactionResult>(
                 new NoQuorumException("The request was not sent: there is no quorum.")
             );
             store.Loop.Post(this);
-        }
-
-        /// <summary>Returns the completed task of the engine, and this object to the pool.</summary>
-        public ValueTask<TransactionResult> TakeOutcome()
-        {
-            ValueTask<TransactionResult> taken = outcome;
-            outcome = default;
-            completion.Reset();
-            store.idle.Return(this);
-            return taken;
         }
 
         public override void Run() => completion.SetResult(true);
@@ -235,13 +218,13 @@ internal sealed partial class AdmittingStore : ICoordinationStore
         {
             completion.GetResult(token);
 #pragma warning disable VSTHRD002 // The task is completed.
-            return TakeOutcome().GetAwaiter().GetResult();
+            return Outcome.GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
         }
 
         public ValueTaskSourceStatus GetStatus(short token) =>
             completion.GetStatus(token) == ValueTaskSourceStatus.Pending ? ValueTaskSourceStatus.Pending
-            : outcome.IsCompletedSuccessfully ? ValueTaskSourceStatus.Succeeded
+            : Outcome.IsCompletedSuccessfully ? ValueTaskSourceStatus.Succeeded
             : ValueTaskSourceStatus.Faulted;
 
         public void OnCompleted(
@@ -253,9 +236,9 @@ internal sealed partial class AdmittingStore : ICoordinationStore
 
         private void OnEnded()
         {
-            if (weight > 0)
-                store.Latency.Add(store.Loop.Time.GetElapsedTime(sentAt), weight);
-            store.Ended(sentAt, position, outcome.IsCompletedSuccessfully);
+            if (isMeasured)
+                store.Latency = (store.Latency.Count + 1, store.Latency.Sum + store.Loop.Time.GetElapsedTime(sentAt));
+            store.Ended(sentAt, position, Outcome.IsCompletedSuccessfully);
             Run();
         }
     }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Paxtor.Coordination;
 using Paxtor.Loop;
@@ -22,7 +21,6 @@ internal static class StoreRetry
     /// <param name="wake">Ends a pause between two attempts when it is set; null for none.</param>
     /// <param name="onDenied">Called with each denial; null for none.</param>
     /// <returns>The result, or null when the transaction is not wanted any more.</returns>
-    [AsyncMethodBuilder(typeof(LoopMethodBuilder<>))]
     public static async ValueTask<TransactionResult?> CommitAsync<TState>(
         ICoordinationStore store,
         Transaction transaction,

@@ -169,7 +169,7 @@ internal static class CodecSamples
         switch ((FrameKind)frame[0])
         {
             case FrameKind.Raft:
-                RaftCodec.Read(message, new LogMemory());
+                RaftCodec.Read(message);
                 break;
             case FrameKind.SnapshotChunk:
                 SnapshotChunkFrame.Read(message);

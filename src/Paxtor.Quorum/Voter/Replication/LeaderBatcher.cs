@@ -29,10 +29,9 @@ internal sealed class LeaderBatcher(
     private readonly TokenBaseGuard tokenBase = new(raft, machine, responder);
     private readonly ProtoWriter commands = new(4096);
     private readonly ProtoWriter own = new(256);
-    private readonly LogMemory proposed = new();
     private readonly List<LeaseId> endsMarked = [];
-    private WriteBatch batch = writes.Rent();
-    private ReadIndexRound round = reads.Rent();
+    private WriteBatch batch = new();
+    private ReadIndexRound round = new();
     private ulong lastContext;
 
     /// <summary>
@@ -67,7 +66,7 @@ internal sealed class LeaderBatcher(
     {
         foreach (ref readonly RequestOrigin origin in batch.Origins)
             responder.Answer(origin, ResponseStatus.NoQuorum, message);
-        batch.Clear();
+        batch = new();
         commands.Clear();
     }
 
@@ -204,9 +203,9 @@ internal sealed class LeaderBatcher(
     {
         if (batch.Origins.Length == 0)
             return;
-        ReadOnlyMemory<byte> data = proposed.Copy(commands.Written);
+        ReadOnlyMemory<byte> data = commands.Written.ToArray();
         WriteBatch sealing = batch;
-        batch = writes.Rent();
+        batch = new();
         commands.Clear();
         isUrgent = false;
         batchNumber++;
@@ -232,7 +231,6 @@ internal sealed class LeaderBatcher(
         if (sealing.LeaseCommands > 0)
             leaseCommands.Completed(sealing.LeaseCommands, applied: false);
         GiveBack(sealing, data, result, router);
-        writes.Return(sealing);
     }
 
     /// <summary>Tells the clients of a batch, each once, that later requests will see it.</summary>
@@ -270,7 +268,7 @@ internal sealed class LeaderBatcher(
         if (round.Items.Length == 0)
             return;
         ReadIndexRound sealing = round;
-        round = reads.Rent();
+        round = new();
         sealing.Context = ++lastContext;
         sealing.AtLeast = told.Term == raft.Term ? told.Index : 0;
         RaftReadResult result = raft.RequestReadIndex(sealing.Context);
@@ -287,8 +285,6 @@ internal sealed class LeaderBatcher(
             else
                 router.Route(item.Origin, item.Operation, sealing.Request(item));
         }
-
-        reads.Return(sealing);
     }
 
     private void RefuseAsFull(in RequestOrigin origin, long limit)

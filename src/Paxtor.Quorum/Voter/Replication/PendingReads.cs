@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Paxtor.Foundation.ObjectPools;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
 
@@ -9,24 +8,12 @@ namespace Paxtor.Quorum.Voter;
 internal sealed class PendingReads(Responder responder)
 {
     private readonly Queue<ReadIndexRound> queue = new();
-    private readonly ObjectPool<ReadIndexRound> pool = new(16);
 
     /// <summary>The number of rounds.</summary>
     public int Count => queue.Count;
 
     /// <summary>The size of their requests in bytes.</summary>
     public long Bytes { get; private set; }
-
-    public ReadIndexRound Rent() => pool.Rent() ?? new ReadIndexRound();
-
-    public void Return(ReadIndexRound round)
-    {
-        // A large buffer is not reused, so that its memory is freed.
-        bool large = round.Bytes > 1 << 16;
-        round.Clear();
-        if (!large)
-            pool.Return(round);
-    }
 
     public void Add(ReadIndexRound round)
     {
@@ -49,7 +36,7 @@ internal sealed class PendingReads(Responder responder)
 
     /// <summary>
     /// Takes the oldest round, if it is confirmed and outdated or its read index is applied. The caller answers or
-    /// routes its requests, and returns it to the pool.
+    /// routes its requests.
     /// </summary>
     public ReadIndexRound? TakeReady(ulong applied) =>
         queue.TryPeek(out ReadIndexRound? front)
@@ -68,7 +55,7 @@ internal sealed class PendingReads(Responder responder)
             round.IsOutdated = true;
     }
 
-    /// <summary>Takes a round that the core has abandoned, or null. The caller returns it to the pool.</summary>
+    /// <summary>Takes a round that the core has abandoned, or null.</summary>
     public ReadIndexRound? TakeFailed(ulong context)
     {
         // The core abandons rounds in their order. So this one is the first, or is behind confirmed ones whose index is
@@ -123,7 +110,6 @@ internal sealed class PendingReads(Responder responder)
             ReadIndexRound round = Dequeue();
             foreach (ref ReadItem item in round.Items)
                 responder.Answer(item.Origin, ResponseStatus.NoQuorum, message);
-            Return(round);
         }
     }
 
@@ -142,11 +128,11 @@ internal sealed class PendingReads(Responder responder)
 /// <param name="Length">The length of the request.</param>
 internal readonly record struct ReadItem(RequestOrigin Origin, RequestOperation Operation, int Offset, int Length);
 
-/// <summary>The reads and keep-alives of a turn, which share one read index. The object is reused.</summary>
+/// <summary>The reads and keep-alives of a turn, which share one read index.</summary>
 internal sealed class ReadIndexRound
 {
     private readonly List<ReadItem> items = [];
-    private readonly ProtoWriter requests = new(1024);
+    private readonly ProtoWriter requests = new(128);
 
     /// <summary>The context that the core returns with the read index.</summary>
     public ulong Context { get; set; }
@@ -179,12 +165,4 @@ internal sealed class ReadIndexRound
     }
 
     public ReadOnlySpan<byte> Request(in ReadItem item) => requests.Written.Slice(item.Offset, item.Length);
-
-    public void Clear()
-    {
-        items.Clear();
-        requests.Clear();
-        IsConfirmed = IsOutdated = false;
-        FirstDeadline = long.MaxValue;
-    }
 }

@@ -1,4 +1,3 @@
-using Paxtor.Foundation.ObjectPools;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
@@ -16,27 +15,16 @@ namespace Paxtor.Quorum.Voter;
 internal sealed class PendingWrites(Responder responder)
 {
     private readonly Queue<WriteBatch> queue = new();
-    private readonly ObjectPool<WriteBatch> pool = new(64);
 
     /// <summary>The number of batches.</summary>
     public int Count => queue.Count;
-
-    /// <summary>Returns an empty batch from the pool.</summary>
-    public WriteBatch Rent() => pool.Rent() ?? new WriteBatch();
-
-    /// <summary>Returns a batch to the pool.</summary>
-    public void Return(WriteBatch batch)
-    {
-        batch.Clear();
-        pool.Return(batch);
-    }
 
     /// <summary>Adds a batch that was proposed.</summary>
     public void Add(WriteBatch batch) => queue.Enqueue(batch);
 
     /// <summary>
     /// Returns the batch of an entry that is about to be applied; null if another voter proposed it. First answers the
-    /// batches that can no longer commit. The caller answers the requests of the batch, and returns it to the pool.
+    /// batches that can no longer commit. The caller answers the requests of the batch.
     /// </summary>
     public WriteBatch? TakeFor(ulong index, ulong term)
     {
@@ -124,6 +112,5 @@ internal sealed class PendingWrites(Responder responder)
     {
         foreach (ref RequestOrigin origin in batch.Origins)
             responder.Answer(origin, status, message);
-        Return(batch);
     }
 }

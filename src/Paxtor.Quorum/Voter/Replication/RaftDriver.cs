@@ -453,8 +453,6 @@ internal sealed class RaftDriver
                 leaseCommands.Completed(batch.LeaseCommands, applied: true);
                 RouteChanged = true; // renewals may be waiting for it
             }
-
-            Writes.Return(batch);
         }
 
         taker.OnApplied(entry);
@@ -490,7 +488,6 @@ internal sealed class RaftDriver
             return;
         foreach (ref readonly ReadItem item in round.Items)
             router.Route(item.Origin, item.Operation, round.Request(item));
-        Reads.Return(round);
     }
 
     private void ServeReads(RequestRouter router)
@@ -507,8 +504,6 @@ internal sealed class RaftDriver
                 else
                     Serve(item, request, router);
             }
-
-            Reads.Return(round);
         }
     }
 

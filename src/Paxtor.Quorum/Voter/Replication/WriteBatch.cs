@@ -4,7 +4,7 @@ using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
 
-/// <summary>The origins of the commands in a proposed entry, in their order. The object is reused.</summary>
+/// <summary>The origins of the commands in a proposed entry, in their order.</summary>
 internal sealed class WriteBatch
 {
     private readonly List<RequestOrigin> origins = [];
@@ -38,17 +38,6 @@ internal sealed class WriteBatch
         origins.Add(origin);
         if (origin.Connection is not null)
             FirstDeadline = Math.Min(FirstDeadline, origin.Deadline);
-    }
-
-    public void Clear()
-    {
-        origins.Clear();
-        if (origins.Capacity > 1 << 16)
-            origins.Capacity = 0;
-        FirstDeadline = long.MaxValue;
-        LeaseCommands = 0;
-        IsTold = false;
-        Told = 0;
     }
 }
 

@@ -59,12 +59,6 @@ internal static class LockQueueKeys
             ? BinaryPrimitives.ReadInt64BigEndian(entry.Span[^8..])
             : null;
 
-    /// <summary>Whether a key ends like that of the exclusive entry with a lease and a slot.</summary>
-    public static bool IsEntry(StoreKey entry, LeaseId lease, long slot) =>
-        entry.Length > 16
-        && BinaryPrimitives.ReadInt64BigEndian(entry.Span[^16..]) == lease.Value
-        && BinaryPrimitives.ReadInt64BigEndian(entry.Span[^8..]) == slot;
-
     /// <summary>Makes the key of an entry.</summary>
     public static StoreKey EntryIn(KeyRange queue, LeaseId lease, long slot, bool shared = false)
     {

@@ -33,10 +33,8 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
     /// <summary>A singleton's application and class, separated by a slash. Older nodes do not set it.</summary>
     public string? Singleton { get; init; }
 
-    public byte[] Encode(ProtoWriter scratch) => Write(scratch).ToArray();
-
     /// <summary>Encodes it in a writer, whose earlier content is lost.</summary>
-    public ReadOnlySpan<byte> Write(ProtoWriter scratch)
+    public byte[] Encode(ProtoWriter scratch)
     {
         scratch.Clear();
         new LockQueueRecordProto(Pid.Node, Pid.Incarnation, Pid.Number, AskedAtMs, AcquiredAtMs).Write(scratch);
@@ -45,7 +43,7 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
         foreach (Pid pid in CallerPids ?? [])
             scratch.String(LockQueueRecordProto.CallerPidsField, pid.ToString());
         new LockQueueRecordProto(call: Call, isStandby: IsStandby, singleton: Singleton).Write(scratch);
-        return scratch.Written;
+        return scratch.Written.ToArray();
     }
 
     /// <summary>

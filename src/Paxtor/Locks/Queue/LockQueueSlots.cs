@@ -1,5 +1,3 @@
-using Paxtor.Foundation.ObjectPools;
-
 namespace Paxtor.Locks;
 
 /// <summary>
@@ -19,11 +17,6 @@ internal sealed class LockQueueSlots
     private const int SeriesShift = 32;
 
     private readonly Dictionary<LockKey, Queue> queues = [];
-
-    /// <summary>
-    /// Empty queues that are used again, because a lock without other waiters needs one only for a short time.
-    /// </summary>
-    private readonly ObjectPool<Queue> idle = new(256);
     private long series;
 
     /// <summary>The number of queues with a slot in use, for tests.</summary>
@@ -37,7 +30,7 @@ internal sealed class LockQueueSlots
     public long Take(LockKey key, ExclusiveAcquisition? acquisition = null)
     {
         if (!queues.TryGetValue(key, out Queue? queue))
-            queues.Add(key, queue = idle.Rent() ?? new Queue());
+            queues.Add(key, queue = new Queue());
         if (queue.Series != series)
         {
             queue.Series = series;
@@ -68,11 +61,7 @@ internal sealed class LockQueueSlots
             series++;
         queue.Forget(slot);
         if (--queue.InUse == 0)
-        {
             queues.Remove(key);
-            queue.Series = -1;
-            idle.Return(queue);
-        }
         else if (slot >> SeriesShift == queue.Series && queue.Series == series)
             (queue.Free ??= new Stack<int>()).Push((int)(slot & uint.MaxValue));
     }

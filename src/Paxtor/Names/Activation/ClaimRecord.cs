@@ -19,12 +19,10 @@ internal sealed record ClaimRecord(Pid Pid, string Class, long SinceMs, int Rest
 
     public byte[] Encode()
     {
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         PidCodec.Write(writer, ClaimProto.PidField, Pid);
         new ClaimProto(@class: Class, since: SinceMs, restarts: Restarts).Write(writer);
-        byte[] written = writer.Written.ToArray();
-        FrameWriter.Return(writer);
-        return written;
+        return writer.Written.ToArray();
     }
 
     /// <exception cref="ForeignValueException">The value was not written by Paxtor.</exception>

@@ -59,6 +59,6 @@ internal sealed class ActivityRecorder(LockService locks, ProcessMetrics process
         begunAt = locks.Loop.Time.GetTimestamp();
         callsBefore += ended.Calls;
         locks.Grants = default;
-        locks.Store.Latency.Reset();
+        locks.Store.Latency = default;
     }
 }

@@ -77,7 +77,6 @@ internal sealed class NodeSettings
     public static NodeSettings Read(PaxtorOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        StartWarmUp.Begin(votes: options.Engine is null && options.DataDirectory is not null);
         List<string> warnings = EngineSetting.IgnoredConnection(options) is { } ignored ? [ignored] : [];
         List<string> tolerated = [];
         TimingSetting.Check(options, warnings, tolerated);

@@ -85,17 +85,17 @@ internal sealed class NamedProcessSpec
     {
         if (arguments is not null)
             return arguments;
-        ProtoWriter writer = FrameWriter.Take();
-        writer.LimitBytes =
-            mayStayHere && spec!.Arguments.Count > 0 ? MessageLimits.LocalBytes() : MessageLimits.FrameBytes;
+        ProtoWriter writer = new(128)
+        {
+            LimitBytes =
+                mayStayHere && spec!.Arguments.Count > 0 ? MessageLimits.LocalBytes() : MessageLimits.FrameBytes,
+        };
         Exception failure;
         try
         {
             ProcessClassInfo.Of(spec!.Type).WriteArguments(new PayloadWriter(writer, serializer), spec.Arguments);
             writer.ThrowIfOverLimit();
-            byte[] written = writer.Written.ToArray();
-            FrameWriter.Return(writer);
-            return written;
+            return writer.Written.ToArray();
         }
 #pragma warning disable CA1031 // It is thrown below.
         catch (Exception e)

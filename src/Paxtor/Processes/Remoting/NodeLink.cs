@@ -178,10 +178,9 @@ internal sealed class NodeLink : LoopItem
     /// <summary>Writes a control frame, and sends it unless that connection is lost. Thread-safe.</summary>
     public void SendOnConnection<T>(T content, Action<ProtoWriter, T> write, long onEpoch)
     {
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         write(writer, content);
         SendOnConnection(writer.Written, onEpoch);
-        FrameWriter.Return(writer);
     }
 
     /// <summary>Whether there is a connection, even if processes cannot use it. Thread-safe.</summary>
@@ -386,12 +385,11 @@ internal sealed class NodeLink : LoopItem
     {
         if (inOrder && Peer is { } to && Refusal is null)
         {
-            ProtoWriter writer = FrameWriter.Take();
+            ProtoWriter writer = new(128);
             new ClosingFrame(Epoch == 0 ? 0 : received).Write(writer);
             // The hello of the other node may still be on its way, with requests behind it.
             if (!SendOnConnection(writer.Written, Epoch) && remoting.Network.TrySend(to, writer.Written))
                 remoting.NeedFlush();
-            FrameWriter.Return(writer);
             Flush();
         }
 

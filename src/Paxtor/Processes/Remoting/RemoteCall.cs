@@ -58,7 +58,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
         method = called;
         redirect = otherwise;
         begun = RemotingMetrics.CallDuration.Enabled ? Remoting.Sweeper.Scheduler.Time.GetTimestamp() : 0;
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         try
         {
             RequestId id = NextId();
@@ -71,9 +71,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
             throw;
         }
 
-        short token = Send(to.Link, writer.Written, to.Incarnation, timeoutStamps, cancellationToken);
-        FrameWriter.Return(writer);
-        return token;
+        return Send(to.Link, writer.Written, to.Incarnation, timeoutStamps, cancellationToken);
     }
 
     protected override void OnAnswered()

@@ -92,7 +92,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
                 : target.Link.TrySend(writer.Written, target.Incarnation);
             if (outcome == SendOutcome.StaleIncarnation)
                 remoting.Runtime.Lost.NoProcess(method, target.ToString());
-            ValueTask sent = outcome switch
+            return outcome switch
             {
                 SendOutcome.Sent or SendOutcome.StaleIncarnation => default,
                 SendOutcome.Full => new BlockedSend(remoting, target, method).SendAsync(
@@ -101,8 +101,6 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
                 ),
                 _ => ValueTask.FromException(target.Link.Failure(outcome, writer.Length)),
             };
-            FrameWriter.Return(writer);
-            return sent;
         }
         catch (Exception e) when (IsCallers(e))
         {
@@ -132,7 +130,6 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
             ? SendOutcome.Full
             : target.Link.Send(writer.Written, FrameUrgency.NowOrNever, target.Incarnation, null);
         int bytes = writer.Length;
-        FrameWriter.Return(writer);
         if (outcome == SendOutcome.Full)
             throw new LimitReachedException(
                 $"{TRequest.Method} to {target} was not sent: the connection to {target.Link.Name} or the mailbox is "
@@ -152,8 +149,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
     /// <exception cref="TimeoutException">It was not sent.</exception>
     public ValueTask ForwardAsync(OneWayMessage message)
     {
-        ProtoWriter writer = FrameWriter.Take();
-        writer.LimitBytes = target.Link.MaxFrameBytes;
+        ProtoWriter writer = new(128) { LimitBytes = target.Link.MaxFrameBytes };
         try
         {
             int mark = target.Begin(writer, ProcessFrameKind.Send, default, message.Method, 0, message.Trace, null);
@@ -170,15 +166,9 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
             return ValueTask.FromException(Described(e, message.Method));
         }
 
-        ValueTask sent =
-            target.Link.TrySend(writer.Written, target.Incarnation) == SendOutcome.Sent
-                ? default
-                : new BlockedSend(remoting, target, message.Method, isForwarded: true).SendAsync(
-                    writer.Written,
-                    default
-                );
-        FrameWriter.Return(writer);
-        return sent;
+        return target.Link.TrySend(writer.Written, target.Incarnation) == SendOutcome.Sent
+            ? default
+            : new BlockedSend(remoting, target, message.Method, isForwarded: true).SendAsync(writer.Written, default);
     }
 
     public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
@@ -189,7 +179,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
     private ProtoWriter Write<TRequest>(ContractMethod method, in TRequest request, bool byName)
         where TRequest : struct, IProcessRequest<TRequest>
     {
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         target.Write(writer, ProcessFrameKind.Send, default, method, byName ? 0 : CallFrame.Pinned, request);
         return writer;
     }

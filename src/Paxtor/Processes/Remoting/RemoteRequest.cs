@@ -48,8 +48,7 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
         CancellationToken cancellationToken
     )
     {
-        ProtoWriter writer = FrameWriter.Take();
-        writer.LimitBytes = link.MaxFrameBytes;
+        ProtoWriter writer = new(128) { LimitBytes = link.MaxFrameBytes };
         try
         {
             write(writer, NextId());
@@ -64,7 +63,6 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
         }
 
         short token = Send(link, writer.Written, incarnation, Remoting.Sweeper.ToStamps(timeout), cancellationToken);
-        FrameWriter.Return(writer);
         return new ValueTask<T>(this, token);
     }
 

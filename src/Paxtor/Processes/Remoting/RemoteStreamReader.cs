@@ -77,7 +77,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
 
         placed = true;
         id = new RequestId(id.Index, id.Version + 1);
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         SendOutcome outcome;
         try
         {
@@ -98,7 +98,6 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
 
         if (outcome is not (SendOutcome.Sent or SendOutcome.Waits))
             End(target.Link.Failure(outcome, writer.Length));
-        FrameWriter.Return(writer);
     }
 
     protected override void Grant(int count) =>

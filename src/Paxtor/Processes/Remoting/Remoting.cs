@@ -273,10 +273,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     {
         NodeLink link = LinkTo(node);
         SignalSender sender = new(this, link, signal);
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         SignalFrame.Write(writer, signal);
         SendOutcome outcome = link.Send(writer.Written, FrameUrgency.Must, signal.To.Incarnation, sender);
-        FrameWriter.Return(writer);
         if (outcome is not (SendOutcome.Sent or SendOutcome.Waits))
             sender.Return(outcome == SendOutcome.StaleIncarnation ? ExitReason.NoProcess : ExitReason.NoConnection);
     }
@@ -411,11 +410,10 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             return;
         }
 
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         new HelloFrame { Version = HelloFrame.PresentVersion, Serializer = Serializer.Name }.Write(writer);
         if (Network.TrySend(peer, writer.Written))
             NeedFlush();
-        FrameWriter.Return(writer);
     }
 
     /// <inheritdoc/>

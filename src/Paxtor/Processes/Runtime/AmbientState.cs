@@ -14,9 +14,6 @@ internal readonly struct AmbientState()
     private readonly ExecutionContext? flow = ExecutionContext.Capture();
     private readonly SynchronizationContext? place = SynchronizationContext.Current;
 
-    /// <summary>Whether nothing flows into code in this state, as on a fresh thread-pool thread.</summary>
-    public bool IsClean => ReferenceEquals(flow, Nothing) && place is null;
-
     /// <summary>Drops the caller's log scopes and async locals, but not its culture. Only in an async method.</summary>
     public static void Leave()
     {

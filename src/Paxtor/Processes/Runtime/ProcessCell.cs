@@ -60,9 +60,6 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private volatile ProcessPhase phase;
 
-    /// <summary>The reply that <see cref="ScheduleReply"/> runs inline. Used only in the turn.</summary>
-    private PendingReply? inlineReply;
-
     /// <summary>Makes a process that is in the table and not queued yet.</summary>
     /// <param name="runtime">The node's runtime.</param>
     /// <param name="kind">The class of the process.</param>
@@ -143,7 +140,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             if (ReferenceEquals(found, seen))
             {
                 if (seen is null)
-                    QueueIdle();
+                    QueueTurn();
                 return PostResult.Accepted;
             }
 
@@ -201,13 +198,9 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             return;
         }
 
-        AmbientState ambient = new();
-        bool isClean = runtime.RunsInline && ambient.IsClean;
-        ThreadRunQueue? opened = isClean ? ThreadRunQueue.TryOpen() : null;
-        PendingReply? continuation = null;
         try
         {
-            continuation = RunTurn(ambient);
+            RunTurn(new AmbientState());
         }
 #pragma warning disable CA1031 // Not the application's, which were caught before: the node reports it and ends.
         catch (Exception e)
@@ -215,24 +208,13 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         {
             runtime.Broken(e);
         }
-
-        try
-        {
-            if (continuation is not null)
-                RunContinuation(continuation, isClean);
-        }
-        finally
-        {
-            opened?.RunAndClose(ambient);
-        }
     }
 
     private void QueueTurn() => runtime.Scheduler.Queue(this);
 
     private void QueueSerialTurn() => Interleaver!.Context.Queue(this);
 
-    /// <returns>The reply whose continuation must run inline after the turn. Null for none.</returns>
-    private PendingReply? RunTurn(in AmbientState ambient)
+    private void RunTurn(in AmbientState ambient)
     {
         clusterName?.MarkUsed();
         ProcessMessage? message = current;
@@ -242,48 +224,31 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             bool isDone = Interleaver?.Resume(message) ?? message.Resume(this);
             ambient.Restore();
             if (!isDone)
-                return null;
+                return;
         }
 
         ProcessMetrics metrics = runtime.Metrics;
         int handled = 0;
-        bool goesOn = RunMessages(ambient, ref handled, out PendingReply? continuation);
+        bool goesOn = RunMessages(ambient, ref handled);
         if (handled > 0)
             metrics.Turn(handled);
-        if (!goesOn)
-            return continuation;
-        // Behind its replies, whose callers are likely to call again.
-        if (runtime.RunsInline && ThreadRunQueue.Current is { IsEmpty: false } queue)
-            queue.Add(this);
-        else
+        if (goesOn)
             QueueTurn();
-        return continuation;
     }
 
     /// <param name="ambient">What each message starts with.</param>
     /// <param name="handled">The number of messages that were handled.</param>
-    /// <param name="continuation">The reply whose continuation must run inline after the turn. Null for none.</param>
     /// <returns>
     /// True when the turn only ended because it was too long. Otherwise the process may already be in another turn.
     /// </returns>
-    private bool RunMessages(in AmbientState ambient, ref int handled, out PendingReply? continuation)
+    private bool RunMessages(in AmbientState ambient, ref int handled)
     {
-        continuation = null;
         while (handled < MessagesPerTurn)
         {
-            ProcessMessage? message = batch;
+            ProcessMessage? message = batch ?? Take();
+            // The process is idle now, so the next turn may already run.
             if (message is null)
-            {
-                continuation = inlineReply;
-                inlineReply = null;
-                message = Take();
-                // The process is idle now, so the next turn may already run.
-                if (message is null)
-                    return false;
-                if (continuation is not null)
-                    QueueReply(continuation);
-                continuation = null;
-            }
+                return false;
 
             // The session may have expired while the machine was suspended. Then the process has lost its name and must
             // not run this message.
@@ -308,8 +273,6 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
                 return false;
         }
 
-        continuation = inlineReply;
-        inlineReply = null;
         return true;
     }
 
@@ -573,64 +536,5 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         }
 
         return extras!.Services!;
-    }
-
-    // Continuations that run inline: after a turn, on the same thread.
-
-    /// <summary>
-    /// Schedules the continuation of a reply that was made in this turn. That of the last message in the mailbox runs
-    /// on this thread right after the turn, when the process may already run on another thread. A call to a process
-    /// with little work then passes through one queue instead of two. No code of the application runs between the reply
-    /// and that continuation, so that nothing can wait for it.
-    /// </summary>
-    public void ScheduleReply(PendingReply reply)
-    {
-        if (
-            batch is null
-            && inlineReply is null
-            && runtime.RunsInline
-            && !kind.Interleaves
-            && ReferenceEquals(Volatile.Read(ref head), MailboxSentinel.Running)
-        )
-            inlineReply = reply;
-        else
-            QueueReply(reply);
-    }
-
-    private void QueueReply(PendingReply reply)
-    {
-        if (runtime.RunsInline && ThreadRunQueue.Current is { } queue)
-            queue.Add(reply);
-        else
-            runtime.Scheduler.Queue(reply);
-    }
-
-    private void RunContinuation(PendingReply reply, bool isClean)
-    {
-        if (!isClean)
-        {
-            runtime.Scheduler.Queue(reply);
-            return;
-        }
-
-        ThreadRunQueue.Current?.TakesWakeUp = true;
-        reply.Execute();
-    }
-
-    /// <summary>
-    /// Queues the process, whose mailbox has got its first message. If the continuation of a reply has sent that
-    /// message, the process stays on this thread, which is likely to serve it best.
-    /// </summary>
-    private void QueueIdle()
-    {
-        if (runtime.RunsInline && ThreadRunQueue.Current is { TakesWakeUp: true } queue)
-        {
-            queue.TakesWakeUp = false;
-            queue.Add(this);
-        }
-        else
-        {
-            QueueTurn();
-        }
     }
 }

@@ -54,7 +54,6 @@ internal sealed partial class ProcessRuntime
         Sweeper = new CallTimeoutSweeper(scheduler);
         Cycles = new CycleDetector(this);
         Sweeper.OnSwept = Cycles.OnSwept;
-        RunsInline = !scheduler.IsDeterministic;
         Table = new ProcessTable(scheduler.IsDeterministic ? 1 : 8);
         Log = loggers.CreateLogger("Paxtor.Processes");
         States = declarations.ForStates(scheduler.Time, Log);
@@ -117,12 +116,6 @@ internal sealed partial class ProcessRuntime
     /// Whether messages within the node are written and read. See <c>ProcessOptions.CopyLocalMessages</c>.
     /// </summary>
     public bool CopiesMessages { get; init; }
-
-    /// <summary>
-    /// Whether the continuation of a turn's last reply may run inline. See <see cref="ProcessCell.ScheduleReply"/>.
-    /// False in the simulator, whose runs must repeat. There, all code goes through one queue.
-    /// </summary>
-    public bool RunsInline { get; }
 
     /// <summary>
     /// Whether call objects are reused. False in the simulator, whose runs must repeat, because the content of the

@@ -87,19 +87,6 @@ public sealed class ClusterActivityTests
     }
 
     [Fact]
-    public void CommitLatency_MeasuresFewOfManyWrites_AndNoReads()
-    {
-        CommitLatency latency = new();
-        Assert.Equal(0, latency.Weigh(Transaction.Of(Operation.Get(WellKnownKeys.TokenBase))));
-        Transaction write = Transaction.Of(Operation.Delete(WellKnownKeys.TokenBase));
-        int[] weights = [.. Enumerable.Range(0, 10_000).Select(_ => latency.Weigh(write))];
-        Assert.InRange(weights.Count(static w => w > 0), 100, 200);
-        Assert.InRange(weights.Sum(), 9_900, 10_000);
-        latency.Reset();
-        Assert.Equal(1, latency.Weigh(write));
-    }
-
-    [Fact]
     public void Frame_ReadsAsGeneratedAndBack_WithinItsLimits()
     {
         ActivityFrame frame = new("a@x", "b@x", [new(1, 2, 3, 4, 5, 6)]);

@@ -373,7 +373,7 @@ public sealed class WorkerFaultTests
             RemoteShell = await ScriptAsync("silent-shell", $"cat > /dev/null\necho > {told}\nexec sleep 1000\n"),
             RemoteShellArguments = [],
         };
-        await using WorkerStarter starter = new(options, []);
+        WorkerStarter starter = new(options);
         using CancellationTokenSource stop = new();
         Task<(ShellProcess? Shell, PoolStartFailure? Failure)> start = starter.StartAsync(
             new WorkerLocation(new PoolHost("127.0.0.2"), "silent@127.0.0.2", false),

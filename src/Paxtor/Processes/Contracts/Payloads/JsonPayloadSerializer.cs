@@ -21,15 +21,6 @@ namespace Paxtor;
 /// </remarks>
 public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 {
-    // One writer for each thread, made for the serializer that used it last. It is taken out while it is in use,
-    // because a converter may call the serializer.
-    [ThreadStatic]
-    private static (object? Owner, Utf8JsonWriter? Writer) spare;
-
-    private static readonly ArrayBufferWriter<byte> NoTarget = new();
-
-    // Static fields must not keep the serializer alive, since it refers to types that a plug-in may unload.
-    private readonly object identity = new();
     private readonly JsonSerializerOptions options;
     private readonly JsonWriterOptions writerOptions;
     private readonly Lazy<JsonStateReader> states;
@@ -127,7 +118,8 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     {
         bool outer = Doubt.IsRaised;
         Doubt.IsRaised = false;
-        Utf8JsonWriter json = Take(writer);
+        // Not disposed, which would only flush it, and could hide an exception behind another.
+        Utf8JsonWriter json = new(writer, writerOptions);
         (omitted, ComputedProperties.Omitted) = (ComputedProperties.Omitted, omitted);
         try
         {
@@ -139,35 +131,12 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
         }
 
         json.Flush();
-        // Otherwise the thread would keep the target with its buffer. After an exception the writer is not kept.
-        json.Reset(NoTarget);
-        spare = (identity, json);
         bool isRaised = Doubt.IsRaised;
         Doubt.IsRaised = outer;
         return isRaised;
     }
 
-    private Utf8JsonWriter Take(IBufferWriter<byte> writer)
-    {
-        if (spare is not (var owner, { } json) || owner != identity)
-            return new Utf8JsonWriter(writer, writerOptions);
-        spare = default;
-        json.Reset(writer);
-        return json;
-    }
-
-    private JsonTypeInfo<T> TypeInfo<T>()
-    {
-        if (!Known<T>.Last.TryGetTarget(out JsonTypeInfo<T>? info) || info.Options != options)
-            Known<T>.Last.SetTarget(info = (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of));
-        return info;
-    }
-
-    // The type information that was found last. A program has one serializer, rarely two.
-    private static class Known<T>
-    {
-        public static readonly WeakReference<JsonTypeInfo<T>> Last = new(null!);
-    }
+    private JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of);
 }
 
 /// <summary>Reads a protobuf field that is embedded in JSON as base64.</summary>

@@ -21,8 +21,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
     /// <param name="pid">The process.</param>
     public void Ok<T>(T value, ContractMethod method, Pid pid)
     {
-        ProtoWriter writer = FrameWriter.Take();
-        writer.LimitBytes = Link.MaxFrameBytes;
+        ProtoWriter writer = new(128) { LimitBytes = Link.MaxFrameBytes };
         try
         {
             int mark = ReplyFrame.BeginOk(writer, Id);
@@ -50,7 +49,6 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
         }
 
         Link.SendOnConnection(writer.Written, Epoch);
-        FrameWriter.Return(writer);
     }
 
     public void Number(long number) => Send(new ReplyFrame { Id = Id, Number = number });
@@ -163,7 +161,7 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
 
     private void Send(in ReplyFrame reply)
     {
-        ProtoWriter writer = FrameWriter.Take();
+        ProtoWriter writer = new(128);
         reply.Write(writer);
         if (writer.Length > Link.MaxFrameBytes && !reply.Thrown.IsEmpty)
         {
@@ -187,7 +185,6 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
         }
 
         Link.SendOnConnection(writer.Written, Epoch);
-        FrameWriter.Return(writer);
     }
 
     private static FaultInfo Short(FaultInfo fault) =>

@@ -76,8 +76,7 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
 
     protected override void OnItem(TItem item)
     {
-        ProtoWriter writer = FrameWriter.Take();
-        writer.LimitBytes = address.Link.MaxFrameBytes;
+        ProtoWriter writer = new(128) { LimitBytes = address.Link.MaxFrameBytes };
         try
         {
             int mark = ItemFrame.Begin(writer, address.Id);
@@ -93,7 +92,6 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
         }
 
         address.Link.SendOnConnection(writer.Written, address.Epoch);
-        FrameWriter.Return(writer);
     }
 
     protected override void OnEnd(Exception? error)

@@ -114,7 +114,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             TResult result = task.GetAwaiter().GetResult();
             EndToken(cell);
             Trace?.End();
-            TrySetResult(result, cell);
+            TrySetResult(result);
         }
 #pragma warning disable CA1031 // The caller gets it.
         catch (Exception e)
@@ -135,7 +135,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             TResult result = task.GetAwaiter().GetResult();
             EndToken(cell);
             Trace?.End();
-            TrySetResult(result, cell);
+            TrySetResult(result);
         }
 #pragma warning disable CA1031 // The caller gets it.
         catch (Exception e)

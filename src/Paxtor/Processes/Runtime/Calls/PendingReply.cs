@@ -160,10 +160,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
     /// Ends the call after the result was written. When this returns true, another call may already use the object.
     /// </summary>
     /// <param name="end">The end status.</param>
-    /// <param name="turn">
-    /// The process in whose turn the call ends. It may run the continuation inline. Null for none.
-    /// </param>
-    protected bool TryEnd(PendingReplyStatus end, ProcessCell? turn = null)
+    protected bool TryEnd(PendingReplyStatus end)
     {
         long seen = Volatile.Read(ref word);
         while (IsWaitingWord(seen))
@@ -171,12 +168,8 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
             long found = Interlocked.CompareExchange(ref word, (seen & ~StatusMask) | (long)end, seen);
             if (found == seen)
             {
-                if (StatusOf(seen) != PendingReplyStatus.Awaited)
-                    return true;
-                if (turn is null || continuationContext is not null)
+                if (StatusOf(seen) == PendingReplyStatus.Awaited)
                     QueueContinuation();
-                else
-                    turn.ScheduleReply(this);
                 return true;
             }
 
@@ -207,7 +200,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
 
     protected abstract Exception TimedOut();
 
-    /// <summary>Runs the continuation: on the scheduler, or inline after a turn.</summary>
+    /// <summary>Runs the continuation.</summary>
     public void Execute()
     {
         Action<object?> action = continuation!;
@@ -378,13 +371,12 @@ internal abstract class PendingReply<T> : PendingReply, IValueTaskSource<T>, IVa
     /// object.
     /// </summary>
     /// <param name="value">The result.</param>
-    /// <param name="turn">The process in whose turn the call ends. Null for none.</param>
-    public bool TrySetResult(T value, ProcessCell? turn = null)
+    public bool TrySetResult(T value)
     {
         if (!IsWaiting)
             return false;
         result = value;
-        return TryEnd(PendingReplyStatus.Answered, turn);
+        return TryEnd(PendingReplyStatus.Answered);
     }
 
     /// <summary>

@@ -42,7 +42,7 @@ public sealed class PendingReadsTests
 
     private void Add(ulong context, ulong atLeast)
     {
-        ReadIndexRound round = reads.Rent();
+        ReadIndexRound round = new();
         (round.Context, round.AtLeast) = (context, atLeast);
         reads.Add(round);
     }

@@ -104,7 +104,7 @@ public sealed class PendingWritesTests : ILocalClient
     private void Propose(ulong index, ulong term, ulong id, long deadline = long.MaxValue)
     {
         Assert.True(responder.TryTake(connection));
-        WriteBatch batch = writes.Rent();
+        WriteBatch batch = new();
         (batch.Index, batch.Term) = (index, term);
         batch.Add(new RequestOrigin(connection, connection.Epoch, id, deadline, IsForwarded: false));
         writes.Add(batch);

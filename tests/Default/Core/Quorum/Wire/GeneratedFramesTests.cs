@@ -40,7 +40,7 @@ public sealed class GeneratedFramesTests
             (message.RejectHint, message.Reject, message.Transfer, message.Entries.Length),
             (read.RejectHint, read.Reject, read.Transfer, read.Entries.Count)
         );
-        RaftMessage back = RaftCodec.Read(read.ToByteArray(), new LogMemory());
+        RaftMessage back = RaftCodec.Read(read.ToByteArray());
         Assert.Equal(message with { Entries = default }, back with { Entries = default });
         Assert.Equal(
             message.Entries.ToArray().Select(static e => (e.Index, e.Term, e.Kind, Convert.ToHexString(e.Data.Span))),

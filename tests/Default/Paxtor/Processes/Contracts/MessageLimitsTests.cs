@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Paxtor.Foundation.Wire;
@@ -100,40 +99,6 @@ public sealed class MessageLimitsTests
             Assert.Equal(JsonSerializer.SerializeToUtf8Bytes(values, whole), written.WrittenSpan.ToArray());
             Assert.Equal(bytes, PayloadKit.Copy(values).Memory.ToArray());
         }
-    }
-
-    [Fact]
-    public void Thread_KeepsNoLargeBuffer()
-    {
-        WeakReference used = WriteLargeFrame();
-        GC.Collect();
-        Assert.False(used.IsAlive);
-    }
-
-    [Fact]
-    public void SmallFrames_AllocateNothing()
-    {
-        List<string> value = ["small"];
-        long before = 0;
-        for (int i = 0; i < 2; i++)
-        {
-            before = GC.GetAllocatedBytesForCurrentThread();
-            ProtoWriter writer = FrameWriter.Take();
-            new PayloadWriter(writer, PayloadKit.Serializer).Write(1, value);
-            FrameWriter.Return(writer);
-        }
-
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
-    }
-
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static WeakReference WriteLargeFrame()
-    {
-        ProtoWriter writer = FrameWriter.Take();
-        new PayloadWriter(writer, PayloadKit.Serializer).Write<List<string>>(1, [new string('x', 1 << 20)]);
-        writer.Clear();
-        FrameWriter.Return(writer);
-        return new WeakReference(writer);
     }
 
     private static ProcessSpec Tree(int levels)

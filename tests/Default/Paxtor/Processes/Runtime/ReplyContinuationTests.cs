@@ -1,13 +1,10 @@
 namespace Paxtor.Tests.Processes;
 
-/// <summary>
-/// The continuation of a turn's last reply runs inline, on the same thread. Only its speed may show that.
-/// </summary>
-public sealed class InlineContinuationTests
+/// <summary>What a caller does after a reply does not affect the actor or other callers.</summary>
+public sealed class ReplyContinuationTests
 {
     private const int Rounds = 200;
 
-    /// <summary>What the continuation waits for is queued on the very thread that it blocks.</summary>
     [Fact]
     public async Task ContinuationBlocks_WhatItWaitsForIsServedElsewhere()
     {
@@ -52,7 +49,6 @@ public sealed class InlineContinuationTests
         Assert.All(await Task.WhenAll(pairs).WaitAsync(Wait.Limit), static count => Assert.True(count > 0));
     }
 
-    /// <summary>The replies of one turn are queued on one thread, and each continuation blocks its thread.</summary>
     [Fact]
     public async Task ContinuationsOfOneTurnWaitForEachOther_AllRun()
     {
