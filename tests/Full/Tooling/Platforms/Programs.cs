@@ -62,6 +62,8 @@ internal static class Programs
               <Reference Remove="{Built}/Paxtor.dll;{Built}/{library}.dll" />
               <Using Remove="Microsoft.*" />
               <Compile Include="{Tree.Root}/src/{library}/obj/Release/net10.0/{library}.AssemblyInfo.cs" />
+              <AdditionalFiles Include="{Tree.Root}/src/{library}/Protos/*.proto" />
+              <Analyzer Include="{Tree.Root}/src/Paxtor.Generators.Protobuf/bin/Release/netstandard2.0/*.dll" />
             </ItemGroup>
             """,
             "<OutputType>Library</OutputType><GenerateAssemblyInfo>false</GenerateAssemblyInfo>"
