@@ -23,7 +23,7 @@ internal static class PrivateMembers
         if (!TwoStepCancellation.HasSteps)
             yield return "a blocking callback of one Lost token can delay the cancellation of others";
         if (!TaskContinuations.HasFields)
-            yield return "call cycles between actors can time out instead of being detected";
+            yield return "call cycles between actors are named only when a call times out";
         if (!Exists(static () => _ = (MessageOf(new IOException()), InnerOf(new IOException()), InnersOf(new()))))
             yield return "exceptions cannot be copied between nodes";
         if (lacksSectionRoot)

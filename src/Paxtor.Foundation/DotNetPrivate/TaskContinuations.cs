@@ -24,8 +24,8 @@ internal static class TaskContinuations
     /// <summary>Returns what depends on a task or continuation: one object, a list of them, or null.</summary>
     public static object? After(object step) =>
         step is not Task task ? Linked(step)
-        : IsWhenAny(task) ? null
-        : Continuation?.GetValue(task) ?? LoopOf(task);
+        : MustWait(task) ? Continuation?.GetValue(task) ?? LoopOf(task)
+        : null;
 
     private static object? Linked(object step) =>
         Array.Find(Links, f => f?.DeclaringType!.IsInstanceOfType(step) == true)?.GetValue(step);
@@ -45,7 +45,19 @@ internal static class TaskContinuations
                 ?.Task
             : null;
 
-    /// <summary>Another task can complete it, so it does not depend on the previous step.</summary>
-    private static bool IsWhenAny(Task task) =>
-        task.GetType().Name is "TwoTaskWhenAnyPromise`1" or "CompleteOnInvokePromise`1";
+    /// <summary>
+    /// Whether it is of a kind that only the previous step completes, unlike <c>WhenAny</c> and <c>WaitAsync</c>.
+    /// </summary>
+    private static bool MustWait(Task task) =>
+        task.GetType().Name.Split('`')[0]
+            is "AsyncStateMachineBox"
+                or "DebugFinalizableAsyncStateMachineBox"
+                or "ValueTaskSourceAsTask"
+                or "WhenAllPromise"
+                or "UnwrapPromise"
+                or "Task"
+                or "ContinuationTaskFromTask"
+                or "ContinuationTaskFromResultTask"
+                or "ContinuationResultTaskFromTask"
+                or "ContinuationResultTaskFromResultTask";
 }

@@ -67,7 +67,9 @@ public sealed class StateAnalyzer : DiagnosticAnalyzer
     private static bool IsSave(IMethodSymbol method) =>
         method.Name switch
         {
-            "SaveAsync" or "SaveWithRemindersAsync" or "DeleteAsync" => StateRules.IsState(method.ContainingType),
+            "SaveAsync" or "SaveWithRemindersAsync" or "UpdateAsync" or "DeleteAsync" => StateRules.IsState(
+                method.ContainingType
+            ),
             "RemindAsync" or "ForgetAsync" => KnownTypes.Is(method.ContainingType, "Paxtor.ProcessContext"),
             _ => false,
         };

@@ -256,10 +256,13 @@ internal sealed class NamedEndpoint(
                 Forget(resolved);
                 throw;
             }
-            catch (TimeoutException)
+            catch (TimeoutException e)
             {
                 // That one names only the time that was left.
-                throw CallErrors.NoReply(TRequest.Method, CallErrors.Whom(resolved.Pid, spec.Key), options.Timeout);
+                throw CallErrors.WithCycle(
+                    CallErrors.NoReply(TRequest.Method, CallErrors.Whom(resolved.Pid, spec.Key), options.Timeout),
+                    e.InnerException
+                );
             }
         }
     }
@@ -286,6 +289,7 @@ internal sealed class NamedEndpoint(
         async ValueTask<TResult> AgainAsync()
         {
             trace?.Resume();
+            CallOrigin.Current = call.Origin;
             return await FindAndCallAsync<TContract, TRequest, TResult>(
                     request,
                     dead,
@@ -522,7 +526,7 @@ internal sealed class NamedEndpoint(
             if (
                 !watch.IsConfirmed
                 && !await runtime
-                    .Processes.IsAliveAsync(resolved.Pid, cancellationToken)
+                    .Remoting.IsAliveAsync(resolved.Pid, takesLeaving: true, cancellationToken)
                     .ConfigureAwait(OwnContext.IsCurrent)
             )
                 return false;
@@ -623,6 +627,7 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
         if (isAwaited && !IsWaiting)
             return false;
         trace?.Resume();
+        CallOrigin.Current = Origin;
         try
         {
             await owner

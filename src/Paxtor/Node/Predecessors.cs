@@ -52,7 +52,7 @@ internal sealed class Predecessors(SerialLoop loop, NodeServices services, strin
         Pid none = new(host.Name, host.Incarnation, long.MaxValue);
         try
         {
-            await services.Remoting!.IsAliveAsync(none, patience).ConfigureAwait(false);
+            await services.Remoting!.IsAliveAsync(none, takesLeaving: false, patience).ConfigureAwait(false);
             return services.Remoting.IsConnected(none);
         }
         catch (Exception e) when (e is PaxtorException or TimeoutException or OperationCanceledException)

@@ -108,6 +108,16 @@ public abstract class ProcessContext
     /// <exception cref="ArgumentOutOfRangeException">A time is negative, or longer than 49 days.</exception>
     public abstract IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null);
 
+    /// <inheritdoc cref="StartTimer(Func{ValueTask}, TimeSpan, TimeSpan?)"/>
+    /// <param name="callback">The callback. If it throws, the process ends.</param>
+    /// <param name="delay">The time until the first run.</param>
+    /// <param name="period">The time between the end of one run and the start of the next. Null runs it once.</param>
+    /// <param name="keepAlive">
+    /// False if neither the timer nor its runs keep the actor from being deactivated when idle, or from being moved.
+    /// </param>
+    public virtual IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period, bool keepAlive) =>
+        throw DefaultMember.NotSupported(this, nameof(StartTimer));
+
     /// <summary>
     /// Sets a reminder that outlives this process: at each due time <see cref="IReminderHandler.OnReminderAsync"/> is
     /// called. If the name has no process then, one is started, within about a second. Completes when the reminder is

@@ -19,6 +19,7 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
     private long token;
     private long number;
     private bool isOver;
+    private volatile bool isClosed;
 
     /// <summary>The last saved record. Empty when there is none.</summary>
     public StateRecord Record { get; private set; } = new();
@@ -65,6 +66,9 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
         }
     }
 
+    /// <summary>Refuses later saves, which the store would accept until the next owner opens it. Thread-safe.</summary>
+    public void Close() => isClosed = true;
+
     /// <summary>Saves a value, and repeats that until its fate is certain.</summary>
     /// <param name="value">The value; null to delete it.</param>
     /// <param name="version">The version of the class.</param>
@@ -72,7 +76,7 @@ internal sealed class ExternalState(IStateStore store, LockKey name, string clas
     /// <exception cref="StateStoreException">Nothing is saved, and nothing will be.</exception>
     public async ValueTask<SaveResult> SaveAsync(ReadOnlyMemory<byte>? value, int version, CancellationToken lost)
     {
-        if (isOver)
+        if (isOver || isClosed)
             return SaveOutcome.Lost;
         StateRecord next = new()
         {

@@ -84,6 +84,9 @@ internal class Activation : SessionResource, IProcessTenure
     /// <summary>Whether its process is ending and takes no more messages. The name may not be released yet.</summary>
     public bool IsEnding => cell is { Phase: >= ProcessPhase.Exiting };
 
+    /// <inheritdoc cref="ProcessCell.IsFinishing"/>
+    public bool IsFinishing => cell is { IsFinishing: true };
+
     /// <summary>Whether its process has run its last code, and the release of the name has begun.</summary>
     public bool HasEnded { get; private set; }
 
@@ -281,6 +284,9 @@ internal class Activation : SessionResource, IProcessTenure
         (IsDeactivated, needsNoForwarder) = (true, !keepsForwarder);
         return true;
     }
+
+    /// <inheritdoc cref="ProcessTimer.TryRest"/>
+    public bool TryRestTimers(TimeSpan pause) => ProcessTimer.TryRest(cell!, pause);
 
     /// <summary>Whether a move would repeat work, although the process may be idle.</summary>
     protected virtual bool IsBusy => false;

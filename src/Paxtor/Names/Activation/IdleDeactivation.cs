@@ -26,7 +26,7 @@ internal sealed class IdleDeactivation
     /// <summary>The longest pause before another look at a process that is tied to this node.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    private static readonly ExitReason IdleReason = ExitReason.ShutdownWith("the actor was idle");
+    public static readonly ExitReason IdleReason = ExitReason.ShutdownWith("the actor was idle");
     private static readonly ExitReason RoomReason = ExitReason.ShutdownWith(
         "the actor was idle, and the store is almost full"
     );
@@ -206,7 +206,8 @@ internal sealed class IdleDeactivation
         else
         {
             // A process may still be in the turn of its last reply.
-            timed.Enqueue(name, now + Math.Min(timeout, Time.ToTimestamp(name.IsIdle ? LongestPause : Tick)));
+            bool isBusy = name.TryRestTimers(2 * Tick) || !name.IsIdle;
+            timed.Enqueue(name, now + Math.Min(timeout, Time.ToTimestamp(isBusy ? Tick : LongestPause)));
         }
     }
 

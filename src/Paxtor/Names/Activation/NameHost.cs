@@ -25,6 +25,9 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     /// </summary>
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(1750);
 
+    /// <summary>Paces the callers that ask again and again until a process has finished its methods.</summary>
+    private static readonly TimeSpan FinishPause = TimeSpan.FromMilliseconds(20);
+
     public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("the actor was removed");
 
     private readonly Dictionary<LockKey, Activation> hosted = [];
@@ -124,7 +127,20 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                     continue;
                 }
 
-                await here.WaitReleasedAsync().ConfigureAwait(false);
+                // The method for which the exit waits may be waiting for this caller.
+                if (
+                    request.TakesLeaving
+                    && here.IsFinishing
+                    && request.Conflict(here.Request.Class, here.Request.Restart) is null
+                )
+                {
+                    await new LoopAutoResetEvent(Loop).WaitAsync(FinishPause).ConfigureAwait(false);
+                    if (here.IsFinishing)
+                        return new(StartNameOutcome.Running, here.Pid, Names: Count) { IsLeaving = true };
+                }
+
+                if (Find(request.Key) == here)
+                    await here.WaitReleasedAsync().ConfigureAwait(false);
                 if (here.MovedTo is { } pid && request.Conflict(here.Request.Class, here.Request.Restart) is null)
                     return new StartNameReply(StartNameOutcome.Running, pid, Names: Count);
                 continue;
@@ -285,6 +301,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
             return reply;
         // The request is used again for later processes of the name.
         (int mail, name.Request.Mail) = (name.Request.Mail, 0);
+        (CallContext? chain, name.Request.Chain, name.Request.TakesLeaving) = (name.Request.Chain, null, false);
         long specRevision = 0;
         if (
             name.Request.Restart == NameRestart.Permanent
@@ -300,6 +317,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         {
             StartNameRequest request = name.Request;
             (ProcessCell cell, ClassStart begin) = await ReserveAsync(request).ConfigureAwait(false);
+            begin.Chain = chain;
             ClaimRecord claim = new(
                 cell.Pid,
                 request.Class,

@@ -28,6 +28,8 @@ internal static class StartNameCodec
             Stays = frame.Stays,
             HasMovedForMethod = frame.MovedForMethod,
             NeedsSpec = frame.NeedsSpec,
+            TakesLeaving = frame.TakesLeaving,
+            Chain = frame.Chain.IsEmpty ? null : CallContext.Read(frame.Chain),
         };
 
     public static StartNameFrame ToFrame(RequestId id, StartNameRequest request) =>
@@ -51,6 +53,8 @@ internal static class StartNameCodec
             Stays = request.Stays,
             MovedForMethod = request.HasMovedForMethod,
             NeedsSpec = request.NeedsSpec,
+            TakesLeaving = request.TakesLeaving,
+            Chain = request.Chain is { } chain ? chain.Write() : default,
         };
 }
 
@@ -67,6 +71,7 @@ internal static class StartNameReplyCodec
             Text = reply.Text,
             Names = (uint)reply.Names,
             StateVersion = (ulong)reply.StateVersion,
+            IsLeaving = reply.IsLeaving,
             IdleTimeoutMs = NameOptions.WriteIdleTimeout(reply.IdleTimeout),
         }.Write(writer);
     }
@@ -82,6 +87,7 @@ internal static class StartNameReplyCodec
         return new StartNameReply(known, pid, read.Text, int.CreateSaturating(read.Names))
         {
             StateVersion = int.CreateSaturating(read.StateVersion),
+            IsLeaving = read.IsLeaving,
             IdleTimeout = read.IdleTimeoutMs > 0 ? NameOptions.ReadIdleTimeout(read.IdleTimeoutMs) : null,
         };
     }

@@ -80,6 +80,12 @@ internal sealed record StartNameRequest
     /// </summary>
     public bool NeedsSpec { get; init; }
 
+    /// <summary>Whether the reply may name a process that <see cref="ProcessCell.IsFinishing">finishes</see>.</summary>
+    public bool TakesLeaving { get; set; }
+
+    /// <inheritdoc cref="ClassStart.Chain"/>
+    public CallContext? Chain { get; set; }
+
     /// <summary>
     /// Whether the name consists of the class and a key. Then the options that are declared for the class apply to it.
     /// </summary>
@@ -133,6 +139,9 @@ internal sealed record StartNameReply(StartNameOutcome Outcome, Pid Pid = defaul
 {
     /// <summary>The version of the state, if it is too new for the node. Otherwise 0.</summary>
     public int StateVersion { get; init; }
+
+    /// <summary>Whether the process exits, and takes only calls back and one-way messages.</summary>
+    public bool IsLeaving { get; init; }
 
     /// <summary>The idle time-out of the process, for the cache of a node that does not declare its class.</summary>
     public TimeSpan? IdleTimeout { get; init; }

@@ -71,7 +71,11 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
     }
 
     /// <inheritdoc cref="ActivationReminders.CloseAsync"/>
-    public ValueTask<bool> CloseAsync() => reminders is null ? new(false) : reminders.CloseAsync();
+    public ValueTask<bool> CloseAsync()
+    {
+        migration?.Target.Close();
+        return reminders is null ? new(false) : reminders.CloseAsync();
+    }
 
     public void OnRecordChanged() => reminders!.ScheduleNext();
 

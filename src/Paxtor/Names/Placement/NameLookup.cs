@@ -18,6 +18,9 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     /// <summary>The method that the process must have; null for none.</summary>
     public ContractMethod? Method { get; init; }
 
+    /// <inheritdoc cref="ClassStart.Chain"/>
+    public CallContext? Chain { get; } = CallContext.CaptureChain();
+
     /// <summary>The start arguments, as nodes send them.</summary>
     public byte[] Arguments { get; set; } = [];
 

@@ -117,6 +117,8 @@ internal sealed class NameResolver(NameService service)
         {
             Method = isKnown && method is not null ? ClassVersion.NumberOf(method.Id) : 0,
             MovesTo = node == resolution.Owner?.Name && Lacks(member, spec, method) ? resolution.Chosen : null,
+            TakesLeaving = true,
+            Chain = resolution.Lookups.Find(static l => l.Chain is not null)?.Chain,
             Stays = spec.Options.Stays,
             Key = spec.Key,
             Class = spec.Class,
@@ -175,6 +177,13 @@ internal sealed class NameResolver(NameService service)
         service.HostedCounts.Record(node, spec.Class, reply);
         switch (reply.Outcome)
         {
+            case StartNameOutcome.Running when reply.IsLeaving:
+                resolution.Lookups.RemoveAll(l =>
+                    l.Method is not null && !Lacks(member, l.Spec, l.Method) && !l.Answer(reply.Pid, node)
+                );
+                (resolution.Owner, resolution.Prefer) = (member, node);
+                resolution.Tried.Clear();
+                return true;
             case StartNameOutcome.Running:
                 await service.Host.Forwarding.WaitAsync(spec.Key, reply.Pid).ConfigureAwait(false);
                 SettleIfMoved(spec, method, reply.Pid);
@@ -354,12 +363,12 @@ internal sealed class NameResolver(NameService service)
         // A node is a member, also in its own list, only when it has a session.
         ProcessDeclarations own = service.Runtime.Declarations;
         return own.HostsNames && own.Find(spec.Class) is not null
-            ? StoreObstacle.Error(
-                service.Store,
-                "This node has no session yet, and no other node in the cluster declares the actor class "
-                    + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}.",
-                $"This node has no session. Nothing was started or sent for the actor {spec}."
-            )
+                ? StoreObstacle.Error(
+                    service.Store,
+                    "This node has no session yet, and no other node in the cluster declares the actor class "
+                        + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}.",
+                    $"This node has no session. Nothing was started or sent for the actor {spec}."
+                )
             : new ContractException(
                 $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "
                     + "PaxtorOptions.Processes) and has the services that its constructor needs."

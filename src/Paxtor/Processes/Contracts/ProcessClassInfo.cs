@@ -26,6 +26,7 @@ internal sealed class ProcessClassInfo
             ?? new ProcessAttribute();
         Name = attribute.Name is { Length: > 0 } name ? name : WireTypeNames.Of(type);
         ExitOnFault = attribute.ExitOnFault;
+        FullyInterleaved = attribute.FullyInterleaved;
         MaxMailbox =
             attribute.MaxMailbox > 0
                 ? attribute.MaxMailbox
@@ -90,6 +91,8 @@ internal sealed class ProcessClassInfo
     public bool HasRecord => StateType is not null || typeof(IReminderHandler).IsAssignableFrom(Type);
 
     public bool ExitOnFault { get; }
+
+    public bool FullyInterleaved { get; }
 
     public int MaxMailbox { get; }
 

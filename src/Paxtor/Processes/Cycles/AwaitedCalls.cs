@@ -1,59 +1,63 @@
 namespace Paxtor.Processes;
 
-/// <summary>A slow call that a handler awaits.</summary>
-/// <param name="Number">Identifies it on this node.</param>
-/// <param name="Reply">Its reply.</param>
-/// <param name="Word">The word of the reply for this call.</param>
-/// <param name="Handler">See <see cref="Awaiters.HandlerOf"/>.</param>
-/// <param name="Target">What it waits for.</param>
-internal sealed record AwaitedCall(long Number, PendingReply Reply, long Word, object Handler, WaitTarget Target)
+/// <summary>A slow call, for which the code that made it may be waiting.</summary>
+/// <param name="number">Identifies it on this node.</param>
+/// <param name="slow">The call.</param>
+/// <param name="origin">The code. Null outside of processes.</param>
+/// <param name="target">What it waits for.</param>
+internal sealed class AwaitedCall(long number, SlowCall slow, CallOrigin? origin, WaitTarget target)
 {
-    /// <summary>Whether the handler awaits it at this moment.</summary>
-    public bool IsAwaited =>
-        ReferenceEquals(Awaiters.HandlerOf(Reply), Handler) && Reply.WaitTarget is not null && Reply.StillHas(Word);
+    public long Number => number;
+
+    public PendingReply Reply => slow.Reply;
+
+    public long Word => slow.Word;
+
+    public CallOrigin? Origin => origin;
+
+    public WaitTarget Target => target;
+
+    /// <summary>The last cycle that it may have waited for. Null for none.</summary>
+    public string? Cycle { get; set; }
+
+    public bool IsLogged { get; set; }
+
+    public bool IsPending => Reply.WaitTarget is not null && Reply.StillHas(Word);
+
+    /// <summary>Whether its origin certainly cannot return without the reply, at this moment.</summary>
+    public bool IsAwaited => origin is not null && target.CanFail && Awaiters.OriginOf(Reply) == origin && IsPending;
 }
 
-/// <summary>
-/// The slow calls that handlers on this node await, which are the edges of the cluster's wait-for graph. Thread-safe.
-/// </summary>
+/// <summary>The slow calls of this node, which are the edges of the cluster's wait-for graph. Thread-safe.</summary>
 internal sealed class AwaitedCalls
 {
     private readonly Lock gate = new();
     private readonly Dictionary<PendingReply, AwaitedCall> byReply = [];
-    private readonly Dictionary<object, List<AwaitedCall>> byHandler = [];
+    private readonly Dictionary<CallOrigin, HashSet<AwaitedCall>> byOrigin = [];
     private readonly Dictionary<long, AwaitedCall> byNumber = [];
     private long last;
 
-    public int Count
+    /// <summary>Adds a call, or finds it. Returns null if there is nothing to check.</summary>
+    public AwaitedCall? Add(SlowCall slow)
     {
-        get
-        {
-            lock (gate)
-                return byReply.Count;
-        }
-    }
-
-    /// <summary>Adds a call, or finds it. Returns null if no handler awaits it.</summary>
-    public AwaitedCall? Add(PendingReply reply, long word)
-    {
+        PendingReply reply = slow.Reply;
+        CallOrigin? origin = Awaiters.OriginOf(reply) ?? reply.Origin;
         // The reply may serve another call by now. Then its word has changed.
-        if (Awaiters.HandlerOf(reply) is not { } handler || reply.WaitTarget is not { } target || !reply.StillHas(word))
+        if ((origin is null && !slow.IsLate) || reply.WaitTarget is not { } target || !reply.StillHas(slow.Word))
             return null;
         lock (gate)
         {
             if (byReply.TryGetValue(reply, out AwaitedCall? known))
             {
-                if (known.Word == word && known.Handler == handler)
+                if (known.Word == slow.Word && known.Origin == origin)
                     return known;
                 Remove(known);
-                byHandler[known.Handler].Remove(known);
             }
 
-            AwaitedCall call = new(++last, reply, word, handler, target);
+            AwaitedCall call = new(++last, slow, origin, target);
             byReply[reply] = byNumber[call.Number] = call;
-            if (!byHandler.TryGetValue(handler, out List<AwaitedCall>? calls))
-                byHandler[handler] = calls = [];
-            calls.Add(call);
+            if (origin is not null && !byOrigin.TryAdd(origin, [call]))
+                byOrigin[origin].Add(call);
             return call;
         }
     }
@@ -64,27 +68,36 @@ internal sealed class AwaitedCalls
             return byNumber.GetValueOrDefault(number);
     }
 
-    /// <summary>Returns the calls of a handler, or none if there are more than a limit.</summary>
-    public AwaitedCall[] Of(object handler, int limit)
+    public AwaitedCall? Find(PendingReply reply)
     {
         lock (gate)
-            return byHandler.TryGetValue(handler, out List<AwaitedCall>? calls) && calls.Count <= limit
-                ? [.. calls]
-                : [];
+            return byReply.GetValueOrDefault(reply);
+    }
+
+    /// <summary>Returns the calls of some origins, up to a limit.</summary>
+    public AwaitedCall[] Of(CallOrigin[] origins, int limit)
+    {
+        lock (gate)
+            return [.. origins.SelectMany(o => byOrigin.GetValueOrDefault(o) ?? []).Take(limit)];
     }
 
     public void RemoveEnded()
     {
         lock (gate)
         {
-            foreach ((object handler, List<AwaitedCall> calls) in byHandler)
+            foreach (AwaitedCall call in byNumber.Values)
             {
-                calls.RemoveAll(c => c.Reply.Word != c.Word && Remove(c));
-                if (calls.Count == 0)
-                    byHandler.Remove(handler);
+                if (call.Reply.Word != call.Word)
+                    Remove(call);
             }
         }
     }
 
-    private bool Remove(AwaitedCall call) => byReply.Remove(call.Reply) && byNumber.Remove(call.Number);
+    private void Remove(AwaitedCall call)
+    {
+        byReply.Remove(call.Reply);
+        byNumber.Remove(call.Number);
+        if (call.Origin is { } origin && byOrigin[origin].Remove(call) && byOrigin[origin].Count == 0)
+            byOrigin.Remove(origin);
+    }
 }

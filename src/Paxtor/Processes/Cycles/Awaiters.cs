@@ -3,22 +3,19 @@ using Paxtor.Foundation.DotNetPrivate;
 namespace Paxtor.Processes;
 
 /// <summary>
-/// Finds the handler that awaits a reply, by following continuations from task to task, as a debugger does for an
-/// async call stack. So calls record nothing, and one that is not awaited is never taken for a deadlock.
+/// Proves that a handler awaits a reply, by following continuations from task to task, as a debugger does. Only with
+/// that proof may a cycle fail before its timeout.
 /// </summary>
 /// <remarks>
-/// .NET has no API for this, so it reads the private fields that debuggers read. The trail ends at anything unknown: a
-/// field that a later .NET lacks, a <see cref="TaskCompletionSource"/>, an async iterator, or a blocked thread. Such a
-/// cycle times out.
+/// The trail ends at anything unknown: runtime async, a private field that a later .NET lacks, a
+/// <see cref="TaskCompletionSource"/>, or a blocked thread. <see cref="CallOrigin"/> names such cycles.
 /// </remarks>
 internal static class Awaiters
 {
     private const int MaxSteps = 256;
 
-    /// <returns>
-    /// The <see cref="ProcessCell"/> whose mailbox waits for the reply, an <see cref="InterleavedCall"/>, or null.
-    /// </returns>
-    public static object? HandlerOf(PendingReply reply)
+    /// <returns>The origin of the mailbox or interleaved call that waits for the reply, or null.</returns>
+    public static CallOrigin? OriginOf(PendingReply reply)
     {
         int steps = MaxSteps;
         return Follow(reply, ref steps);
@@ -31,7 +28,7 @@ internal static class Awaiters
             task.ConfigureAwait(OwnContext.IsCurrent).GetAwaiter().UnsafeOnCompleted(new Signpost(next).Pass);
     }
 
-    private static object? Follow(object? step, ref int steps)
+    private static CallOrigin? Follow(object? step, ref int steps)
     {
         while (step is not (null or ProcessCell or InterleavedCall) && steps-- > 0)
         {
@@ -47,10 +44,10 @@ internal static class Awaiters
             };
         }
 
-        return step is ProcessCell or InterleavedCall ? step : null;
+        return (step as ProcessCell)?.Origin ?? (step as InterleavedCall)?.Origin;
     }
 
-    private static object? FollowAny(List<object?> continuations, ref int steps)
+    private static CallOrigin? FollowAny(List<object?> continuations, ref int steps)
     {
         object?[] copy;
         // The task changes its list under the same lock.

@@ -3,30 +3,31 @@ using Paxtor.Foundation.Wire;
 namespace Paxtor.Processes;
 
 /// <summary>
-/// Fails calls that would deadlock. It looks only at calls that <see cref="CallTimeoutSweeper"/> finds slow, so others
-/// cost nothing. Thread-safe.
+/// Checks the calls that <see cref="CallTimeoutSweeper"/> finds slow for cycles. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A probe starts at a call that waits for its turn, and follows the calls that the blocking handlers await. It reports
-/// no cycle that did not exist: each call is checked before the probe follows it and after the probe has returned, and
-/// the probe's reply cannot overtake the call's, since both use one connection. So all were pending at one moment.
+/// A cycle of pending calls is only a guess, because a method need not await its calls. So it is named in the log and
+/// when a call times out, but changes no outcome. Only a cycle that <see cref="Awaiters"/> proves fails at once.
 /// </remarks>
 internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkItem
 {
     /// <summary>The most probes under way, so that an overload does not multiply the node's requests.</summary>
     private const int MaxProbes = 16;
 
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
-
     private readonly Lock gate = new();
     private readonly AwaitedCalls calls = new();
-    private readonly Queue<(long Number, bool Insists)> due = new();
-    private readonly HashSet<long> queued = [];
+
+    /// <summary>The calls of processes come first, since only they can be part of a cycle.</summary>
+    private readonly PriorityQueue<AwaitedCall, (bool IsOutside, long Order)> due = new();
+    private readonly Dictionary<AwaitedCall, SlowCall> queued = [];
+    private long order;
     private int probes;
     private long broken;
 
     /// <summary>The number of calls that have failed with a <see cref="CallCycleException"/>.</summary>
     public long Broken => Volatile.Read(ref broken);
+
+    private CycleSearch Search => field ??= new(runtime, calls);
 
     /// <summary>Called after each sweep, with the calls that are due for a check.</summary>
     public void OnSwept(List<SlowCall>? slow)
@@ -35,13 +36,16 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         if (slow is null)
             return;
         // All are added first, since each probe needs the others.
-        List<(AwaitedCall? Call, bool Insists)> added = slow.ConvertAll(s => (Add(s), s.Sweeps > 2));
+        List<(AwaitedCall? Call, SlowCall Seen)> added = slow.ConvertAll(s => (Add(s), s));
         lock (gate)
         {
-            foreach ((AwaitedCall? call, bool insists) in added)
+            foreach ((AwaitedCall? call, SlowCall seen) in added)
             {
-                if (call is not null && queued.Add(call.Number))
-                    due.Enqueue((call.Number, insists));
+                if (call is null)
+                    continue;
+                if (!queued.TryGetValue(call, out SlowCall earlier))
+                    due.Enqueue(call, (call.Origin is null, order++));
+                queued[call] = seen with { IsLate = seen.IsLate || earlier.IsLate };
             }
 
             for (int more = Math.Min(due.Count, MaxProbes - probes); more > 0; more--)
@@ -50,6 +54,15 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
                 runtime.Scheduler.Queue(this);
             }
         }
+    }
+
+    /// <summary>Returns the cycle for which a call that times out has probably waited, or null.</summary>
+    public CallCycleException? Explain(PendingReply reply, long word)
+    {
+        if (calls.Find(reply) is not { Cycle: { } cycle } call || call.Word != word)
+            return null;
+        LogGuess(call);
+        return CallErrors.GuessedCycle(cycle);
     }
 
     public void Execute() => _ = ProbeDueAsync();
@@ -61,6 +74,7 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         CycleProbe probe = CycleProbe.Read(message, out long number, out string name, out RequestId? id);
         ProcessCell? cell = number != 0 ? runtime.Find(number) : runtime.Find(name);
         ReplyAddress? call = id is { } known ? address with { Id = known } : null;
+        cell ??= (address.Link.Incoming.Find(id ?? default) as IncomingStart)?.Cell;
         runtime.Scheduler.Queue(new Served(this, () => ServeAsync(address, cell, call, probe)));
     }
 
@@ -68,7 +82,7 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
     {
         try
         {
-            return calls.Add(slow.Reply, slow.Word);
+            return calls.Add(slow);
         }
 #pragma warning disable CA1031 // It is logged. The sweeper must go on, so that the call times out.
         catch (Exception e)
@@ -81,14 +95,11 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
 
     private async Task ServeAsync(ReplyAddress address, ProcessCell? cell, ReplyAddress? call, CycleProbe probe)
     {
-        IReadOnlyList<CycleStep> cycle = await VisitAsync(
-                cell,
-                call is null ? null : m => m is IIncomingCall incoming && incoming.Address == call,
-                probe
-            )
+        IReadOnlyList<CycleStep> cycle = await Search
+            .VisitAsync(cell, call is null ? null : m => m is IIncomingCall incoming && incoming.Address == call, probe)
             .ConfigureAwait(OwnContext.IsCurrent);
         // Its caller is about to fail the call, so it must not run when the actor is free again.
-        if (cycle is not [] && probe.Path is [] && call is { } refused)
+        if (cycle is not [] && probe is { Path: [], Guesses: false } && call is { } refused)
             cell!.Refuse(refused, Describe(cycle));
         ProtoWriter writer = new(256);
         CycleProbe.WritePath(writer, cycle);
@@ -97,26 +108,43 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
 
     private async Task ProbeDueAsync()
     {
-        while (TakeDue() is var (number, insists))
-            await GuardAsync(() => ProbeAsync(number, insists)).ConfigureAwait(OwnContext.IsCurrent);
+        while (TakeDue() is var (call, seen))
+            await GuardAsync(() => ProbeAsync(call, seen)).ConfigureAwait(OwnContext.IsCurrent);
     }
 
-    private async Task ProbeAsync(long number, bool insists)
+    private async Task ProbeAsync(AwaitedCall call, SlowCall seen)
     {
-        if (calls.Find(number) is not { IsAwaited: true } call)
+        CycleProbe probe = new(runtime.Node, call.Number, [], CycleProbe.MaxBudget, Insists: seen.Sweeps > 2);
+        if (
+            call.IsAwaited
+            && await Search.FollowAsync(call, probe).ConfigureAwait(OwnContext.IsCurrent) is [_, ..] proven
+            && call.IsAwaited
+        )
+            Break(call, proven);
+        probe = probe with { Wait = 0, Guesses = true, Admits = call.Origin is { DelaysExit: true } };
+        if (!(seen.IsLate || probe.Admits) || !call.IsPending)
             return;
-        CycleProbe probe = new(runtime.Node, number, [], CycleProbe.MaxBudget, insists);
-        IReadOnlyList<CycleStep> cycle = await FollowAsync(call, probe).ConfigureAwait(OwnContext.IsCurrent);
-        if (cycle is not [] && call.IsAwaited)
-            Break(call, cycle);
+        if (await Search.FollowAsync(call, probe).ConfigureAwait(OwnContext.IsCurrent) is not [_, ..] guessed)
+            return;
+        call.Cycle = Describe(guessed);
+        // It may never time out.
+        if (seen.Sweeps * CallTimeoutSweeper.Interval >= CallOptions.Default.Timeout / 2)
+            LogGuess(call);
     }
 
-    private (long Number, bool Insists)? TakeDue()
+    private void LogGuess(AwaitedCall call)
+    {
+        if (call is { IsLogged: false, Origin: not null })
+            ProcessLogMessages.CycleGuessed(runtime.Log, call.Cycle!);
+        call.IsLogged = true;
+    }
+
+    private (AwaitedCall Call, SlowCall Seen)? TakeDue()
     {
         lock (gate)
         {
-            if (due.TryDequeue(out (long Number, bool Insists) next) && queued.Remove(next.Number))
-                return next;
+            if (due.TryDequeue(out AwaitedCall? next, out _) && queued.Remove(next, out SlowCall seen))
+                return (next, seen);
             probes--;
             return null;
         }
@@ -132,132 +160,6 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
             return;
         Interlocked.Increment(ref broken);
         ProcessLogMessages.CycleBroken(runtime.Log, path);
-    }
-
-    /// <returns>The cycle, from the actor of the probe's first call on. Empty if none was found.</returns>
-    private async Task<IReadOnlyList<CycleStep>> FollowAsync(AwaitedCall call, CycleProbe probe)
-    {
-        try
-        {
-            switch (call.Target)
-            {
-                case { Cell: { } cell }:
-                    return await VisitAsync(cell, m => m == call.Reply, probe).ConfigureAwait(OwnContext.IsCurrent);
-                case { Remote: { } remote, Id: var id }:
-                    return await AskAsync(remote.PidOrNode, remote.Name, id, probe)
-                        .ConfigureAwait(OwnContext.IsCurrent);
-                default:
-                    if (
-                        await runtime
-                            .ClusterNames!.HolderAsync(call.Target.Key!.Value)
-                            .ConfigureAwait(OwnContext.IsCurrent)
-                        is not { } pid
-                    )
-                        return [];
-                    return await (
-                        runtime.IsOfThisNode(pid)
-                            ? VisitAsync(runtime.Find(pid), null, probe)
-                            : AskAsync(pid, null, null, probe)
-                    ).ConfigureAwait(OwnContext.IsCurrent);
-            }
-        }
-        catch (Exception e)
-            when (e is PaxtorException or TimeoutException or ObjectDisposedException or OperationCanceledException)
-        {
-            ProcessLogMessages.ProbeFailed(runtime.Log, e);
-            return [];
-        }
-    }
-
-    private Task<IReadOnlyList<CycleStep>> AskAsync(Pid pid, string? name, RequestId? call, CycleProbe probe) =>
-        runtime
-            .Remoting!.FindCycleAsync(
-                pid,
-                (writer, id) => probe.Write(writer, id, pid.Number, name, call),
-                ProbeTimeout
-            )
-            .AsTask();
-
-    /// <param name="cell">The process that a call waits for.</param>
-    /// <param name="isCall">Recognizes the call. Null if the caller waits for the next activation.</param>
-    /// <param name="probe">The probe.</param>
-    private async Task<IReadOnlyList<CycleStep>> VisitAsync(
-        ProcessCell? cell,
-        Predicate<ProcessMessage>? isCall,
-        CycleProbe probe
-    )
-    {
-        if (
-            cell is null
-            || probe.Path.Count == CycleProbe.MaxSteps
-            || HandlerFor(cell, isCall) is not var (handler, isBlocked)
-        )
-            return [];
-        bool isFirst = probe.Path is [];
-        if (isFirst ? !isBlocked : isBlocked && probe.Path.Any(s => s.IsBlocked && s.Pid == cell.Pid))
-            return [];
-        CycleStep step = new(NameOf(cell), cell.Pid, cell.ClusterName?.Public.Token ?? 0, isBlocked);
-        IReadOnlyList<CycleStep> cycle = await SearchAsync(handler, probe with { Path = [.. probe.Path, step] })
-            .ConfigureAwait(OwnContext.IsCurrent);
-        // Each blocked call of a cycle has a probe, and one failure is enough. Into the oldest activation goes the call
-        // back, not the call that began the chain.
-        return
-            !isFirst
-            || probe.Insists
-            || cycle
-                .Where(static s => s.IsBlocked)
-                .OrderBy(static s => s.Token)
-                .ThenBy(static s => s.Pid.ToString(), StringComparer.Ordinal)
-                .FirstOrDefault()
-                ?.Pid == step.Pid
-            ? cycle
-            : [];
-    }
-
-    private async Task<IReadOnlyList<CycleStep>> SearchAsync(object handler, CycleProbe probe)
-    {
-        object[] handlers = [handler, .. (handler as ProcessCell)?.Interleaver?.Outliving() ?? []];
-        if (probe.Node == runtime.Node && calls.Find(probe.Wait) is { } first && handlers.Contains(first.Handler))
-            return first.IsAwaited ? probe.Path : [];
-        AwaitedCall[] next = [.. handlers.SelectMany(h => calls.Of(h, limit: probe.Budget - 1))];
-        foreach (AwaitedCall call in next.Where(static c => c.IsAwaited))
-        {
-            IReadOnlyList<CycleStep> cycle = await FollowAsync(
-                    call,
-                    probe with
-                    {
-                        Budget = (probe.Budget - 1) / next.Length,
-                    }
-                )
-                .ConfigureAwait(OwnContext.IsCurrent);
-            if (cycle is not [] && call.IsAwaited)
-                return cycle;
-        }
-
-        return [];
-    }
-
-    /// <summary>Finds the handler that a call waits for: its own, or the one that blocks it.</summary>
-    private static (object Handler, bool IsBlocked)? HandlerFor(ProcessCell cell, Predicate<ProcessMessage>? isCall)
-    {
-        if (isCall is null)
-            return cell.Phase == ProcessPhase.Running ? null : (cell, true);
-        if (cell.Interleaver?.Find(isCall) is { } call && cell.Phase != ProcessPhase.Starting)
-            return call.HasBegun ? (call, false) : null;
-        return cell.Current is { } current ? (cell, !isCall(current)) : null;
-    }
-
-    private static string NameOf(ProcessCell cell)
-    {
-        string own = $"{cell.Pid}";
-        if (cell.ClusterName is { } held)
-        {
-            LockKey key = NamedProcessSpec.OwnKey(cell.Kind.Name, held.Key);
-            own = KeyText.LeadingText(key.Encoded) is { Length: > 0 } text && key == text ? text : $"{key}";
-        }
-
-        string name = $"{cell.Kind.Name} {own}";
-        return name.Length <= CycleProbe.MaxNameChars ? name : name[..CycleProbe.MaxNameChars] + "…";
     }
 
     private async Task GuardAsync(Func<Task> run)

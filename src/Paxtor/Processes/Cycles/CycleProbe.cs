@@ -24,6 +24,12 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
     /// <summary>More than the largest probe that a node writes.</summary>
     private const int MaxBytes = 256 * 1024;
 
+    /// <summary>Whether it follows all pending calls, without proof that they are awaited. It fails none.</summary>
+    public bool Guesses { get; init; }
+
+    /// <summary>Whether it began at code that <see cref="CallOrigin.DelaysExit">delays an exit</see>.</summary>
+    public bool Admits { get; init; }
+
     /// <summary>Writes the whole frame.</summary>
     /// <param name="writer">The writer.</param>
     /// <param name="id">The id of this request.</param>
@@ -33,7 +39,11 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
     public void Write(ProtoWriter writer, RequestId id, long number, string? name, RequestId? call)
     {
         ulong? both = call is { } known ? ((ulong)known.Index << 32) | known.Version : null;
-        new FindCycleProto(id.Index, id.Version, number, name, both, Node, Wait, (uint)Budget, Insists).Write(writer);
+        new FindCycleProto(id.Index, id.Version, number, name, both, Node, Wait, (uint)Budget, Insists)
+        {
+            Guesses = Guesses,
+            Admits = Admits,
+        }.Write(writer);
         WritePath(writer, Path);
     }
 
@@ -45,7 +55,11 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
         FindCycleProto read = FindCycleProto.Read(message);
         (number, name) = (read.Number, read.Name);
         call = read.Call is { } both ? new RequestId((uint)(both >> 32), (uint)both) : null;
-        return new(read.Node, read.Wait, path, (int)Math.Min(read.Budget, MaxBudget), read.Insists);
+        return new(read.Node, read.Wait, path, (int)Math.Min(read.Budget, MaxBudget), read.Insists)
+        {
+            Guesses = read.Guesses,
+            Admits = read.Admits,
+        };
     }
 
     /// <summary>Writes the steps of a probe or its reply.</summary>

@@ -6,6 +6,9 @@ internal sealed record WaitTarget
     /// <summary>The method. Null for an activation or a start.</summary>
     public ContractMethod? Method { get; init; }
 
+    /// <summary>Whether it can be withdrawn to break a cycle. Streams and starts on other nodes cannot.</summary>
+    public bool CanFail { get; init; } = true;
+
     /// <summary>The process, if it is on this node.</summary>
     public ProcessCell? Cell { get; init; }
 

@@ -1,17 +1,20 @@
 namespace Paxtor.Processes;
 
-/// <summary>A call that runs beside the mailbox of its process. On the <see cref="SerialContext"/>.</summary>
+/// <summary>A handler that runs beside the mailbox of its process. On the <see cref="SerialContext"/>.</summary>
 /// <param name="cell">The process.</param>
-/// <param name="message">The call.</param>
+/// <param name="message">A call, or any message of a fully interleaved process.</param>
 /// <param name="isReentrant">Whether it is a call back into the current handler.</param>
 internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, bool isReentrant) : IThreadPoolWorkItem
 {
-    private static readonly AsyncLocal<bool> ReadOnly = new();
-
     private volatile bool hasBegun;
 
-    /// <summary>Whether the calling code belongs to an <see cref="AlwaysInterleaveAttribute"/> method.</summary>
-    public static bool IsReadOnly => ReadOnly.Value;
+    public CallOrigin Origin { get; } = new() { IsReadOnly = message is ICallMessage { Method.Interleaves: true } };
+
+    /// <summary>Whether it runs although its process exits. Under the cell's lock.</summary>
+    public bool IsAdmitted { get; set; }
+
+    /// <summary>What it counts against the limit of a fully interleaved process.</summary>
+    public int Bytes { get; init; }
 
     public ProcessMessage Message => message;
 
@@ -20,7 +23,7 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
     public bool HasBegun => hasBegun;
 
     /// <summary>A chain id for the calls that descend from this one. 0 for none.</summary>
-    public ulong Mark { get; init; }
+    public ulong Mark { get; set; }
 
     /// <summary>The token of its handler, if that takes one. Under the cell's lock.</summary>
     public HandlerToken? Token { get; set; }
@@ -33,7 +36,7 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
         Interleaver interleaver = cell.Interleaver!;
         try
         {
-            cell.ClusterName?.MarkUsed();
+            cell.MarkUsed(message);
             interleaver.Running = this;
             bool isDone = hasBegun ? message.Resume(cell) : Begin();
             interleaver.Running = null;
@@ -50,21 +53,27 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
 
     private bool Begin()
     {
-        cell.Runtime.Budget.Remove(cell, message);
         bool isLost = cell.ClusterName is { IsHeld: false };
         if (isLost)
             cell.RequestExit(IProcessTenure.LostReason);
-        // A process exits only when its handler has returned, and that may wait for its call back.
-        if (isLost || cell.Runtime.IsAborted || (!isReentrant && cell.Phase >= ProcessPhase.Exiting))
+        bool isRejected = isLost || cell.Runtime.IsAborted;
+        // The mailbox has checked and counted what comes from it.
+        if (Bytes == 0)
         {
-            message.Reject(cell.Pid);
-            return true;
+            if (!isRejected && cell.Phase >= ProcessPhase.Exiting && cell.Interleaver!.Defers(this))
+                return false;
+            cell.Runtime.Budget.Remove(cell, message);
+            if (isRejected)
+            {
+                message.Reject(cell.Pid);
+                return true;
+            }
+
+            cell.Runtime.Metrics.Turn(1);
         }
 
         hasBegun = true;
-        cell.Runtime.Metrics.Turn(1);
-        if (((ICallMessage)message).Method.Interleaves)
-            ReadOnly.Value = true;
+        CallOrigin.Current = Origin;
         if (Mark != 0)
             CallContext.Current = CallContext.Empty.WithChain(Mark);
         return message.Run(cell);

@@ -1,13 +1,30 @@
 namespace Paxtor.Processes;
 
 /// <summary>
-/// Lets calls run beside the mailbox of a process whose class or methods are marked <see cref="ReentrantAttribute"/>
-/// or <see cref="AlwaysInterleaveAttribute"/>. The mailbox works as in any process, and all code runs on one
+/// Lets handlers run beside the mailbox of a process that is reentrant, fully interleaved, or has
+/// <see cref="AlwaysInterleaveAttribute"/> methods. The mailbox works as in any process, and all code runs on one
 /// <see cref="SerialContext"/>. Guarded by the cell's lock.
 /// </summary>
+/// <remarks>
+/// An exiting process still runs the calls that its methods need. It defers the others, or a busy one would never end.
+/// A deferred call goes to the next process, unless a <see cref="CycleProbe"/> finds that an exit waits for it.
+/// </remarks>
 internal sealed class Interleaver(ProcessCell cell)
 {
+    /// <summary>The most handlers that a fully interleaved process takes from its mailbox at a time.</summary>
+    public const int MaxRunning = 16_384;
+
+    private const int MaxRunningBytes = 64 << 20;
+
     private readonly HashSet<InterleavedCall> calls = [];
+    private HashSet<InterleavedCall>? deferred;
+
+    /// <summary>The chain ids of the handlers of a fully interleaved process.</summary>
+    private readonly HashSet<ulong>? chains = cell.Kind.FullyInterleaved ? [] : null;
+    private long runningBytes;
+
+    /// <summary>Completed when the mailbox of a fully interleaved process may go on.</summary>
+    private TaskCompletionSource? room;
 
     /// <summary>The calls that wait for the start of the process. Null afterwards.</summary>
     private List<InterleavedCall>? held = [];
@@ -44,9 +61,13 @@ internal sealed class Interleaver(ProcessCell cell)
         {
             bool isCallBack =
                 chain != 0 && trace?.Context is { } context && context.IsIn(chain) && !context.IsIn(~chain);
-            if (!isCallBack && (!method.Interleaves || cell.Phase >= ProcessPhase.Exiting))
+            bool passesMailbox =
+                cell.Phase >= ProcessPhase.Exiting
+                    ? cell.IsFinishing && (method.Interleaves || chains is not null)
+                    : method.Interleaves || (room is not null && Descends(trace));
+            if (!isCallBack && !passesMailbox)
                 return null;
-            if (calls.Count >= cell.Kind.MaxMailbox)
+            if (calls.Count + (deferred?.Count ?? 0) >= cell.Kind.MaxMailbox)
             {
                 cell.Runtime.Metrics.Refused();
                 return PostResult.Full;
@@ -70,12 +91,13 @@ internal sealed class Interleaver(ProcessCell cell)
     /// <summary>Runs a message of the mailbox; see <see cref="ProcessMessage.Run"/>.</summary>
     public bool Run(ProcessMessage message)
     {
+        if (chains is not null && message is ICallMessage or HandlerMessage)
+            return RunBeside(message);
         ContractMethod? method = (message as ICallMessage)?.Method ?? (message as OneWayMessage)?.Method;
         if (method is { IsReentrant: true } || (cell.Kind.IsReentrant && message is ICallMessage or HandlerMessage))
         {
-            lastChain = (lastChain == 0 ? Fnv1a.Hash($"{cell.Pid} {cell.Runtime.Incarnation}") : lastChain) + 1;
             lock (cell)
-                (chain, hasReturned) = (lastChain, false);
+                (chain, hasReturned) = (NextChain(), false);
             CallContext.Current = CallContext.Empty.WithChain(lastChain);
         }
 
@@ -89,31 +111,84 @@ internal sealed class Interleaver(ProcessCell cell)
     {
         TaskCompletionSource? back = null;
         TaskCompletionSource? all = null;
+        TaskCompletionSource? next = null;
         lock (cell)
         {
             calls.Remove(call);
             if (call.IsReentrant && --callsBack == 0)
                 (back, calledBack) = (calledBack, null);
-            if (IsEmpty)
-                (all, drained) = (drained, null);
+            chains?.Remove(call.Mark);
+            call.Origin.DelaysExit = false;
+            runningBytes -= call.Bytes;
+            if (runningBytes < MaxRunningBytes)
+                (next, room) = (room, null);
+            if (IsEmpty && drained is not null)
+                (all, drained, cell.Extras.IsFinishing) = (drained, null, false);
         }
 
         back?.SetResult();
+        next?.SetResult();
         all?.SetResult();
+    }
+
+    /// <summary>Sets a call to an exiting process aside, unless it may begin. On the context.</summary>
+    public bool Defers(InterleavedCall call)
+    {
+        lock (cell)
+        {
+            ICallMessage message = (ICallMessage)call.Message;
+            // A read cannot prolong the exit while a handler of the mailbox runs, but it must not begin cancelled.
+            bool isHarmless =
+                cell.Extras.IsFinishing
+                && message.Method.Interleaves
+                && cell.Current is not (null or MailboxSentinel)
+                && (!message.Method.TakesToken || cell.MayFinishHandler(cell.ExitReason!));
+            if (call.IsReentrant || call.IsAdmitted || isHarmless || Descends(message.Trace))
+            {
+                call.Origin.DelaysExit = deferred is not null;
+                return false;
+            }
+
+            if (deferred is null)
+            {
+                foreach (CallOrigin origin in calls.Select(static c => c.Origin).Append(cell.Origin))
+                    origin.DelaysExit = true;
+            }
+
+            (deferred ??= []).Add(call);
+            Remove(call);
+            return true;
+        }
+    }
+
+    /// <summary>Runs a call after all, if it is deferred. Thread-safe.</summary>
+    public void Admit(InterleavedCall call)
+    {
+        lock (cell)
+        {
+            if (!cell.IsFinishing || deferred?.Remove(call) != true)
+                return;
+            call.IsAdmitted = true;
+            chains?.Add(call.Mark = NextChain());
+            calls.Add(call);
+            call.Queue();
+        }
     }
 
     /// <summary>Finds the call of a message. Thread-safe.</summary>
     public InterleavedCall? Find(Predicate<ProcessMessage> match)
     {
         lock (cell)
-            return calls.FirstOrDefault(c => match(c.Message));
+            return calls.Concat(deferred ?? []).FirstOrDefault(c => match(c.Message));
     }
 
-    /// <summary>Returns the calls back for which the mailbox waits after their handler. Thread-safe.</summary>
-    public InterleavedCall[] Outliving()
+    /// <summary>Returns the handlers for which the mailbox or the exit waits. Thread-safe.</summary>
+    public CallOrigin[] Blocking()
     {
         lock (cell)
-            return calledBack is null ? [] : [.. calls.Where(static c => c.IsReentrant)];
+            return drained is null && calledBack is null
+                ? []
+                : [.. calls.Where(c => drained is not null || c.IsReentrant).Select(static c => c.Origin)];
     }
 
     public void CancelHandlers()
@@ -123,12 +198,64 @@ internal sealed class Interleaver(ProcessCell cell)
     }
 
     /// <summary>Waits until the calls of an exiting process have returned.</summary>
-    public Task DrainAsync()
+    public async Task DrainAsync()
     {
+        Task rest = Task.CompletedTask;
         lock (cell)
-            return IsEmpty
-                ? Task.CompletedTask
-                : (drained = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        {
+            if (IsEmpty)
+                cell.Extras.IsFinishing = false;
+            else
+                rest = (drained = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            if (chains is not null && !IsEmpty)
+            {
+                List<ProcessMessage> queued = [];
+                cell.Inherit(UnservedMessages.Take(cell.TakeUnserved(), queued, static m => m is ICallMessage), 0);
+                foreach (InterleavedCall call in queued.Select(m => new InterleavedCall(cell, m, isReentrant: false)))
+                {
+                    calls.Add(call);
+                    call.Queue();
+                }
+            }
+        }
+
+        await rest.ConfigureAwait(true);
+        lock (cell)
+        {
+            foreach (InterleavedCall call in deferred ?? [])
+                (call.Message.Next, cell.Extras.Unserved) = (cell.Extras.Unserved, call.Message);
+            (deferred, cell.Origin.DelaysExit) = (null, false);
+        }
+    }
+
+    private ulong NextChain() =>
+        lastChain = (lastChain == 0 ? Fnv1a.Hash($"{cell.Pid} {cell.Runtime.Incarnation}") : lastChain) + 1;
+
+    private bool Descends(MessageTrace? trace) => chains is not null && trace?.Context?.IsInAny(chains) == true;
+
+    private bool RunBeside(ProcessMessage message)
+    {
+        InterleavedCall call = new(cell, message, isReentrant: false)
+        {
+            Bytes = Math.Max(message.Size, MaxRunningBytes / MaxRunning),
+        };
+        lock (cell)
+        {
+            chains!.Add(call.Mark = NextChain());
+            calls.Add(call);
+            runningBytes += call.Bytes;
+        }
+
+        call.Execute();
+        Task rest;
+        lock (cell)
+        {
+            if (runningBytes < MaxRunningBytes)
+                return true;
+            rest = (room = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+
+        return new Pause(rest).Run(cell);
     }
 
     /// <summary>Called when a handler of the mailbox, or the start, has returned.</summary>
@@ -150,10 +277,10 @@ internal sealed class Interleaver(ProcessCell cell)
             rest = (calledBack = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
         }
 
-        return new CallsBack(rest).Run(cell);
+        return new Pause(rest).Run(cell);
     }
 
-    private sealed class CallsBack(Task rest) : HandlerMessage
+    private sealed class Pause(Task rest) : HandlerMessage
     {
         protected override ValueTask Handle(ProcessCell cell) => new(rest);
     }

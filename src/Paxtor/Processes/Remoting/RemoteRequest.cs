@@ -34,6 +34,21 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
 
     internal override bool IsUsedOnce => true;
 
+    /// <summary>The node, if the request starts a process and so can be part of a cycle.</summary>
+    public RemoteTarget? StartsOn { get; init; }
+
+    internal override bool AwaitsProcess => StartsOn is not null;
+
+    internal override WaitTarget? WaitTarget =>
+        Epoch == 0
+            ? null
+            : new()
+            {
+                Remote = StartsOn,
+                Id = Id,
+                CanFail = false,
+            };
+
     /// <summary>Sends the request.</summary>
     /// <param name="link">The link to the other node.</param>
     /// <param name="incarnation">The incarnation of the node that the request is for. 0 for any.</param>

@@ -27,6 +27,16 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
 
     public long Position { get; private set; }
 
+    protected override WaitTarget? WaitTarget =>
+        Epoch == 0
+            ? null
+            : new()
+            {
+                Remote = target,
+                Id = id,
+                CanFail = false,
+            };
+
     public void OnSent(long onEpoch, long position)
     {
         Position = position;

@@ -166,9 +166,19 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     )
     {
         ProcessClassInfo info = ProcessClassInfo.Of(spec.Type);
-        return RequestAsync(
-                node,
-                $"The start of {info.Name}",
+        RemoteTarget target = new(this, LinkTo(node), new Pid(node, 0, 0), null, CallOptions.Default);
+        return new RemoteRequest<Pid>(
+            this,
+            $"The start of {info.Name}",
+            target.Pid,
+            static (in ReplyFrame reply, NodeLink from) => new Pid(from.Name, from.Incarnation, reply.Number)
+        )
+        {
+            StartsOn = target,
+        }
+            .SendAsync(
+                target.Link,
+                incarnation: 0,
                 (writer, id) =>
                 {
                     StartFrame frame = new()
@@ -178,12 +188,12 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                         Name = options.Name,
                         TimeoutMs = WireTimeout.Write(options.Timeout),
                         Link = link?.Number ?? 0,
+                        Chain = CallContext.CaptureChain() is { } chain ? chain.Write() : default,
                     };
                     int mark = frame.Begin(writer);
                     info.WriteArguments(new PayloadWriter(writer, Serializer), spec.Arguments);
                     writer.EndMessage(mark);
                 },
-                static (in ReplyFrame reply, NodeLink from) => new Pid(from.Name, from.Incarnation, reply.Number),
                 options.Timeout,
                 cancellationToken
             )
@@ -227,7 +237,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             cancellationToken
         );
 
-    public async ValueTask<bool> IsAliveAsync(Pid pid, CancellationToken cancellationToken)
+    public async ValueTask<bool> IsAliveAsync(Pid pid, bool takesLeaving, CancellationToken cancellationToken)
     {
         RemoteRequest<bool> outgoing = new(this, $"The check of {pid}", pid, static (in ReplyFrame reply, NodeLink _) =>
             reply.Number != 0
@@ -238,7 +248,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                 .SendAsync(
                     LinkTo(pid.Node),
                     pid.Incarnation,
-                    (writer, id) => new IsAliveFrame(id.Index, id.Version, pid.Number).Write(writer),
+                    (writer, id) => new IsAliveFrame(id.Index, id.Version, pid.Number, takesLeaving).Write(writer),
                     CallOptions.Default.Timeout + Loop.StallAllowance,
                     cancellationToken
                 )

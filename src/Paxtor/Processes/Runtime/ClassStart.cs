@@ -30,11 +30,14 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
     /// <summary>The loop on which the start is awaited. Null if it is awaited elsewhere.</summary>
     public EventLoop? Loop { get; init; }
 
+    /// <summary>The chains of the call that waits for the start. Null for none.</summary>
+    public CallContext? Chain { get; set; }
+
     protected override EventLoop? AwaiterLoop => Loop;
 
     internal override bool IsUsedOnce => true;
 
-    internal override bool AwaitsProcess => Loop is null;
+    internal override bool AwaitsProcess => true;
 
     internal override WaitTarget WaitTarget => new() { Cell = cell };
 
@@ -85,6 +88,10 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
                     stage = Stage.Start;
                     pending.GetAwaiter().GetResult();
                     pending = default;
+                    if (cell.Kind.HasStart)
+                        cell.Origin.Enter();
+                    if (cell.Kind.HasStart && Chain is not null)
+                        CallContext.Current = Chain;
                     cell.SetTarget(cell.Kind.Factory!.Create(cell, spec.Arguments));
                     if (cell.Target is IProcessStart start && !Wait(start.OnStartAsync(cell.Stopping)))
                         return cell.Park(this, pending.GetAwaiter());

@@ -80,7 +80,7 @@ internal interface IProcessTenure
     void LogEndWithoutCode();
 
     /// <summary>
-    /// Called when the process begins a turn or takes messages. Not after its reply: a test may have advanced the clock
+    /// Called when the process begins or continues a message. Not after its reply: a test may have advanced the clock
     /// by then.
     /// </summary>
     void MarkUsed();

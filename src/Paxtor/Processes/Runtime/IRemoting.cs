@@ -5,7 +5,7 @@ namespace Paxtor.Processes;
 /// Thread-safe. For each pair of processes, messages and signals keep the order of the calls. In the other direction,
 /// remoting calls <see cref="ProcessCell.Post"/>, <see cref="RemoteSignals.OnSignal"/>,
 /// <see cref="RemoteSignals.OnUndelivered"/>, <see cref="RemoteSignals.OnNodeLost"/> and
-/// <see cref="ProcessRuntime.StartFromRemote"/>.
+/// <see cref="ProcessRuntime.StartLocal"/>.
 /// </summary>
 internal interface IRemoting
 {
@@ -67,8 +67,8 @@ internal interface IRemoting
     /// <summary>Finds the process that has a name on another node.</summary>
     ValueTask<Pid?> WhereIsAsync(string node, string name, CancellationToken cancellationToken);
 
-    /// <summary>Returns whether a process of another node runs.</summary>
-    ValueTask<bool> IsAliveAsync(Pid pid, CancellationToken cancellationToken);
+    /// <summary>Returns whether a process of another node runs, or optionally still finishes a method.</summary>
+    ValueTask<bool> IsAliveAsync(Pid pid, bool takesLeaving, CancellationToken cancellationToken);
 
     /// <summary>Sends a <see cref="CycleProbe"/> to the node of a process, and returns its cycle.</summary>
     ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write, TimeSpan timeout);

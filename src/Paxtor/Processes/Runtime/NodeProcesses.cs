@@ -72,7 +72,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
     {
         if (runtime.IsOfThisNode(pid))
             return new ValueTask<bool>(runtime.Find(pid) is { Phase: < ProcessPhase.Exiting });
-        return runtime.Remoting.IsAliveAsync(pid, cancellationToken);
+        return runtime.Remoting.IsAliveAsync(pid, takesLeaving: false, cancellationToken);
     }
 
     public void Exit(Pid pid, ExitReason reason)

@@ -40,6 +40,7 @@ internal sealed partial class ProcessCell
 
             Extras.Reason = reason;
             extras!.Error = error;
+            extras.IsFinishing = phase == ProcessPhase.Running && (!IsIdle || Interleaver is { IsEmpty: false });
             // The order matters: code that sees the closed mailbox or the new phase must also see the reason.
             phase = ProcessPhase.Exiting;
             rest = Interlocked.Exchange(ref head, MailboxSentinel.Closed);
@@ -55,6 +56,10 @@ internal sealed partial class ProcessCell
             QueueTurn();
         return true;
     }
+
+    /// <summary>Whether it exits, but methods still run that may await a call back. Thread-safe.</summary>
+    public bool IsFinishing =>
+        extras is { IsFinishing: true } && !runtime.IsAborted && clusterName is not { IsHeld: false };
 
     /// <summary>Whether the process waits for messages. Thread-safe.</summary>
     public bool IsIdle => phase == ProcessPhase.Running && Volatile.Read(ref head) is null;
@@ -169,7 +174,7 @@ internal sealed partial class ProcessCell
     /// <summary>
     /// Whether the process exits only because its node stops or its name moves, so that its handler has time to reply.
     /// </summary>
-    private bool MayFinishHandler(ExitReason reason) =>
+    public bool MayFinishHandler(ExitReason reason) =>
         (runtime.LetsHandlersFinish && reason.Kind == ExitKind.Shutdown)
         || ReferenceEquals(reason, IProcessTenure.MovesReason);
 
@@ -218,6 +223,7 @@ internal sealed partial class ProcessCell
                 && extras is { Scope: null, Owner: null, Timers: null, Streams: null, Interleaver: null }
                 && clusterName is null;
             extras!.AreLocksClosed = hasNothing;
+            extras.IsFinishing &= kind.Interleaves;
         }
 
         if (!hasNothing)
@@ -239,6 +245,8 @@ internal sealed partial class ProcessCell
     {
         try
         {
+            if (HasEndCode)
+                Origin.Enter();
             if (extras!.Stopping is { } stopping)
                 runtime.Cancel(stopping);
             if (extras.Interleaver is { } interleaver)

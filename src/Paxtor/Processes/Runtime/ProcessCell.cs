@@ -93,6 +93,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <summary>The message whose handler is pending, the start, or a sentinel for the end. Thread-safe.</summary>
     public ProcessMessage? Current => Volatile.Read(ref current);
 
+    public CallOrigin Origin => field ?? Interlocked.CompareExchange(ref field, new(), null) ?? field;
+
     public Interleaver? Interleaver => kind.Interleaves ? extras!.Interleaver : null;
 
     /// <summary>The approximate number of messages in the mailbox. Thread-safe.</summary>
@@ -110,9 +112,11 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         if (seen is { Depth: >= 0 and int before } && !runtime.Budget.TryAdd(this, message, before, isSent))
             return PostResult.Full;
         PostResult result = Push(message, seen);
-        if (result != PostResult.Accepted)
-            runtime.Budget.Remove(this, message);
-        return result;
+        if (result == PostResult.Accepted)
+            return result;
+        runtime.Budget.Remove(this, message);
+        // The exit may have begun meanwhile.
+        return Interleaver?.TryPost(message) ?? result;
     }
 
     private PostResult Push(ProcessMessage message, ProcessMessage? seen)
@@ -210,17 +214,23 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         }
     }
 
+    public void MarkUsed(ProcessMessage by)
+    {
+        if (by is not ProcessTimer { KeepsAlive: false })
+            clusterName?.MarkUsed();
+    }
+
     private void QueueTurn() => runtime.Scheduler.Queue(this);
 
     private void QueueSerialTurn() => Interleaver!.Context.Queue(this);
 
     private void RunTurn(in AmbientState ambient)
     {
-        clusterName?.MarkUsed();
         ProcessMessage? message = current;
         if (message is not null)
         {
             current = null;
+            MarkUsed(message);
             bool isDone = Interleaver?.Resume(message) ?? message.Resume(this);
             ambient.Restore();
             if (!isDone)
@@ -267,6 +277,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             if (message.CountedBytes != 0)
                 runtime.Budget.Remove(this, message);
             handled++;
+            MarkUsed(message);
+            Origin.Enter();
             bool isDone = Interleaver?.Run(message) ?? message.Run(this);
             ambient.Restore();
             if (!isDone)
@@ -288,8 +300,6 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             if (ReferenceEquals(seen, MailboxSentinel.Closed))
                 return seen;
             bool empty = ReferenceEquals(seen, MailboxSentinel.Running);
-            if (!empty)
-                clusterName?.MarkUsed();
             ProcessMessage? found = Interlocked.CompareExchange(ref head, empty ? null : MailboxSentinel.Running, seen);
             if (ReferenceEquals(found, seen))
                 return empty ? null : Reverse(seen);
@@ -388,20 +398,15 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
                     : $"{kind.Name} cannot receive reminders: implement IReminderHandler."
             );
 
-    public override IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null)
-    {
-        ProcessTimer.Check(kind, callback, delay, period);
-        ProcessTimer timer = new(this, callback, period);
-        lock (this)
-        {
-            if (phase >= ProcessPhase.Exiting)
-                return timer;
-            (Extras.Timers ??= []).Add(timer);
-        }
+    public override IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null) =>
+        StartTimer(callback, delay, period, keepAlive: true);
 
-        timer.Arm(delay);
-        return timer;
-    }
+    public override IDisposable StartTimer(
+        Func<ValueTask> callback,
+        TimeSpan delay,
+        TimeSpan? period,
+        bool keepAlive
+    ) => ProcessTimer.Start(this, callback, delay, period, keepAlive);
 
     /// <summary>Sets the process that starts this one with a link. Call it before the process begins.</summary>
     public void SetParent(Pid? parent)
@@ -465,12 +470,6 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     {
         lock (this)
             clusterName = name;
-    }
-
-    public void Forget(ProcessTimer timer)
-    {
-        lock (this)
-            extras?.Timers?.Remove(timer);
     }
 
     /// <summary>The streams that the process produces.</summary>

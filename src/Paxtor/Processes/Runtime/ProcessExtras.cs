@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using Paxtor.Foundation.Boundary;
 using Paxtor.Locks;
-using Paxtor.Loop;
 using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
@@ -57,6 +55,9 @@ internal sealed class ProcessExtras
     /// <summary>Whether the process was idle when it was made to exit.</summary>
     public bool WasIdle;
 
+    /// <inheritdoc cref="ProcessCell.IsFinishing"/>
+    public volatile bool IsFinishing;
+
     /// <summary>Whether code of the application runs that belongs to the end of the process. Thread-safe.</summary>
     public volatile bool RunsEndCode;
 
@@ -94,14 +95,16 @@ internal sealed class ProcessExtras
     public bool IsTied => HasOwnTies || IncomingMonitors is { Count: > 0 };
 
     /// <summary>The same, without the monitors on the process.</summary>
-    public bool HasOwnTies =>
+    public bool HasOwnTies => HasResources || Interleaver is { IsEmpty: false };
+
+    /// <summary>The same, without interleaved calls.</summary>
+    public bool HasResources =>
         LinkedStarts > 0
         || Links is { Count: > 0 }
         || OutgoingMonitors is { Count: > 0 }
         || Names is { Count: > 0 }
-        || Timers is { Count: > 0 }
+        || Timers?.Any(static t => t.KeepsAlive) == true
         || Streams is { IsEmpty: false }
-        || Interleaver is { IsEmpty: false }
         || Owner is { IsEmpty: false };
 }
 
@@ -124,72 +127,4 @@ internal enum ProcessPhase
     /// after this phase has begun.
     /// </summary>
     Dead,
-}
-
-/// <summary>A timer of a process. It is also the message that is in the mailbox whenever the timer is due.</summary>
-internal sealed class ProcessTimer : HandlerMessage, IDisposable
-{
-    private readonly ProcessCell cell;
-    private readonly Func<ValueTask> callback;
-    private readonly TimeSpan? period;
-    private readonly ITimer timer;
-    private volatile bool disposed;
-
-    public ProcessTimer(ProcessCell cell, Func<ValueTask> callback, TimeSpan? period)
-    {
-        this.cell = cell;
-        this.callback = callback;
-        this.period = period;
-        timer = Detached.CreateTimer(cell.Runtime.Scheduler.Time, static s => ((ProcessTimer)s!).Due(), this);
-    }
-
-    public override bool IsLimited => false;
-
-    /// <summary>Checks the arguments of <see cref="ProcessContext.StartTimer"/>.</summary>
-    public static void Check(ProcessKind kind, Func<ValueTask> callback, TimeSpan delay, TimeSpan? period)
-    {
-        ArgumentNullException.ThrowIfNull(callback);
-        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimerLimits.Longest);
-        if (period is { } span)
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero, nameof(period));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(span, TimerLimits.Longest, nameof(period));
-        }
-
-        if (kind.IsBody)
-            throw new InvalidOperationException(
-                $"{kind.Name} runs a single task and handles no messages, so it cannot have timers."
-            );
-    }
-
-    public void Arm(TimeSpan delay) => timer.Change(delay, Timeout.InfiniteTimeSpan);
-
-    public void Dispose()
-    {
-        if (disposed)
-            return;
-        disposed = true;
-        timer.Dispose();
-        cell.Forget(this);
-    }
-
-    protected override ValueTask Handle(ProcessCell cell) => disposed ? ValueTask.CompletedTask : callback();
-
-    // The timer is armed only after its message was handled, so that it is never in the mailbox twice.
-    protected override void Handled(ProcessCell cell)
-    {
-        if (disposed)
-            return;
-        if (period is { } span)
-            Arm(span);
-        else
-            Dispose();
-    }
-
-    private void Due()
-    {
-        if (!disposed)
-            cell.Post(this);
-    }
 }

@@ -28,7 +28,12 @@ internal sealed class ProcessKind
             || typeof(IAsyncDisposable).IsAssignableFrom(type)
             || typeof(IDisposable).IsAssignableFrom(type);
         IsReentrant = type.IsDefined(typeof(ReentrantAttribute), inherit: true) && !IsBody;
-        Interleaves = IsReentrant || declaration.Methods.Values.Any(static m => m.IsReentrant || m.Interleaves);
+        HasStart = typeof(IProcessStart).IsAssignableFrom(type);
+        FullyInterleaved = declaration.Info.FullyInterleaved && !IsBody;
+        Interleaves =
+            FullyInterleaved
+            || IsReentrant
+            || declaration.Methods.Values.Any(static m => m.IsReentrant || m.Interleaves);
         Factory = new ProcessFactory(declaration.Info);
     }
 
@@ -46,7 +51,17 @@ internal sealed class ProcessKind
     public bool ExitOnFault { get; }
 
     /// <summary>Whether the exception of a call or stream ends the process.</summary>
-    public bool ExitsOn(Exception error) => ExitOnFault && !CallFilters.IsRejection(error);
+    /// <param name="error">The exception.</param>
+    /// <param name="isAbandoned">Whether the caller has cancelled the handler's token.</param>
+    public bool ExitsOn(Exception error, bool isAbandoned = false) =>
+        ExitOnFault && !CallFilters.IsRejection(error) && !(isAbandoned && IsCancellation(error));
+
+    private static bool IsCancellation(Exception error) =>
+        error is OperationCanceledException || (error.InnerException is { } inner && IsCancellation(inner));
+
+    public bool FullyInterleaved { get; }
+
+    public bool HasStart { get; }
 
     /// <summary>Whether the class has a <see cref="ReentrantAttribute"/>.</summary>
     public bool IsReentrant { get; }

@@ -62,6 +62,13 @@ internal static partial class ProcessLogMessages
     )]
     public static partial void CycleBroken(ILogger log, string cycle);
 
+    [LoggerMessage(
+        EventId = 382,
+        Level = LogLevel.Warning,
+        Message = "These actors have unanswered calls to each other, which is a deadlock if they await them: {Cycle}."
+    )]
+    public static partial void CycleGuessed(ILogger log, string cycle);
+
     [LoggerMessage(EventId = 381, Level = LogLevel.Debug, Message = "A slow call could not be checked for a cycle.")]
     public static partial void ProbeFailed(ILogger log, Exception error);
 

@@ -53,7 +53,7 @@ internal sealed partial class ProcessRuntime
         this.onBroken = onBroken;
         Sweeper = new CallTimeoutSweeper(scheduler);
         Cycles = new CycleDetector(this);
-        Sweeper.OnSwept = Cycles.OnSwept;
+        Sweeper.Cycles = Cycles;
         Table = new ProcessTable(scheduler.IsDeterministic ? 1 : 8);
         Log = loggers.CreateLogger("Paxtor.Processes");
         States = declarations.ForStates(scheduler.Time, Log);
@@ -295,19 +295,25 @@ internal sealed partial class ProcessRuntime
     /// The process of another node that starts the new one with a link. Null for none.
     /// </param>
     /// <param name="cancellationToken">Abandons the start.</param>
+    /// <param name="made">Gets the process before it begins.</param>
     public ValueTask<Pid> StartLocal(
         ProcessSpec spec,
         StartOptions options,
         ProcessCell? starter,
         Pid? remoteStarter,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Action<ProcessCell>? made = null
     )
     {
         ProcessKind kind = KindOf(spec);
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<Pid>(cancellationToken);
         ThrowIfStopping();
-        ClassStart start = new(CopiesMessages ? Copy(kind, spec) : spec) { Starter = starter?.Pid ?? remoteStarter };
+        ClassStart start = new(CopiesMessages ? Copy(kind, spec) : spec)
+        {
+            Starter = starter?.Pid ?? remoteStarter,
+            Chain = CallContext.CaptureChain(),
+        };
         ProcessCell cell = new(this, kind, start);
         if (options.Name is { } name && !cell.TryTakeName(name, out ProcessCell? holder))
         {
@@ -325,6 +331,7 @@ internal sealed partial class ProcessRuntime
             cell.OnLink(far);
         if (starter is not null)
             starter.TryLink(cell);
+        made?.Invoke(cell);
         return start.Launch(cell, options.Timeout, cancellationToken);
     }
 
@@ -350,33 +357,6 @@ internal sealed partial class ProcessRuntime
     {
         ThrowIfStopping();
         return new ProcessCell(this, kind, start);
-    }
-
-    /// <summary>Starts a process for another node.</summary>
-    /// <param name="spec">The class and its start arguments, read with this node's declarations.</param>
-    /// <param name="options">The name and the time-out.</param>
-    /// <param name="link">
-    /// The process of the other node that is linked to the new one from the beginning. Null for none.
-    /// </param>
-    /// <param name="cancellationToken">
-    /// Cancelled when the starter no longer waits, or its node is lost. If the process has started or starts later, it
-    /// is asked to exit.
-    /// </param>
-    public ValueTask<Pid> StartFromRemote(
-        ProcessSpec spec,
-        StartOptions options,
-        Pid? link,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return StartLocal(spec, options, null, link, cancellationToken);
-        }
-        catch (PaxtorException e)
-        {
-            return ValueTask.FromException<Pid>(e);
-        }
     }
 
     public Pid StartDelegate(

@@ -134,7 +134,7 @@ internal sealed class ActivationState(
                 "A streaming method cannot save: other messages are handled while it waits, and it would overwrite "
                     + "their saves. Call another method of the actor to save."
             );
-        if (InterleavedCall.IsReadOnly)
+        if (CallOrigin.Current is { IsReadOnly: true })
             throw new InvalidOperationException(
                 "An [AlwaysInterleave] method cannot save: it runs while other methods await, which would overwrite "
                     + "its save. Remove the attribute, or save in another method."

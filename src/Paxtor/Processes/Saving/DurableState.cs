@@ -22,7 +22,11 @@ public sealed class DurableState<T>
     private readonly IStateOwner? owner;
     private readonly StateSerializer? serializer;
     private volatile Saved? saved;
-    private int isSaving;
+    private bool isSaving;
+
+    /// <summary>The updates that wait for their turn. Null before the first. Under the lock of <c>gate</c>.</summary>
+    private Queue<TaskCompletionSource>? updates;
+    private readonly Lock gate = new();
 
     /// <summary>Those of the stored state. Guarded by <see cref="isSaving"/>.</summary>
     private StoredExtras? extras;
@@ -113,12 +117,31 @@ public sealed class DurableState<T>
     public ValueTask SaveWithRemindersAsync(T next, params ReminderChange[] changes)
     {
         ArgumentNullException.ThrowIfNull(next);
-        ArgumentNullException.ThrowIfNull(changes);
-        // Another thread reads them, perhaps after the caller has reused its array.
-        ReminderChange[] own = [.. changes];
-        foreach (ReminderChange change in own)
-            ArgumentNullException.ThrowIfNull(change, nameof(changes));
-        return ChangeAsync(new Saved(next), null, own is [] ? null : own);
+        return ChangeAsync(new Saved(next), null, Copy(changes));
+    }
+
+    /// <summary>
+    /// Waits for earlier saves, computes the next state from the saved one, and saves it. So methods that interleave
+    /// can change the state without losing each other's changes. <see cref="SaveAsync(T)"/> describes the exceptions.
+    /// </summary>
+    /// <param name="update">Gets <see cref="Value"/>, and returns the next state. If it throws, nothing is saved.</param>
+    /// <param name="changes">Changes of reminders, as for <see cref="SaveWithRemindersAsync"/>.</param>
+    /// <returns>The state that it has saved.</returns>
+    public async ValueTask<T> UpdateAsync(Func<T?, T> update, params ReminderChange[] changes)
+    {
+        ArgumentNullException.ThrowIfNull(update);
+        T next = default!;
+        await ChangeAsync(null, null, Copy(changes), Compute).ConfigureAwait(OwnContext.IsCurrent);
+        return next;
+
+        Saved Compute() =>
+            new(
+                next = update(Value)
+                    ?? throw new ArgumentException(
+                        "The update returned null. To remove the state, call DeleteAsync.",
+                        nameof(update)
+                    )
+            );
     }
 
     /// <summary>
@@ -138,16 +161,52 @@ public sealed class DurableState<T>
     /// </summary>
     public ValueTask DeleteAsync() => ChangeAsync(null, null);
 
-    private async ValueTask ChangeAsync(Saved? next, Reminder? reminder, ReminderChange[]? changes = null)
+    /// <summary>Another thread reads them, perhaps after the caller has reused its array.</summary>
+    private static ReminderChange[]? Copy(ReminderChange[] changes)
     {
-        if (Interlocked.Exchange(ref isSaving, 1) != 0)
-            throw new InvalidOperationException(
-                "Another save of this state is still in progress. This save does not include its result and would "
-                    + "overwrite it. Await each save before starting the next."
-            );
-        owner?.SetSaving(true);
+        ArgumentNullException.ThrowIfNull(changes);
+        ReminderChange[] own = [.. changes];
+        foreach (ReminderChange change in own)
+            ArgumentNullException.ThrowIfNull(change, nameof(changes));
+        return own is [] ? null : own;
+    }
+
+    private Task EnterAsync(bool isUpdate, bool hasValue)
+    {
+        lock (gate)
+        {
+            if (isUpdate)
+                updates ??= new();
+            if (!isSaving)
+            {
+                isSaving = true;
+                return Task.CompletedTask;
+            }
+
+            // A deletion does not depend on the state, so it can wait among updates.
+            if (hasValue || updates is null)
+                throw new InvalidOperationException(
+                    "Another save of this state is still in progress. This save does not include its result and would "
+                        + "overwrite it. Await each save before starting the next, or use UpdateAsync."
+                );
+            TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            updates.Enqueue(turn);
+            return turn.Task;
+        }
+    }
+
+    private async ValueTask ChangeAsync(
+        Saved? next,
+        Reminder? reminder,
+        ReminderChange[]? changes = null,
+        Func<Saved>? update = null
+    )
+    {
+        await EnterAsync(update is not null, next is not null).ConfigureAwait(OwnContext.IsCurrent);
         try
         {
+            next ??= update?.Invoke();
+            owner?.SetSaving(true);
             StoredExtras? nextExtras = next is null ? null : extras;
             if (owner is null)
                 RemindInMemory(next, reminder, changes ?? []);
@@ -170,7 +229,10 @@ public sealed class DurableState<T>
         finally
         {
             owner?.SetSaving(false);
-            Volatile.Write(ref isSaving, 0);
+            TaskCompletionSource? turn = null;
+            lock (gate)
+                isSaving = updates?.TryDequeue(out turn) == true;
+            turn?.SetResult();
         }
     }
 

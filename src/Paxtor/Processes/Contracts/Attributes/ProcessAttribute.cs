@@ -13,9 +13,16 @@ public sealed class ProcessAttribute(string? name = null) : Attribute
     /// <summary>
     /// Whether an exception of a call's handler also ends the process, as in OTP. The caller gets the exception first.
     /// Default false: only the caller gets it. An exception of a one-way message, a timer, or a handler of exits and
-    /// monitors always ends the process.
+    /// monitors always ends the process. The cancellation of a call by its caller or its timeout never does.
     /// </summary>
     public bool ExitOnFault { get; set; }
+
+    /// <summary>
+    /// Whether the actor begins its next call, message, timer or reminder whenever a method awaits. Its code still runs
+    /// on one thread at a time, unless it uses <c>ConfigureAwait(false)</c>. Change its state with
+    /// <see cref="DurableState{T}.UpdateAsync"/>. Default false.
+    /// </summary>
+    public bool FullyInterleaved { get; set; }
 
     /// <summary>
     /// The most messages that may wait in the mailbox. More are refused with a <see cref="LimitReachedException"/>.

@@ -18,6 +18,10 @@ internal sealed class IncomingStart(
     private readonly ReplyAddress address = address;
     private readonly TwoStepCancellation given = new();
 
+    public CallContext? Chain { get; init; }
+
+    public ProcessCell? Cell { get; private set; }
+
     public void Execute() => _ = RunAsync();
 
     public void OnCancelled() => address.Remoting.Runtime.Cancel(given);
@@ -32,8 +36,10 @@ internal sealed class IncomingStart(
         try
         {
             ProcessSpec spec = address.Remoting.ReadSpec(className, arguments);
+            if (Chain is not null)
+                CallContext.Current = Chain;
             Pid pid = await address
-                .Remoting.Runtime.StartFromRemote(spec, options, link, given.Token)
+                .Remoting.Runtime.StartLocal(spec, options, null, link, given.Token, made => Cell = made)
                 .ConfigureAwait(false);
             address.Number(pid.Number);
         }

@@ -64,7 +64,7 @@ internal sealed class RequestServer(
                 AddressOf(link, RequestId.Find(message)).Number(runtime.Find(where.Name)?.Number ?? 0);
                 break;
             case ProcessFrameKind.IsAlive:
-                ServeIsAlive(AddressOf(link, RequestId.Find(message)), IsAliveFrame.Read(message).Number);
+                ServeIsAlive(AddressOf(link, RequestId.Find(message)), IsAliveFrame.Read(message));
                 break;
             default:
                 // A kind of a newer version.
@@ -122,9 +122,13 @@ internal sealed class RequestServer(
             );
     }
 
-    private void ServeIsAlive(ReplyAddress address, long number)
+    private void ServeIsAlive(ReplyAddress address, IsAliveFrame frame)
     {
-        if (runtime.Find(number) is { Phase: < ProcessPhase.Exiting })
+        long number = frame.Number;
+        if (
+            runtime.Find(number) is { } cell
+            && (cell.Phase < ProcessPhase.Exiting || (frame.TakesLeaving && cell.IsFinishing))
+        )
             address.Number(number);
         else if (runtime.ClusterNames is { } names)
             // A sender asks this before it uses the next process of a name, so as not to overtake its own messages.
@@ -154,7 +158,10 @@ internal sealed class RequestServer(
         Pid? starter = frame.Link == 0 ? null : new Pid(link.Name, link.Incarnation, frame.Link);
         if (starter is not null)
             link.HasSignalled = true;
-        IncomingStart start = new(address, frame.Class, frame.Arguments.ToArray(), options, starter);
+        IncomingStart start = new(address, frame.Class, frame.Arguments.ToArray(), options, starter)
+        {
+            Chain = frame.Chain.IsEmpty ? null : CallContext.Read(frame.Chain),
+        };
         if (!link.Incoming.TryAdd(frame.Id, start))
             throw new WireFormatException("a request reuses the number of a pending request");
         runtime.Scheduler.Queue(start);

@@ -208,8 +208,9 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
     private void Fault(ProcessCell cell, Exception error)
     {
         trace?.End(error);
+        bool exits = cell.Kind.ExitsOn(error, cancelled);
         End(cell).Faulted(error, cell.Pid);
-        if (cell.Kind.ExitsOn(error))
+        if (exits)
             cell.Fault(error);
     }
 

@@ -52,6 +52,12 @@ internal sealed class CallContext
     /// <summary>The size of the keys and values in UTF-8.</summary>
     public int Bytes { get; }
 
+    /// <summary>Returns the chains of the calling code, for a start that it awaits. Null for none.</summary>
+    public static CallContext? CaptureChain() =>
+        IsUsed && MessageTrace.Capture()?.Context is { chains: not [] } context ? context.WithoutValues() : null;
+
+    public bool IsInAny(HashSet<ulong> running) => running.Overlaps(chains);
+
     public bool IsIn(ulong chain) => chains.Contains(chain);
 
     /// <param name="key">The key.</param>

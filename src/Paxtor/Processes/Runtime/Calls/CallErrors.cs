@@ -6,6 +6,10 @@ namespace Paxtor.Processes;
 /// <summary>The errors of calls and streams whose text must not depend on where the process runs.</summary>
 internal static class CallErrors
 {
+    private const string CycleRemedy =
+        "Make the call back one-way or do not await it, mark the first actor's class or method [Reentrant], mark a "
+        + "read-only method [AlwaysInterleave], or set [Process(FullyInterleaved = true)].";
+
     /// <summary>Names a process, with its key if it is a virtual actor.</summary>
     public static string Whom(Pid pid, LockKey? key) =>
         key is null ? pid.ToString() : VisibleText.Line($"the actor {key} at {pid}");
@@ -39,10 +43,23 @@ internal static class CallErrors
                     method is null
                         ? "Call back with a void method, or do not await the call: an actor receives nothing until its "
                             + "OnStartAsync has returned, or while it exits."
-                        : "Make the call back one-way or do not await it, mark the first actor's class or method "
-                            + "[Reentrant], or mark a read-only method [AlwaysInterleave]."
+                        : CycleRemedy
                 )
         );
+
+    public static CallCycleException GuessedCycle(string path) =>
+        new($"Meanwhile these actors had unanswered calls to each other: {path}. {CycleRemedy}") { IsGuess = true };
+
+    /// <summary>Adds the cause to the error of a timeout, if that is a cycle.</summary>
+    public static Exception WithCycle(Exception timeout, Exception? cause) =>
+        (timeout, cause) switch
+        {
+            (TimeoutException, CallCycleException) => new TimeoutException($"{timeout.Message} {cause.Message}", cause),
+            (ProcessNotFoundException, CallCycleException) => new ProcessNotFoundException(
+                $"{timeout.Message} {cause.Message}"
+            ),
+            _ => timeout,
+        };
 
     /// <summary>The caller and the process disagree about a method, and no handler has run.</summary>
     public static ContractException Rejected(ContractMethod method, string whom, string reason) =>

@@ -18,7 +18,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
 
     /// <summary>
     /// A call that waits is checked for a cycle after 1, 2, 4 and 8 sweeps, and then whenever this many have passed.
-    /// One without a time-out keeps the timer running only for that long.
+    /// One without a time-out keeps the timer running only for that long, unless a process has made it.
     /// </summary>
     private const int CycleSweeps = 16;
 
@@ -32,8 +32,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
 
     public ProcessScheduler Scheduler => scheduler;
 
-    /// <summary>Called after each sweep, with the calls that are due for a check, or null.</summary>
-    public Action<List<SlowCall>?>? OnSwept { get; set; }
+    public CycleDetector? Cycles { get; set; }
 
     /// <summary>The number of replies that it checks, waiting or not.</summary>
     public int Count
@@ -89,7 +88,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         lock (gate)
         {
             disposed = true;
-            OnSwept = null;
+            Cycles = null;
             timer?.Dispose();
             timer = null;
             entries = [];
@@ -157,12 +156,13 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
                     || (entry.Reply is null && PendingReply.HasBegun(word) && !PendingReply.IsWaitingWord(word))
                 )
                     continue;
-                if (
-                    Check(ref entry, reply, word, now, ref waiting, ref late)
-                    && IsDueForCycles(++entry.Sweeps)
-                    && reply.AwaitsProcess
-                )
-                    (slow ??= []).Add(new SlowCall(reply, word, entry.Sweeps));
+                if (Check(ref entry, reply, word, now, ref waiting, ref late) && reply.AwaitsProcess)
+                {
+                    bool isLate = IsLate(ref entry, reply.TimeoutStamps, now - entry.Since);
+                    if (IsDueForCycles(++entry.Sweeps) || isLate || reply.Origin is { DelaysExit: true })
+                        (slow ??= []).Add(new SlowCall(reply, word, entry.Sweeps, isLate));
+                }
+
                 entries[kept++] = entry;
             }
 
@@ -170,12 +170,12 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
             count = kept;
         }
 
-        OnSwept?.Invoke(slow);
+        Cycles?.OnSwept(slow);
         if (late is null)
             return waiting;
         foreach ((PendingReply reply, long word) in late)
         {
-            if (reply.TryTimeOut(word))
+            if (reply.TryTimeOut(word, Cycles?.Explain(reply, word)))
                 Interlocked.Increment(ref timedOut);
         }
 
@@ -183,6 +183,18 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
     }
 
     private static bool IsDueForCycles(int sweeps) => int.IsPow2(sweeps) || sweeps % CycleSweeps == 0;
+
+    /// <summary>
+    /// Whether it is time to look for the cause of a call's timeout: whenever the wait has doubled, and ever more often
+    /// towards the timeout, because a cycle may close late.
+    /// </summary>
+    private static bool IsLate(ref Entry entry, long timeout, long waited)
+    {
+        if (waited < entry.LateAfter)
+            return false;
+        entry.LateAfter = waited + Math.Min(waited, (timeout - waited) / 2);
+        return true;
+    }
 
     /// <returns>Whether the call was seen before, and waits on.</returns>
     private bool Check(
@@ -199,7 +211,10 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
             !PendingReply.IsWaitingWord(word)
             || (
                 reply.TimeoutStamps == long.MaxValue
-                && (!reply.AwaitsProcess || (entry.Version == version && entry.Sweeps >= CycleSweeps))
+                && (
+                    !reply.AwaitsProcess
+                    || (entry.Version == version && entry.Sweeps >= CycleSweeps && reply.Origin is null)
+                )
             )
         )
         {
@@ -213,6 +228,7 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         {
             entry.Version = version;
             entry.Sweeps = 0;
+            entry.LateAfter = Math.Min(reply.TimeoutStamps, ToStamps(CallOptions.Default.Timeout)) / 2;
             // The time now and not the start of this sweep, because the call may have begun after that.
             entry.Since = reply.SeenAt = scheduler.CallTime.GetTimestamp();
             entry.Held = reply;
@@ -239,11 +255,12 @@ internal sealed class CallTimeoutSweeper(ProcessScheduler scheduler) : IThreadPo
         /// <summary>The version of the call that was seen waiting, and the time when it was first seen.</summary>
         public long Version;
         public long Since;
+        public long LateAfter;
 
         /// <summary>The number of sweeps that have seen the call again.</summary>
         public int Sweeps;
     }
 }
 
-/// <summary>A call that has waited for a number of sweeps.</summary>
-internal readonly record struct SlowCall(PendingReply Reply, long Word, int Sweeps);
+/// <summary>A call that has waited for a number of sweeps. If it is late, it may time out.</summary>
+internal readonly record struct SlowCall(PendingReply Reply, long Word, int Sweeps, bool IsLate);

@@ -209,7 +209,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
     {
         EndToken(cell);
         Trace?.End(error);
-        bool exits = cell.Kind.ExitsOn(error);
+        bool exits = cell.Kind.ExitsOn(error, IsAbandoned && Method.TakesToken);
         // A process that loses its name while it saves its state cannot say whether the state is saved.
         TrySetException(
             error is CallInterruptedException interrupted && interrupted.Pid == cell.Pid

@@ -93,15 +93,14 @@ internal static class LocalCalls
         TRequest sent = runtime.CopiesMessages ? LocalCopies.Copy(runtime, request) : request;
         if (cell is null)
             return false;
-        PostResult posted = cell.Post(
+        OneWayMessage message =
             MessageTrace.Capture() is { } trace ? new TracedSend<TContract, TRequest>(sent, byName, trace)
-                : byName ? new NamedSend<TContract, TRequest>(sent)
-                : new LocalSend<TContract, TRequest>(sent),
-            isSent
-        );
+            : byName ? new NamedSend<TContract, TRequest>(sent)
+            : new LocalSend<TContract, TRequest>(sent);
+        PostResult posted = cell.Post(message, isSent);
         if (posted is PostResult.Full or PostResult.Unsupported)
             throw DeliveryErrors.Of(posted, cell);
-        return posted == PostResult.Accepted;
+        return posted == PostResult.Accepted || (byName && UnservedMessages.TryAdd(cell, message));
     }
 
     /// <summary>Sends a message for a sender that awaits it, and makes it wait if the mailbox is crowded.</summary>

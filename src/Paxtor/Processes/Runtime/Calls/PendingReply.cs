@@ -71,6 +71,9 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
     /// <summary>What it waits for, or null. Valid if <see cref="StillHas"/> holds afterwards.</summary>
     internal virtual WaitTarget? WaitTarget => null;
 
+    /// <summary>The code that made the call.</summary>
+    internal CallOrigin? Origin { get; private set; }
+
     /// <summary>The state of the continuation, for <see cref="Awaiters"/>. Null while it is not awaited.</summary>
     internal object? Awaiter => Status == PendingReplyStatus.Awaited ? continuationState : null;
 
@@ -116,6 +119,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
         Error = null;
         TimeoutStamps = timeoutStamps;
         seenAt = 0;
+        Origin = CallOrigin.Current;
         if (!ReferenceEquals(sweeper, owner))
         {
             isSwept = false;
@@ -180,7 +184,8 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
     }
 
     /// <summary>Ends a version of the call, because its time has passed.</summary>
-    internal bool TryTimeOut(long seen) => TryAbandon(seen, PendingReplyStatus.TimedOut);
+    internal bool TryTimeOut(long seen, CallCycleException? cause) =>
+        TryAbandon(seen, PendingReplyStatus.TimedOut, cause);
 
     /// <summary>Abandons a version of an awaited call as a time-out does, but with another error.</summary>
     internal bool TryBreak(long seen, CallCycleException error) =>
@@ -257,7 +262,9 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
                 throw new InvalidOperationException("The result was requested before the reply had arrived.");
             case PendingReplyStatus.TimedOut:
                 Unregister();
-                error = Error as CallCycleException ?? TimedOut();
+                error = Error is CallCycleException { IsGuess: false }
+                    ? Error
+                    : CallErrors.WithCycle(TimedOut(), Error);
                 return false;
             case PendingReplyStatus.Cancelled:
                 error = new OperationCanceledException(Cancellation);

@@ -29,7 +29,7 @@ internal sealed class MessageTrace
     private int chars;
     private Activity? span;
 
-    private MessageTrace(ActivityContext parent) => this.parent = parent;
+    public MessageTrace(ActivityContext parent) => this.parent = parent;
 
     public ActivityContext Parent => parent;
 
@@ -87,12 +87,12 @@ internal sealed class MessageTrace
     }
 
     /// <summary>Starts the handler's span, and makes it and the call context current. In the turn.</summary>
-    public void Begin(ContractMethod method, ActivityKind kind)
+    public void Begin(object method, ActivityKind kind)
     {
         Context?.Enter(continuesChains: kind == ActivityKind.Server);
         if (!IsTraced)
             return;
-        string name = method.ToString();
+        string name = method.ToString()!;
         ActivityContext context = new(parent.TraceId, parent.SpanId, parent.TraceFlags, state, parent.IsRemote);
         // If no listener wants the span, logs and further calls still need the trace and its sampling decision.
         span = Spans.Create(name, kind, context)

@@ -15,6 +15,26 @@ internal static class UnservedMessages
         return first;
     }
 
+    /// <summary>
+    /// Leaves a one-way message to the next process of a name, while this one finishes a method, which may be waiting
+    /// for the sender. Thread-safe.
+    /// </summary>
+    public static bool TryAdd(ProcessCell cell, OneWayMessage message)
+    {
+        lock (cell)
+        {
+            int depth = cell.Extras.Unserved?.Depth ?? 0;
+            if (
+                !cell.IsFinishing
+                || depth >= cell.Kind.MaxMailbox
+                || !cell.Runtime.Budget.TryAdd(cell, message, depth, isSent: false)
+            )
+                return false;
+            (message.Next, message.Depth, cell.Extras.Unserved) = (cell.Extras.Unserved, depth + 1, message);
+            return true;
+        }
+    }
+
     /// <summary>Takes the messages of one type out of a list, in their order.</summary>
     /// <returns>The other messages.</returns>
     public static ProcessMessage? Take<T>(ProcessMessage? list, List<T> taken, Predicate<T>? which = null)

@@ -34,6 +34,8 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
         private Producer? producer;
         private ProcessCell? cell;
 
+        protected override WaitTarget? WaitTarget => cell is null ? null : new() { Cell = cell, CanFail = false };
+
         protected override Exception NoItem(TimeSpan timeout) =>
             CallErrors.NoItem(TRequest.Method, cell is null ? $"{process}" : CallErrors.Whom(cell), timeout);
 

@@ -51,6 +51,9 @@ internal abstract class StreamConsumer<TItem> : IAsyncEnumerator<TItem>
 
     protected ProcessRuntime Runtime { get; }
 
+    /// <inheritdoc cref="PendingReply.WaitTarget"/>
+    protected abstract WaitTarget? WaitTarget { get; }
+
     public ValueTask<bool> MoveNextAsync()
     {
         if (cancellationToken.IsCancellationRequested)
@@ -212,6 +215,10 @@ internal abstract class StreamConsumer<TItem> : IAsyncEnumerator<TItem>
     /// <summary>A wait for the next item.</summary>
     private sealed class NextItem(StreamConsumer<TItem> stream) : PendingResult<bool>
     {
+        internal override bool AwaitsProcess => true;
+
+        internal override WaitTarget? WaitTarget => stream.WaitTarget;
+
         public ValueTask<bool> Wait()
         {
             Begin(stream.Runtime.Sweeper, stream.timeoutStamps, stream.cancellationToken);

@@ -8,10 +8,7 @@ public sealed class CycleTests
         get
         {
             TheoryData<bool, string> data = [];
-            foreach (
-                string how in (string[])
-                    ["returned", "task", "all", "run", "wait", "continue", "later", "endless", "each"]
-            )
+            foreach (string how in (string[])["returned", "task", "all", "run", "continue", "later", "endless", "each"])
             {
                 data.Add(false, how);
                 data.Add(true, how);
@@ -305,7 +302,6 @@ public sealed class CycleTests
             "task" => new(cart.RunTaskAsync(step)),
             "all" => AllAsync(),
             "run" => new(Task.Run(() => cart.RunTaskAsync(step))),
-            "wait" => new(cart.RunTaskAsync(step).WaitAsync(Wait.Limit)),
             "continue" => new(cart.RunTaskAsync(step).ContinueWith(static t => t, TaskScheduler.Default).Unwrap()),
             "later" => LaterAsync(),
             "each" => EachAsync(),

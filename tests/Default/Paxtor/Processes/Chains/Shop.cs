@@ -34,6 +34,9 @@ internal interface IOrder : IScripted;
 [ProcessContract("chains.vase")]
 internal interface IVase : IScripted;
 
+[ProcessContract("chains.hall")]
+internal interface IHall : IScripted;
+
 [ProcessContract("chains.desk")]
 internal interface IDesk : IScripted
 {
@@ -55,6 +58,8 @@ internal abstract class Scripted(Shop shop, INames names, ProcessContext context
 
     public DurableState<int> State => state;
 
+    public CancellationToken CallToken { get; private set; }
+
     public CancellationToken Token { get; private set; }
 
     public async ValueTask OnStartAsync(CancellationToken cancellationToken)
@@ -73,7 +78,11 @@ internal abstract class Scripted(Shop shop, INames names, ProcessContext context
 
     public ValueTask<string> RunAsync(int step) => shop.Steps[step](this);
 
-    public Task<string> RunTaskAsync(int step, CancellationToken cancellationToken) => RunAsync(step).AsTask();
+    public Task<string> RunTaskAsync(int step, CancellationToken cancellationToken)
+    {
+        CallToken = cancellationToken;
+        return RunAsync(step).AsTask();
+    }
 
     public ValueTask<string> OpenAsync(int step) => RunAsync(step);
 
@@ -113,6 +122,11 @@ internal sealed class Stock(Shop shop, INames names, ProcessContext context, Dur
 internal sealed class Order(Shop shop, INames names, ProcessContext context, DurableState<int> state)
     : Scripted(shop, names, context, state),
         IOrder;
+
+[Process("hall", FullyInterleaved = true)]
+internal sealed class Hall(Shop shop, INames names, ProcessContext context, DurableState<int> state)
+    : Scripted(shop, names, context, state),
+        IHall;
 
 [Process("desk")]
 internal sealed class Desk(Shop shop, INames names, ProcessContext context, DurableState<int> state)
@@ -163,7 +177,7 @@ internal sealed class Shop : IAsyncDisposable
         Shop shop = new();
         await shop.AddAsync("a", configure, s =>
         {
-            s.AddProcess<Cart>().AddProcess<Order>().AddProcess<Desk>().AddProcess<Child>();
+            s.AddProcess<Cart>().AddProcess<Order>().AddProcess<Desk>().AddProcess<Hall>().AddProcess<Child>();
             _ = isSpread
                 ? s.AddProcessClient<IStock>("stock").AddProcessClient<IVase>("vase")
                 : s.AddProcess<Stock>().AddProcess<Vase>();
@@ -175,6 +189,7 @@ internal sealed class Shop : IAsyncDisposable
                     .AddProcessClient<ICart>("cart")
                     .AddProcessClient<IOrder>("order")
                     .AddProcessClient<IDesk>("desk")
+                    .AddProcessClient<IHall>("hall")
             );
         return shop;
     }
@@ -214,7 +229,7 @@ internal sealed class Shop : IAsyncDisposable
     private async Task AddAsync(string name, Action<IServiceCollection>? configure, Action<IServiceCollection> declare)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.AddPaxtor(static o => o.Processes.CallTimeout = Wait.Limit);
+        builder.AddPaxtor(static o => o.StopTimeout = o.Processes.CallTimeout = Wait.Limit);
         builder.Services.AddTestCluster(Cluster, name).AddSingleton<Shop>(this).AddSingleton<ILoggerFactory>(Log);
         declare(builder.Services);
         configure?.Invoke(builder.Services);
