@@ -23,6 +23,7 @@ public sealed class TrimmingGenerator : IIncrementalGenerator
         "Add",
         "AddClient",
         "AddClusterSingleton",
+        "AddPaxtorTopic",
         "AddProcess",
         "AddProcessClient",
         "AddSupervisor",

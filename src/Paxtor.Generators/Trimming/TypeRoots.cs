@@ -32,6 +32,8 @@ internal sealed class TypeRoots(Compilation compilation)
             AddState(state.TypeArguments[0]);
         if (symbol is not IMethodSymbol { ContainingAssembly.Name: "Paxtor" } method)
             return;
+        if (method.Name == "AddPaxtorTopic")
+            parts.Add(method.TypeArguments[0]);
         foreach (INamedTypeSymbol type in method.TypeArguments.OfType<INamedTypeSymbol>())
         {
             foreach (

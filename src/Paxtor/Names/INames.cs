@@ -270,6 +270,12 @@ public interface INames
     Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync(LockKey key, CancellationToken cancellationToken = default) =>
         throw DefaultMember.NotSupported(this, "GetRemindersAsync");
 
+    /// <summary>Returns a publish-subscribe topic. It is cheap, and sends nothing.</summary>
+    /// <typeparam name="T">The type of its messages, which <c>AddPaxtorTopic</c> has declared.</typeparam>
+    /// <param name="key">The key among the topics of that type, such as the name of a chat room.</param>
+    /// <exception cref="ContractException">This node does not declare the type.</exception>
+    IPaxtorTopic<T> GetTopic<T>(LockKey key) => throw DefaultMember.NotSupported(this, "GetTopic");
+
     private LockKey KeyOf(ProcessRef process, string member)
     {
         ArgumentNullException.ThrowIfNull(process);

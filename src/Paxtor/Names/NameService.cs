@@ -48,6 +48,10 @@ internal sealed class NameService : IClusterNames
         starvation.OnChanged = Evacuation.Publish;
         members.Observe(Evacuation.OnMembersChanged);
         Public = new NodeNames(runtime.Declarations, runtime.Processes);
+        Topics = runtime.Declarations.Topics.Values.ToDictionary(
+            static t => t.Name,
+            t => ((TopicType)t).CreateFeeds(this)
+        );
         Public.Begin(this);
         runtime.ClusterNames = this;
     }
@@ -106,6 +110,9 @@ internal sealed class NameService : IClusterNames
     /// <summary>Keeps this node free of names for its maintenance.</summary>
     public NameEvacuation Evacuation { get; }
 
+    /// <summary>The feeds of the declared topics, by name.</summary>
+    public IReadOnlyDictionary<string, ITopicFeeds> Topics { get; }
+
     /// <summary>The names as applications see them.</summary>
     public NodeNames Public { get; }
 
@@ -161,10 +168,16 @@ internal sealed class NameService : IClusterNames
         Permanents.Start();
         Waker.Start(timeToLive);
         Balancer.Start();
+        if (Topics.Count == 0)
+            return;
+        StartOptions relay = new() { Name = DeclaredTopic.Relay, Timeout = Timeout.InfiniteTimeSpan };
+        _ = Runtime.StartLocal(ProcessSpec.For<TopicRelay>(), relay, null, null, CancellationToken.None).Preserve();
     }
 
     public void Close()
     {
+        foreach (ITopicFeeds feeds in Topics.Values)
+            feeds.Close();
         Permanents.Close();
         Waker.Dispose();
         Balancer.Close();

@@ -35,6 +35,16 @@ internal sealed class NodeNames : INames
     public TContract Get<TContract>(LockKey key, CallOptions? options = null)
         where TContract : class => processes.Get<TContract>(Name<TContract>(key), options);
 
+    public IPaxtorTopic<T> GetTopic<T>(LockKey key)
+    {
+        key.ThrowIfDefault();
+        return declarations.Topics.TryGetValue(typeof(T), out DeclaredTopic? topic)
+            ? new Topic<T>(this, processes, topic.Name, key)
+            : throw new ContractException(
+                $"This node declares no topic of {typeof(T)}: call services.AddPaxtorTopic<{typeof(T).Name}>(\"…\")."
+            );
+    }
+
     public ProcessRef Name<TContract>(LockKey key)
         where TContract : class
     {
@@ -258,7 +268,7 @@ internal sealed class NodeNames : INames
         }
     }
 
-    private ValueTask<NameService> StartedAsync(CancellationToken cancellationToken) =>
+    public ValueTask<NameService> StartedAsync(CancellationToken cancellationToken) =>
         started is { } service
             ? new ValueTask<NameService>(service)
             : new ValueTask<NameService>(StartAsync(cancellationToken));

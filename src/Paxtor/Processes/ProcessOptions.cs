@@ -65,6 +65,9 @@ public sealed class ProcessOptions
     /// <summary>The class names that <see cref="AddClient"/> has set for contracts.</summary>
     internal IReadOnlyDictionary<Type, string> Clients => clients;
 
+    /// <summary>The declared topics, by the type of their messages.</summary>
+    internal Dictionary<Type, DeclaredTopic> Topics { get; } = [];
+
     /// <summary>
     /// Declares a process class. This node and others can then start its processes here and call them by its contracts.
     /// <see cref="INames.Get"/> calls a process by its key. A second declaration of the same class changes only its
@@ -122,6 +125,13 @@ public sealed class ProcessOptions
         clients[typeof(TContract)] = process;
         return this;
     }
+}
+
+/// <summary>The topics for one type of messages.</summary>
+internal abstract record DeclaredTopic(string Name, Type MessageType)
+{
+    /// <summary>The class and the local name of the process that delivers to the subscribed actors of a node.</summary>
+    public const string Relay = "paxtor.topic.relay";
 }
 
 /// <summary>A class that is declared, with the options of processes that are started by a key.</summary>

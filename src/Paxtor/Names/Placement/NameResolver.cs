@@ -369,6 +369,10 @@ internal sealed class NameResolver(NameService service)
                         + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}.",
                     $"This node has no session. Nothing was started or sent for the actor {spec}."
                 )
+            : spec.Class == TopicActor.Class
+                ? new ContractException(
+                    "No node in the cluster hosts topics: start one that calls AddPaxtorTopic with hostsTopics: true."
+                )
             : new ContractException(
                 $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "
                     + "PaxtorOptions.Processes) and has the services that its constructor needs."

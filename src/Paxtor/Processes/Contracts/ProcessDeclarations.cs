@@ -63,7 +63,13 @@ internal sealed class ProcessDeclarations
         );
         foreach (ContractDefinition contract in contracts)
             called[contract.Contract] = contract;
+        Topics = new Dictionary<Type, DeclaredTopic>(options.Topics);
+        foreach (DeclaredTopic topic in Topics.Values)
+            PayloadCheck.Run(Serializer, topic.MessageType, () => $"The topic '{topic.Name}'");
     }
+
+    /// <inheritdoc cref="ProcessOptions.Topics"/>
+    public IReadOnlyDictionary<Type, DeclaredTopic> Topics { get; }
 
     /// <summary>See <see cref="ProcessOptions.MaxWaitingBytes"/>.</summary>
     public long? MaxWaitingBytes { get; }
@@ -94,7 +100,7 @@ internal sealed class ProcessDeclarations
     /// Whether the application declares a class of its own. <see cref="Supervisor"/> is always declared. A node that
     /// declares nothing else hosts no names, because it may only be a command that runs for a moment.
     /// </summary>
-    public bool HostsNames => byType.Keys.Any(static t => t != typeof(Supervisor));
+    public bool HostsNames => All.Any(static d => d.Type != typeof(Supervisor) && d.Name != DeclaredTopic.Relay);
 
     /// <summary>Finds the declaration of a class. Returns null when it is not declared.</summary>
     public ProcessDeclaration? Find(Type type) => byType.GetValueOrDefault(type);

@@ -1,0 +1,262 @@
+using System.Runtime.CompilerServices;
+using Paxtor.Foundation.Wire;
+using Paxtor.Processes;
+using Paxtor.State;
+
+namespace Paxtor.Names;
+
+/// <summary>The contract of a <see cref="TopicActor"/>. The bytes are messages of <c>topics.proto</c>.</summary>
+[ProcessContract(TopicActor.Class)]
+internal interface ITopicActor
+{
+    ValueTask PublishAsync(byte[] item, CancellationToken cancellationToken);
+
+    ValueTask<byte[]> GetHeadAsync(CancellationToken cancellationToken);
+
+    /// <summary>Streams the batches that follow a position.</summary>
+    [CallTimeout("infinite")]
+    IAsyncEnumerable<byte[]> ReadAsync(byte[] after, CancellationToken cancellationToken);
+
+    /// <returns>False if there is no room for the actor.</returns>
+    ValueTask<bool> SetSubscribedAsync(byte[] actor, bool isSubscribed, CancellationToken cancellationToken);
+}
+
+/// <summary>
+/// The virtual actor behind a topic. It numbers the messages, keeps the latest in memory, and streams them to the
+/// <see cref="TopicFeed{T}"/> of each node that has subscribers.
+/// </summary>
+/// <remarks>
+/// A graceful exit saves all positions and the unread messages, and the next start removes them again. So a start that
+/// finds none follows a crash. It begins a new epoch, which every subscriber sees as a gap. The state is raw bytes,
+/// since the application's serializer may know only its own types.
+/// </remarks>
+[Process(Class, FullyInterleaved = true)]
+internal sealed class TopicActor(ProcessContext context) : ITopicActor, IProcessStart, IProcessStop, IReminderHandler
+{
+    public const string Class = "paxtor.topic";
+
+    private const int BatchBytes = 64 << 10;
+
+    /// <summary>More than what frames a message, or the name and the progress of an actor.</summary>
+    private const int ItemOverhead = 8,
+        SubscriberOverhead = 48;
+
+    /// <summary>A message stays for at least this long, for nodes that reconnect.</summary>
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(30);
+
+    /// <summary>Longer than <see cref="Tick"/>, and shorter than the period of <see cref="WakeUp"/>.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(45);
+
+    /// <summary>Restarts a topic that nobody calls, to tell its actors of a crash or to remove its state.</summary>
+    private static readonly ReminderChange WakeUp = ReminderChange.Set("wake", Schedule.Every(TimeSpan.FromMinutes(1)));
+
+    /// <summary>How long an exit waits to learn how far the actors of this node have come.</summary>
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly ProcessCell cell = (ProcessCell)context;
+    private readonly Dictionary<LockKey, TopicSubscriber> subscribers = [];
+    private readonly TopicLog<byte[]> log = new(((ProcessCell)context).Runtime, default);
+    private int subscriberBytes;
+    private TopicPosition headAtTick;
+
+    /// <summary>The earliest position from which a node without a stream may go on. Null if none has asked.</summary>
+    private TopicPosition? unread;
+    private bool isWaking;
+    private long changes;
+    private long savedChanges;
+    private Task saving = Task.CompletedTask;
+
+    private Activation Name => (Activation)cell.ClusterName!;
+
+    private ActivationState State => Name.State!;
+
+    private bool IsDelivering => subscribers.Values.Any(s => s.Progress.Handled < log.Head);
+
+    public static void Configure(NameOptions options) =>
+        (options.IdleTimeout, options.MaxStateBytes, options.OnLost) = (
+            IdleTimeout,
+            TopicLimits.StateBytes,
+            OnLost.Fence
+        );
+
+    public ValueTask OnStartAsync(CancellationToken cancellationToken)
+    {
+        TopicStateProto saved = TopicStateProto.Read(State.TakeValue().GetValueOrDefault().Span);
+        TopicBatchProto last = TopicBatchProto.Read(saved.Last);
+        unread = saved.Last.IsEmpty ? null : TopicPosition.Read(last.After);
+        log.Append(unread ?? new(Name.Token, 0), last.Items.Select(static i => (i.ToArray(), i.Length + ItemOverhead)));
+        foreach (ReadOnlySpan<byte> known in saved.Subscribers)
+            Add(
+                TopicProgressProto.Read(known).Actor,
+                unread is null ? new(default, log.Head) : TopicProgress.Read(known)
+            );
+        cell.StartTimer(OnTickAsync, Tick, Tick, keepAlive: false);
+        return BeginAsync();
+
+        async ValueTask BeginAsync()
+        {
+            await SaveAsync().ConfigureAwait(true);
+            WakeSubscribers();
+        }
+    }
+
+    public ValueTask PublishAsync(byte[] item, CancellationToken cancellationToken)
+    {
+        log.Append(log.Head, (item, item.Length + ItemOverhead));
+        WakeSubscribers();
+        return default;
+    }
+
+    public ValueTask<byte[]> GetHeadAsync(CancellationToken cancellationToken)
+    {
+        unread ??= log.Head;
+        return new(log.Head.Encode());
+    }
+
+    public async IAsyncEnumerable<byte[]> ReadAsync(
+        byte[] after,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        TopicPosition position = TopicPosition.Read(after);
+        // The store was restored from a backup. Without a new epoch, the reader would skip messages silently.
+        if (position > log.Head)
+            log.Append(new(position.Epoch + 1, 0));
+        try
+        {
+            while (true)
+            {
+                await log.WaitAsync(position, cancellationToken).ConfigureAwait(true);
+                yield return NextBatch(ref position, BatchBytes);
+            }
+        }
+        finally
+        {
+            unread = TopicPosition.Min(position, unread ?? position);
+        }
+    }
+
+    public async ValueTask<bool> SetSubscribedAsync(
+        byte[] actor,
+        bool isSubscribed,
+        CancellationToken cancellationToken
+    )
+    {
+        if (isSubscribed && !subscribers.ContainsKey(new LockKey(actor)))
+        {
+            if (subscriberBytes + actor.Length + SubscriberOverhead > TopicLimits.SubscriberBytes)
+                return false;
+            Add(actor, new(log.Head, log.Head));
+        }
+        else if (!isSubscribed && subscribers.Remove(new LockKey(actor), out TopicSubscriber? removed))
+        {
+            removed.Cancel();
+            subscriberBytes -= actor.Length + SubscriberOverhead;
+            changes++;
+        }
+
+        // The changes that arrive during one save share the next.
+        for (long needed = changes; savedChanges < needed; )
+        {
+            if (saving.IsCompleted)
+                saving = SaveAsync();
+            await saving.ConfigureAwait(true);
+        }
+
+        return true;
+    }
+
+    public ValueTask OnReminderAsync(Reminder reminder) => default;
+
+    public async ValueTask OnStopAsync(ExitReason reason)
+    {
+        // The relays of other nodes remember the progress, but that of this node may be stopping too.
+        Task local = Task.WhenAll(subscribers.Values.Where(static s => s.IsLocal).Select(static s => s.Delivery));
+        if (!local.IsCompleted)
+            await Task.WhenAny(local, Task.Delay(StopTimeout, cell.Time, Name.Lost)).ConfigureAwait(true);
+        foreach (TopicSubscriber subscriber in subscribers.Values)
+            subscriber.Cancel();
+        if (ReferenceEquals(reason, IdleDeactivation.IdleReason))
+            unread = null;
+        if (!Name.IsHeld || (subscribers.Count == 0 && unread is null))
+            return;
+        log.Trim(Oldest(unread ?? log.Head), TopicLimits.StateBytes - subscriberBytes - SubscriberOverhead);
+        TopicPosition from = new(log.Head.Epoch, 0);
+        ProtoWriter writer = WriteSubscribers();
+        writer.BytesAlways(TopicStateProto.LastField, NextBatch(ref from, int.MaxValue));
+        ReminderChange wake = subscribers.Count == 0 || IsDelivering ? WakeUp : ReminderChange.Forget(WakeUp.Name);
+        await State.SaveWithRemindersAsync(writer.WrittenMemory, [wake]).ConfigureAwait(true);
+    }
+
+    private void Add(ReadOnlySpan<byte> actor, TopicProgress progress)
+    {
+        LockKey key = new(actor.ToArray());
+        subscribers.Add(key, new TopicSubscriber(cell, log, key) { Progress = progress });
+        subscriberBytes += actor.Length + SubscriberOverhead;
+        changes++;
+    }
+
+    private async Task SaveAsync()
+    {
+        long included = changes;
+        if (subscribers.Count == 0)
+            await State.SaveAsync(null, null).ConfigureAwait(true);
+        else
+            await State.SaveWithRemindersAsync(WriteSubscribers().WrittenMemory, [WakeUp]).ConfigureAwait(true);
+        savedChanges = included;
+    }
+
+    private ProtoWriter WriteSubscribers()
+    {
+        ProtoWriter writer = new(subscriberBytes + SubscriberOverhead);
+        foreach ((LockKey actor, TopicSubscriber subscriber) in subscribers)
+            writer.BytesAlways(TopicStateProto.SubscribersField, subscriber.Progress.Encode(actor));
+        return writer;
+    }
+
+    private byte[] NextBatch(ref TopicPosition position, int bytes)
+    {
+        ProtoWriter writer = new(256);
+        position = log.SkipGap(position);
+        writer.BytesAlways(TopicBatchProto.AfterField, position.Encode());
+        for (TopicPosition next = position; writer.Length < bytes; position = next)
+        {
+            if (!log.TryRead(ref next, out byte[]? item) || item is null)
+                break;
+            writer.BytesAlways(TopicBatchProto.ItemsField, item);
+        }
+
+        return writer.Written.ToArray();
+    }
+
+    /// <summary>Wakes them once for all messages of this turn, and outside the trace of any publisher.</summary>
+    private void WakeSubscribers()
+    {
+        if (isWaking || subscribers.Count == 0)
+            return;
+        isWaking = true;
+        cell.Interleaver!.Context.Post(
+            _ =>
+            {
+                isWaking = false;
+                foreach (TopicSubscriber subscriber in subscribers.Values)
+                    subscriber.Wake();
+            },
+            null
+        );
+    }
+
+    private ValueTask OnTickAsync()
+    {
+        if (IsDelivering)
+            Name.MarkUsed();
+        log.Trim(Oldest(headAtTick));
+        if (unread < headAtTick)
+            unread = null;
+        headAtTick = log.Head;
+        return default;
+    }
+
+    private TopicPosition Oldest(TopicPosition atMost) =>
+        subscribers.Values.Select(static s => s.Progress.Handled).Aggregate(atMost, TopicPosition.Min);
+}

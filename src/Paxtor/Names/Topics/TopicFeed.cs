@@ -1,0 +1,137 @@
+using System.Diagnostics;
+using Paxtor.Foundation.Boundary;
+using Paxtor.Processes;
+using Paxtor.Quorum.Wire;
+
+namespace Paxtor.Names;
+
+/// <summary>
+/// The stream by which the messages of a topic reach all its subscribers on this node. After any failure, it goes on
+/// from its last message. Guarded by the lock of its <see cref="TopicFeeds{T}"/>.
+/// </summary>
+/// <param name="feeds">The feeds of this node.</param>
+/// <param name="topic">The topic.</param>
+/// <param name="floor">The earliest position from which it can serve a new reader.</param>
+internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPosition floor) : IThreadPoolWorkItem
+{
+    /// <summary>How long a feed, and a message in it, stay without a reader. Actors leave after each delivery.</summary>
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5);
+
+    private readonly CancellationTokenSource closed = new();
+    private readonly HashSet<TopicReader<T>> readers = [];
+    private TopicPosition floor = floor;
+    private TopicPosition headAtTick;
+    private bool wasJoined;
+    private bool hasLoggedUnreadable;
+    private int gaps;
+
+    public TopicLog<PaxtorTopicMessage<T>> Log { get; } = new(feeds.Service.Runtime, floor);
+
+    public LockKey Key => topic.Key;
+
+    private ProcessRuntime Runtime => feeds.Service.Runtime;
+
+    public bool TryJoin(TopicReader<T> reader)
+    {
+        if (reader.Needed < floor)
+            return false;
+        readers.Add(reader);
+        return wasJoined = true;
+    }
+
+    public void Leave(TopicReader<T> reader) => readers.Remove(reader);
+
+    /// <summary>Counts and returns the notice for one subscriber. Thread-safe.</summary>
+    public PaxtorTopicMessage<T> ReportGap()
+    {
+        Interlocked.Increment(ref gaps);
+        TopicTelemetry.Gaps.Add(1, topic.Tag);
+        return new(Key);
+    }
+
+    public void Execute() => _ = RunAsync();
+
+    /// <summary>Thread-safe.</summary>
+    public void Close()
+    {
+        Log.Close();
+        closed.Cancel();
+    }
+
+    private async Task RunAsync()
+    {
+        ITimer timer = Detached.CreateTimer(Runtime.Scheduler.Time, static s => ((TopicFeed<T>)s!).OnTick(), this);
+        await using (timer.ConfigureAwait(true))
+        {
+            timer.Change(Tick, Tick);
+            TopicRetries retries = new(feeds.Service, topic.Name, Runtime.Node);
+            while (!closed.IsCancellationRequested)
+            {
+                try
+                {
+                    // The stream has no timeout, so it would wait for a missing topic without a word.
+                    await topic.Actor.GetHeadAsync(closed.Token).ConfigureAwait(true);
+                    await foreach (
+                        byte[] batch in topic.Actor.ReadAsync(Log.Head.Encode(), closed.Token).ConfigureAwait(true)
+                    )
+                    {
+                        TopicBatchProto read = TopicBatchProto.Read(batch);
+                        Log.Append(TopicPosition.Read(read.After), read.Items.Select(i => (Decode(i), i.Length)));
+                    }
+                }
+#pragma warning disable CA1031 // It is logged if it lasts. No error may end a subscription.
+                catch (Exception e)
+#pragma warning restore CA1031
+                {
+                    if (e is CallInterruptedException)
+                        retries.Reset();
+                    await retries.PauseAsync(e, closed.Token).ConfigureAwait(true);
+                }
+            }
+        }
+    }
+
+    private PaxtorTopicMessage<T> Decode(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            TopicItemProto item = TopicItemProto.Read(bytes);
+            return new(Key, new PayloadReader(item.Value, Runtime.Serializer).Find<T>(1))
+            {
+                Trace = TraceBytes.TryRead(item.Trace, out ActivityContext trace) ? trace : default,
+            };
+        }
+#pragma warning disable CA1031 // The application's serializer may throw anything. Subscribers get a gap.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            if (!Interlocked.Exchange(ref hasLoggedUnreadable, true))
+                TopicTelemetry.Unreadable(feeds.Service.Log, e, topic.Name, typeof(T));
+            return new(Key);
+        }
+    }
+
+    private void OnTick()
+    {
+        Volatile.Write(ref hasLoggedUnreadable, false);
+        if (Interlocked.Exchange(ref gaps, 0) is > 0 and int count)
+            TopicTelemetry.Missed(feeds.Service.Log, topic.Name, count);
+        lock (feeds.Gate)
+        {
+            if ((wasJoined || readers.Count > 0) && !Runtime.IsAborted)
+            {
+                floor = TopicPosition.Max(
+                    floor,
+                    readers.Select(static r => r.Needed).Aggregate(headAtTick, TopicPosition.Min)
+                );
+                Log.Trim(floor);
+                (headAtTick, wasJoined) = (Log.Head, false);
+                return;
+            }
+
+            feeds.Remove(this);
+        }
+
+        Close();
+    }
+}

@@ -1,0 +1,43 @@
+using Microsoft.Extensions.Logging;
+using Paxtor.Foundation;
+using Paxtor.Foundation.Boundary;
+
+namespace Paxtor.Names;
+
+/// <summary>The metrics and log messages of topics, with event ids from 390.</summary>
+internal static partial class TopicTelemetry
+{
+    public static readonly Metric Published = PaxtorTelemetry.Meter.Counter(
+        "paxtor.topic.published",
+        "{message}",
+        "Messages that this node has published."
+    );
+
+    public static readonly Metric Gaps = PaxtorTelemetry.Meter.Counter(
+        "paxtor.topic.gaps",
+        "{gap}",
+        "Gaps reported to subscribers on this node."
+    );
+
+    [LoggerMessage(
+        EventId = 390,
+        Level = LogLevel.Warning,
+        Message = "The topic {Topic} has not reached {Subscriber} in {Attempts} attempts, which continue: {Reason}"
+    )]
+    public static partial void Retries(ILogger log, LockKey topic, object subscriber, int attempts, string reason);
+
+    [LoggerMessage(
+        EventId = 391,
+        Level = LogLevel.Warning,
+        Message = "Subscribers of the topic {Topic} were told of {Count} gaps: a node has failed, or they are too slow."
+    )]
+    public static partial void Missed(ILogger log, LockKey topic, int count);
+
+    [LoggerMessage(
+        EventId = 392,
+        Level = LogLevel.Error,
+        Message = "A message of the topic {Topic} cannot be read as {Type}, so its subscribers get a gap. Use "
+            + "compatible types on all nodes."
+    )]
+    public static partial void Unreadable(ILogger log, Exception error, LockKey topic, Type type);
+}
