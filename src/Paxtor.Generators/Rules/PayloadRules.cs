@@ -33,6 +33,7 @@ internal static class PayloadRules
             || named.TypeKind == TypeKind.Enum
             || HasConverter(named)
             || IsBuiltIn(named)
+            || IsReference(named)
         )
             return null;
         if (IsLibrary(named) || IsCollection(named))
@@ -55,11 +56,19 @@ internal static class PayloadRules
                 ? null
                 : $"{path}: it is {(named.TypeKind == TypeKind.Interface ? "an interface" : "abstract")}, "
                     + "so its concrete type is unknown; declare the derived types with [JsonPolymorphic] and "
-                    + "[JsonDerivedType], or send a concrete class";
+                    + "[JsonDerivedType], or send a concrete class"
+                    + (named.TypeKind == TypeKind.Interface ? "; an actor reference needs [ProcessContract]" : "");
         }
 
         return Members(named, path, enter);
     }
+
+    /// <summary>Whether a type is a contract whose values are sent as actor references.</summary>
+    public static bool IsReference(ITypeSymbol? type) =>
+        type is INamedTypeSymbol named
+        && KnownTypes.IsContract(named)
+        && !HasConverter(named)
+        && !Has(named, "JsonDerivedTypeAttribute");
 
     // Types of Paxtor that write themselves: see IBuiltInPayload in the runtime.
     public static bool IsBuiltIn(INamedTypeSymbol type) =>
@@ -281,8 +290,6 @@ internal static class UnsendableSymbols
             return "multidimensional arrays are not supported; use a jagged array";
         if (type.TypeKind == TypeKind.Delegate)
             return Code;
-        if (type is INamedTypeSymbol named && KnownTypes.IsContract(named))
-            return "a proxy cannot be sent; send the Pid or ProcessRef, and get the proxy on the receiving side";
         for (ITypeSymbol? t = type; t is not null; t = t.BaseType)
         {
             if (ByName.TryGetValue(TypeNames.Of(t.OriginalDefinition), out string reason))

@@ -150,7 +150,22 @@ internal static class Rules
         "PAX025",
         "Actor calls itself through a proxy",
         "{0} gets a proxy to itself: an awaited call through it fails with a CallCycleException; "
-            + "call the method directly",
+            + "call the method directly, or use SelfAs for a reference to pass to others",
+        Processes
+    );
+
+    public static readonly DiagnosticDescriptor PassesThis = Warning(
+        "PAX026",
+        "Actor passes itself instead of a reference",
+        "'this' cannot be sent to another node, and calls to it bypass the mailbox: "
+            + "pass SelfAs<{0}>() of the actor's ProcessContext",
+        Processes
+    );
+
+    public static readonly DiagnosticDescriptor ComparesProxies = Warning(
+        "PAX027",
+        "Actor references are compared by identity",
+        "The operator compares the proxy objects, which can differ for the same actor: use Equals",
         Processes
     );
 

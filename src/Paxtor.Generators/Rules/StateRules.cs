@@ -40,7 +40,7 @@ internal static class StateRules
 
     private static string? Walk(ITypeSymbol type, string? member, HashSet<ITypeSymbol> seen)
     {
-        if (!seen.Add(type) || PayloadRules.IsEndless(type))
+        if (!seen.Add(type) || PayloadRules.IsReference(type) || PayloadRules.IsEndless(type))
             return null;
         if (type is IArrayTypeSymbol array)
             return Walk(array.ElementType, member, seen);

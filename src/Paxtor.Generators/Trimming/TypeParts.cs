@@ -6,7 +6,9 @@ using Microsoft.CodeAnalysis;
 namespace Paxtor.Generators;
 
 /// <summary>Writes the calls of <c>GeneratedTypes</c> for a type and all that its values consist of.</summary>
-internal sealed class TypeParts(Compilation compilation)
+/// <param name="compilation">The project.</param>
+/// <param name="addContract">Gets the contract of each actor reference, which no <c>Get</c> may name.</param>
+internal sealed class TypeParts(Compilation compilation, Action<INamedTypeSymbol> addContract)
 {
     private const string Immutable = "global::System.Collections.Immutable.";
     private const string Created = "(o, new() {{ ObjectCreator = static () => new() }})";
@@ -60,6 +62,10 @@ internal sealed class TypeParts(Compilation compilation)
         {
             if (!PayloadRules.HasConverter(type))
                 Lines.Add($"AddEnum<{name}>();");
+        }
+        else if (PayloadRules.IsReference(type))
+        {
+            addContract((INamedTypeSymbol)type);
         }
         else if (IsSystem(type))
         {

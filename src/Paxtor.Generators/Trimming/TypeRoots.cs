@@ -6,14 +6,18 @@ using Microsoft.CodeAnalysis;
 namespace Paxtor.Generators;
 
 /// <summary>Finds the states and messages of contracts, actors and JSON contexts.</summary>
-internal sealed class TypeRoots(Compilation compilation)
+internal sealed class TypeRoots
 {
     public const string Serializable = "System.Text.Json.Serialization.JsonSerializableAttribute";
 
     /// <summary><c>JsonSourceGenerationMode.Serialization</c>, with which a context cannot read.</summary>
     private const int WritesOnly = 2;
 
-    private readonly TypeParts parts = new(compilation);
+    private readonly Compilation compilation;
+    private readonly TypeParts parts;
+
+    public TypeRoots(Compilation compilation) =>
+        (this.compilation, parts) = (compilation, new(compilation, AddContract));
 
     /// <summary>Statements, and attributes for the method that has them.</summary>
     public List<string> Lines => parts.Lines;

@@ -139,6 +139,9 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
     /// <summary>Whether a voter belongs to a cluster that this client does not use, or not yet.</summary>
     public bool Refuses(VoterLink voter) => voters.Choice.Refuses(voter.Status.ClusterId);
 
+    /// <summary>The cluster that this client follows; 0 until it has chosen one.</summary>
+    public Id128 ClusterId => voters.Choice.ClusterId;
+
     /// <summary>Whether the voter of this node is in the latest list of voters that this node knows.</summary>
     public bool IsListed => voters.Local is { IsListed: true };
 

@@ -15,6 +15,8 @@ internal sealed class TestEngine(TestCluster cluster, string setting) : StoreEng
 
     internal override TimeProvider Time => cluster.Time;
 
+    internal override ulong StoreId => (uint)cluster.GetHashCode();
+
     public override void Check(string clusterName) => cluster.Check(clusterName);
 
     public override ICoordinationStore CreateStore(StoreEngineContext context) => cluster.CreateStore(context);

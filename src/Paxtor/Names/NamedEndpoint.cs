@@ -35,6 +35,8 @@ internal sealed class NamedEndpoint(
     /// <summary>The name, for the log.</summary>
     public string Whom => LostMessages.Describe(spec.Class, spec.Key);
 
+    internal override ProxyAddress? Address => new(runtime) { Spec = spec };
+
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken

@@ -196,6 +196,7 @@ internal sealed partial class NodeRuntime
                 AdmitsOnlyMembers = Engine.IsExternal && Network is TcpNetwork,
                 Access = settings.Security.Access,
                 Cluster = settings.Cluster,
+                StoreId = () => Engine.StoreId,
                 CopiesMessages = settings.CopiesLocalMessages,
                 Services = application,
                 Filters = filters,

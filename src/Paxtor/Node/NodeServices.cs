@@ -64,6 +64,7 @@ internal sealed class NodeServices
         )
         {
             Cluster = options.Cluster,
+            StoreId = options.StoreId,
             CopiesMessages = options.CopiesMessages,
             Filters = options.Filters,
         };
@@ -213,6 +214,9 @@ internal sealed record NodeServicesOptions
 
     /// <summary>The name of the cluster, for metrics.</summary>
     public string Cluster { get; init; } = "";
+
+    /// <summary>See <see cref="ProcessRuntime.StoreId"/>.</summary>
+    public Func<ulong>? StoreId { get; init; }
 
     /// <summary>See <see cref="ProcessRuntime.CopiesMessages"/>.</summary>
     public bool CopiesMessages { get; init; }

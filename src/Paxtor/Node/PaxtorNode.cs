@@ -42,7 +42,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         this.services = services;
         this.settings = settings;
         this.loggers = GuardedLoggerFactory.Of(loggers);
-        deferredProcesses = new DeferredProcesses(AwaitStartAsync);
+        deferredProcesses = new DeferredProcesses(AwaitStartAsync, settings.Cluster, settings.Name);
         deferredNames = new NodeNames(settings.Declarations, deferredProcesses) { Start = AwaitStartAsync };
         deferredLocks = new DeferredLocks(AwaitStartAsync);
         Admin = new ClusterAdmin(this, settings, () => Started, this.loggers.CreateLogger("Paxtor.Audit"));

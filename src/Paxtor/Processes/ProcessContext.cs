@@ -1,4 +1,5 @@
 using Paxtor.Foundation;
+using Paxtor.Processes;
 
 namespace Paxtor;
 
@@ -59,6 +60,26 @@ public abstract class ProcessContext
     /// The class of this process does not implement <see cref="IExitHandler"/>.
     /// </exception>
     public abstract bool TrapExits { get; set; }
+
+    /// <summary>
+    /// Returns a reference to this actor, to pass to others in place of <c>this</c>. That of a virtual actor calls it
+    /// by key, and so outlives this activation. That of any other actor calls its pid.
+    /// </summary>
+    /// <typeparam name="TContract">A contract that the actor's class implements.</typeparam>
+    /// <exception cref="ContractException">The class does not implement such a contract.</exception>
+    public TContract SelfAs<TContract>()
+        where TContract : class
+    {
+        ProcessCell cell = (ProcessCell)this;
+        if (cell.Kind.Declaration?.Type.IsAssignableTo(typeof(TContract)) != true)
+            throw new ContractException(
+                $"The actor {cell.Kind.Name} does not implement {WireTypeNames.Of(typeof(TContract))}. Call SelfAs "
+                    + "with one of its own contracts."
+            );
+        return Processes.Get<TContract>(
+            cell.ClusterName is { } name ? ProcessRef.Via(ReceivedNameRegistry.Instance, name.Spec) : Self
+        );
+    }
 
     /// <summary>
     /// Ends this process when the handler that is running has returned. Only the first call has an effect.

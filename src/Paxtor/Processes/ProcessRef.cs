@@ -62,6 +62,33 @@ public sealed record ProcessRef
         return new() { Registry = registry, Key = key };
     }
 
+    /// <summary>
+    /// Returns the actor of a proxy, to monitor it, or to get a proxy with another contract or other options.
+    /// </summary>
+    /// <param name="proxy">The proxy.</param>
+    /// <exception cref="ArgumentException">The object is not a proxy.</exception>
+    public static ProcessRef From(object proxy)
+    {
+        ArgumentNullException.ThrowIfNull(proxy);
+        return proxy as ProcessRef
+            ?? ProxyAddress.Of(proxy)?.Process
+            ?? throw new ArgumentException(ProxyAddress.NotAProxy(proxy, "TContract"), nameof(proxy));
+    }
+
+    /// <summary>Returns the key of a virtual actor: <c>ProcessRef.KeyOf(cart).As&lt;string&gt;()</c>.</summary>
+    /// <param name="proxy">A proxy of the actor, or its <see cref="ProcessRef"/>.</param>
+    /// <exception cref="ArgumentException">The object is not a proxy, or does not call its actor by key.</exception>
+    public static LockKey KeyOf(object proxy) =>
+        From(proxy).Key switch
+        {
+            NamedProcessSpec spec => NamedProcessSpec.OwnKey(spec.Class, spec.Key),
+            LockKey key => key,
+            _ => throw new ArgumentException(
+                $"The reference to {proxy} has no key. ProcessRef.From returns its pid or name.",
+                nameof(proxy)
+            ),
+        };
+
     /// <inheritdoc cref="Of"/>
     /// <param name="pid">The pid.</param>
     public static implicit operator ProcessRef(Pid pid) => Of(pid);

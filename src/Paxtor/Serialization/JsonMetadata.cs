@@ -14,7 +14,8 @@ namespace Paxtor.Serialization;
 /// context, which are meant for HTTP, do not apply. Thread-safe.
 /// </summary>
 /// <param name="own">The resolver that the application has set; null for the contexts that the generator found.</param>
-internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoResolver
+/// <param name="contracts">Resolves the contracts that no context has.</param>
+internal sealed class JsonMetadata(IJsonTypeInfoResolver? own, IJsonTypeInfoResolver contracts) : IJsonTypeInfoResolver
 {
     private static readonly ConcurrentQueue<Lazy<IJsonTypeInfoResolver>> Contexts = [];
     private static readonly ConcurrentDictionary<Type, Func<JsonSerializerOptions, JsonTypeInfo?>> Plain = new();
@@ -25,10 +26,12 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
     public static void AddPlain(Type type, Func<JsonSerializerOptions, JsonTypeInfo?> make) => Plain[type] = make;
 
     /// <summary>Returns the resolver for the options of a serializer.</summary>
-    public static IJsonTypeInfoResolver For(JsonSerializerOptions options) =>
+    public static IJsonTypeInfoResolver For(JsonSerializerOptions options, IJsonTypeInfoResolver contracts) =>
         JsonSerializer.IsReflectionEnabledByDefault
-            ? (options.TypeInfoResolver ?? Reflection()).WithAddedModifier(AccessorEviction.Request)
-            : new JsonMetadata(options.TypeInfoResolver);
+            ? (
+                options.TypeInfoResolver is { } own ? JsonTypeInfoResolver.Combine(own, contracts) : Reflection()
+            ).WithAddedModifier(AccessorEviction.Request)
+            : new JsonMetadata(options.TypeInfoResolver, contracts);
 
     /// <summary>Returns the metadata of a type.</summary>
     /// <exception cref="NotSupportedException">There is none. The message says what to add.</exception>
@@ -52,6 +55,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own) : IJsonTypeInfoRe
         return
             resolvers
                 .Append(PrimitiveJson.Default)
+                .Append(contracts)
                 .Select(r => r.GetTypeInfo(type, options))
                 .FirstOrDefault(static i => i is not null)
                 is { } found

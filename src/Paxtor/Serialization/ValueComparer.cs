@@ -72,10 +72,12 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 ? type.GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object)
                 : !isLibrary || type.IsValueType || type == typeof(Uri) || type == typeof(Version);
             ToArray = isLibrary && type.Name is "Memory`1" or "ReadOnlyMemory`1" ? ToArrayOf(type) : null;
+            bool isProxy = type.IsAssignableTo(typeof(IActorReference));
             Kind =
                 type == typeof(string)
                 || type == typeof(StringBuilder)
                 || type.IsEnum
+                || isProxy
                 || typeof(JsonNode).IsAssignableFrom(type)
                     ? Kind.Leaf
                 : typeof(IEnumerable).IsAssignableFrom(type) ? Kind.Collection
@@ -84,7 +86,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 // Equals is all that is left of a type whose fields are trimmed.
                 : KeptTypes.Has(type) || ToArray is not null ? Kind.Object
                 : Kind.Leaf;
-            IsTrimmed = !isLibrary && !KeptTypes.Has(type);
+            IsTrimmed = !isLibrary && !isProxy && !KeptTypes.Has(type);
             Fields = Kind is Kind.Object or Kind.Collection ? DataField.Of(type, isJson) : [];
             TrustsEquals = hasConverter && hasEquals && !isLibrary;
             Default = type.IsValueType ? DefaultOf(type) : null;
@@ -332,7 +334,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             if (value is DateTime time)
                 return (time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).GetHashCode();
             if (
-                value is string or Uri or Version
+                value is string or Uri or Version or IActorReference
                 || value is ValueType and not JsonElement
                     && comparer.ShapeOf(value.GetType()) is { Kind: Kind.Leaf } or { TrustsEquals: true }
             )

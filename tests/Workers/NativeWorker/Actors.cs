@@ -126,6 +126,27 @@ public sealed class Lines(DurableState<ImmutableList<Line>> state) : ILines
     }
 }
 
+[ProcessContract("fans")]
+public interface IFans
+{
+    /// <summary>Returns how often each shop was added. No context has that dictionary, or the contract.</summary>
+    ValueTask<Dictionary<IShop, int>> AddAsync(IShop shop, Fan fan);
+}
+
+public sealed record Fan(ICell<long> Cell);
+
+[Process("fans")]
+public sealed class Fans(DurableState<ImmutableList<IShop>> state) : IFans
+{
+    public async ValueTask<Dictionary<IShop, int>> AddAsync(IShop shop, Fan fan)
+    {
+        await fan.Cell.GetAsync();
+        await state.SaveAsync((state.Value ?? []).Add(shop));
+        await state.Value![0].ShowAsync();
+        return state.Value.CountBy(static s => s).ToDictionary();
+    }
+}
+
 [ProcessContract]
 public interface ISleeper
 {

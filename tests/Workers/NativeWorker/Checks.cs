@@ -100,6 +100,7 @@ internal static class Checks
         Console.WriteLine($"cell {await cell.SwapAsync(next)}");
         while (await cell.GetAsync() != next)
             await Task.Yield();
+        Console.WriteLine($"fans {(await node.Names.Get<IFans>("ada").AddAsync(shop, new Fan(cell)))[shop]}");
         Console.WriteLine($"profile {await node.Names.Get<IProfile>("ada").TouchAsync()}");
         Console.WriteLine($"lines {(await node.Names.Get<ILines>("ada").RaiseAsync()).Single()}");
 

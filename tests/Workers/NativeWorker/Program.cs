@@ -21,7 +21,7 @@ if (role == "unlisted")
 }
 else if (role == "host")
 {
-    builder.Services.AddProcess<Shop>().AddProcess<Cell<long>>().AddProcess<Sleeper>();
+    builder.Services.AddProcess<Shop>().AddProcess<Cell<long>>().AddProcess<Sleeper>().AddProcess<Fans>();
     builder.Services.AddSingleton<IIncomingCallFilter, PeekFilter>();
     _ = isFirst ? builder.Services.AddProcess<OldProfile>() : builder.Services.AddProcess<NewProfile>();
     _ = isFirst ? builder.Services.AddProcess<NotedLines>() : builder.Services.AddProcess<Lines>();
@@ -38,6 +38,7 @@ else
         .Services.AddProcessClient<IShop>("shop")
         .AddProcessClient<ICell<long>>("cell")
         .AddProcessClient<ILines>("lines")
+        .AddProcessClient<IFans>("fans")
         .AddProcessClient<IProfile>("profile");
 }
 

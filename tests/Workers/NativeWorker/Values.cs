@@ -11,6 +11,7 @@ namespace NativeWorker;
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault
 )]
 [JsonSerializable(typeof(Entity))]
+[JsonSerializable(typeof(Fan))]
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(NotedLine))]
 [JsonSerializable(typeof(Profile0))]

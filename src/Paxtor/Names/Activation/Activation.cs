@@ -34,6 +34,12 @@ internal class Activation : SessionResource, IProcessTenure
     public LockKey Key => Request.Key;
 
     /// <inheritdoc/>
+    public NamedProcessSpec Spec =>
+        Request.IsOfClass && cell!.Kind.Declaration!.Names is var declared && declared.Restart == Request.Restart
+            ? NamedProcessSpec.OfClass(Request.Class, Key.Parts[1], declared)
+            : Request.ToName();
+
+    /// <inheritdoc/>
     public NameTenure Public => new(this);
 
     /// <inheritdoc/>

@@ -97,6 +97,18 @@ internal sealed record StartNameRequest
     /// <summary>Returns what is requested, for error messages.</summary>
     public override string ToString() => $"The start of the actor {Key}";
 
+    /// <summary>Returns the name with the arguments and options of this request.</summary>
+    public NamedProcessSpec ToName()
+    {
+        NameOptions options = new()
+        {
+            OnLost = OnLost,
+            StartTimeout = StartTimeout,
+            IdleTimeout = IdleTimeout,
+        };
+        return NamedProcessSpec.Sent(Key, Class, Arguments, Restart, options);
+    }
+
     /// <summary>Returns the process that a permanent name starts.</summary>
     public SpecRecord ToSpec() =>
         new(

@@ -79,19 +79,7 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
 
     public void OnRecordChanged() => reminders!.ScheduleNext();
 
-    public byte[] EncodeStart()
-    {
-        NameOptions options = new()
-        {
-            OnLost = Request.OnLost,
-            StartTimeout = Request.StartTimeout,
-            IdleTimeout = Request.IdleTimeout,
-        };
-        return NamedProcessSpecCodec.Encode(
-            NamedProcessSpec.Sent(Key, Request.Class, Request.Arguments, Request.Restart, options),
-            Runtime.Serializer
-        );
-    }
+    public byte[] EncodeStart() => NamedProcessSpecCodec.Encode(Request.ToName(), Runtime.Serializer);
 
     public ExitReason ExitAfter(SaveResult result)
     {

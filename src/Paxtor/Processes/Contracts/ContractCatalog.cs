@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Paxtor.Foundation;
+using Paxtor.Serialization;
 using Paxtor.Trimming;
 
 namespace Paxtor.Processes;
@@ -80,9 +81,15 @@ internal static class ContractCatalog
 }
 
 /// <summary>The proxy of a contract without generated code. Not sealed, because the runtime derives from it.</summary>
-internal class ReflectedProxy : DispatchProxy
+internal class ReflectedProxy : DispatchProxy, IActorReference
 {
     public (Dictionary<MethodInfo, ReflectedMethod> Methods, ProcessEndpoint Endpoint) Target { get; set; }
+
+    public override bool Equals(object? obj) => ProxyAddress.AreEqual(this, obj);
+
+    public override int GetHashCode() => ProxyAddress.HashOf(this);
+
+    public override string ToString() => $"{ProxyAddress.Of(this)}";
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
         Target.Methods.TryGetValue(targetMethod!, out ReflectedMethod? method)

@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Paxtor.Processes;
 
@@ -22,6 +24,9 @@ public abstract class ContractDefinition
 
     /// <summary>Whether a method has <see cref="ContractMethod.Options"/>.</summary>
     internal bool HasMethodTimeouts { get; set; }
+
+    /// <summary>Supplies the type argument, so that Native AOT has the code for references to each contract.</summary>
+    internal abstract JsonTypeInfo CreateJson(ProxyJsonConverter converter, JsonSerializerOptions options);
 }
 
 /// <summary>Describes a contract. For generated code only.</summary>
@@ -35,4 +40,7 @@ public abstract class ContractDefinition<TContract> : ContractDefinition
     /// <summary>Makes a proxy.</summary>
     /// <param name="endpoint">Sends the messages of the proxy.</param>
     public abstract TContract CreateProxy(ProcessEndpoint endpoint);
+
+    internal sealed override JsonTypeInfo CreateJson(ProxyJsonConverter converter, JsonSerializerOptions options) =>
+        converter.Create<TContract>(options);
 }

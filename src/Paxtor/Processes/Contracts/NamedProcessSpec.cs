@@ -61,8 +61,8 @@ internal sealed class NamedProcessSpec
     /// <param name="className">The class's name between nodes.</param>
     /// <param name="key">The key among the processes of the class.</param>
     /// <param name="options">The options, as far as this node knows them.</param>
-    public static NamedProcessSpec OfClass(string className, LockKey key, NameOptions options) =>
-        new(Checked(LockKey.Tuple(className, key)), className, null, [], null, options);
+    public static NamedProcessSpec OfClass(string className, LockKey key, NameOptions? options) =>
+        new(Checked(LockKey.Tuple(className, key)), className, null, [], null, options ?? NameOptions.Default);
 
     /// <summary>Returns the key that <see cref="OfClass"/> was given, or else the whole name.</summary>
     public static LockKey OwnKey(string className, LockKey name) =>

@@ -88,10 +88,13 @@ internal sealed class ProcessDeclarations
     /// <summary>See <see cref="StateSerializer.Warn"/>. Null until the node has a log.</summary>
     public Action<string>? Warn { get; private set; }
 
+    /// <summary>The node through which deserialized references call. Null until it starts.</summary>
+    public ProcessRuntime? Runtime { get; set; }
+
     /// <summary>Makes what writes and reads the states of a node.</summary>
     public StateSerializer ForStates(TimeProvider time, ILogger log)
     {
-        StateSerializer states = new(plainSerializer, verifies, time, log);
+        StateSerializer states = new(plainSerializer, verifies, time, log) { Runtime = Runtime };
         Warn = states.Warn;
         return states;
     }

@@ -8,6 +8,9 @@ public abstract class ProcessEndpoint
 {
     private protected ProcessEndpoint() { }
 
+    /// <summary>The actor that gets the messages.</summary>
+    internal virtual ProxyAddress? Address => null;
+
     /// <summary>Sends a request and waits for the reply.</summary>
     /// <typeparam name="TContract">The contract.</typeparam>
     /// <typeparam name="TRequest">The arguments.</typeparam>

@@ -8,6 +8,8 @@ internal sealed class FilteredEndpoint(
     ProcessEndpoint inner
 ) : ProcessEndpoint
 {
+    internal override ProxyAddress? Address => inner.Address;
+
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken

@@ -7,6 +7,12 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
 {
     public RemoteTarget Target => target;
 
+    internal override ProxyAddress? Address =>
+        new(remoting.Runtime)
+        {
+            Other = target.Name is { } name ? ProcessRef.Named(name, target.Link.Name) : target.Pid,
+        };
+
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken

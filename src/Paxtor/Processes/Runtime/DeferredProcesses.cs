@@ -5,7 +5,9 @@ namespace Paxtor.Processes;
 /// calls of proxies. After the start, all calls go directly to the node.
 /// </summary>
 /// <param name="start">Starts the node unless it is starting, and completes after <see cref="Begin"/>.</param>
-internal sealed class DeferredProcesses(Func<CancellationToken, Task> start) : IProcesses
+/// <param name="cluster">The name of the cluster.</param>
+/// <param name="node">The name of the node.</param>
+internal sealed class DeferredProcesses(Func<CancellationToken, Task> start, string cluster, string node) : IProcesses
 {
     private volatile ProcessRuntime? started;
 
@@ -18,6 +20,8 @@ internal sealed class DeferredProcesses(Func<CancellationToken, Task> start) : I
 
     /// <summary>Called when the node has started.</summary>
     public void Begin(ProcessRuntime runtime) => started = runtime;
+
+    public ProxyAddress AddressOf(ProcessRef process) => new ProxyAddress(cluster, started).At(process, node);
 
     public async ValueTask<ProcessRuntime> StartedAsync(CancellationToken cancellationToken)
     {

@@ -58,6 +58,9 @@ internal interface IProcessTenure
 
     LockKey Key { get; }
 
+    /// <summary>What a reference needs to activate the actor again.</summary>
+    NamedProcessSpec Spec { get; }
+
     /// <summary>The tenure for the application.</summary>
     NameTenure Public { get; }
 

@@ -56,6 +56,7 @@ internal sealed partial class ProcessRuntime
         Sweeper.Cycles = Cycles;
         Table = new ProcessTable(scheduler.IsDeterministic ? 1 : 8);
         Log = loggers.CreateLogger("Paxtor.Processes");
+        declarations.Runtime = this;
         States = declarations.ForStates(scheduler.Time, Log);
         Processes = new NodeProcesses(this, null);
         Signals = new RemoteSignals(this);
@@ -70,6 +71,9 @@ internal sealed partial class ProcessRuntime
 
     /// <summary>The name of the cluster.</summary>
     public string Cluster { get; init; } = "";
+
+    /// <summary>Tells clusters of one name apart. Returns 0 if the engine cannot, or not yet.</summary>
+    public Func<ulong>? StoreId { get; init; }
 
     public ProcessDeclarations Declarations { get; }
 

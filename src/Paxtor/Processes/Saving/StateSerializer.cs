@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
+using Paxtor.Processes;
 using Paxtor.Serialization;
 
 namespace Paxtor.State;
@@ -41,9 +42,13 @@ internal sealed partial class StateSerializer(
     /// <summary>The timestamp up to which the budget is used. Races only blur the budget.</summary>
     private long usedUntil = long.MinValue;
 
+    /// <summary>The node through which the references in a state call.</summary>
+    public ProcessRuntime? Runtime { get; init; }
+
     /// <exception cref="Exception">The serializer cannot read the bytes, or a constructor throws.</exception>
     public T Read<T>(IStateOwner owner, ReadOnlySpan<byte> bytes, out StoredExtras? extras)
     {
+        using SerializingNode node = new(Runtime);
         UnreadMembers unread = new();
         T value = StateReader<T>.Read(serializer, bytes, owner.Version, owner.ClassVersion, unread);
         extras = null;
@@ -66,6 +71,7 @@ internal sealed partial class StateSerializer(
     /// <exception cref="LimitReachedException">The state is too large.</exception>
     public ReadOnlyMemory<byte> Write<T>(IStateOwner owner, T value, ref StoredExtras? extras)
     {
+        using SerializingNode node = new(Runtime);
         ProtoWriter writer = new(256) { LimitBytes = owner.MaxBytes };
         try
         {

@@ -89,6 +89,7 @@ internal sealed class NativeWorker(params string[] command)
                 tuple False
                 refused True
                 cell {release - 1}
+                fans {release}
                 profile {(isFirst ? OldProfile : NewProfile)}
                 lines [Line {"{"} Item = tea, Count = {release} {"}"}, 1]
                 child Large 7

@@ -47,18 +47,24 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     /// The options replace the default settings, so set <c>IncludeFields</c> to send tuples and public fields.
     /// </remarks>
     /// <param name="options">
-    /// The settings. The serializer copies them and adds converters for pids and exit reasons.
+    /// The settings. The serializer copies them and adds converters for pids, actor references and exit reasons.
     /// </param>
     public JsonPayloadSerializer(JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         this.options = new JsonSerializerOptions(options);
+        ProxyJsonConverter proxies = new(this);
         foreach (
             JsonConverter converter in (JsonConverter[])
-                [new ExitReasonJsonConverter(), new ProcessRefJsonConverter(this), .. SegmentedValues.Converters]
+                [
+                    new ExitReasonJsonConverter(),
+                    new ProcessRefJsonConverter(this),
+                    proxies,
+                    .. SegmentedValues.Converters,
+                ]
         )
             this.options.Converters.Add(converter);
-        IJsonTypeInfoResolver resolver = JsonMetadata.For(options);
+        IJsonTypeInfoResolver resolver = JsonMetadata.For(options, proxies);
         JsonSerializerOptions plain = new(this.options) { TypeInfoResolver = resolver };
         computed = new ComputedProperties(this.options);
         DictionaryKeys keys = new(this.options, plain, computed);

@@ -32,6 +32,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
         // As with Negated => new Money(-Amount).
         if (computing.Contains(plain))
             throw new ContractException($"{path}: writing it may never end.");
+        if (computing is not [] && ProxyJsonConverter.IsContract(plain))
+            throw new ContractException($"{path}: its getter may return an object that is no proxy.");
         if (UnsendableTypes.Reason(plain) is { } reason)
             throw new ContractException($"{path}: {reason}");
         if (OptionOf(plain) is { } value)
@@ -52,6 +54,9 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
                 foreach (Type inner in CollectionType.Of(plain).Item!.GenericTypeArguments)
                     WalkInner(inner, plain, path);
                 break;
+            case JsonTypeInfoKind.None when ProxyJsonConverter.Made(info.Converter):
+                WalkContract(plain, path);
+                break;
             case JsonTypeInfoKind.None:
                 if (info.Converter.GetType().Name.StartsWith("UnsupportedTypeConverter", StringComparison.Ordinal))
                     throw new ContractException(
@@ -71,6 +76,19 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
             default:
                 WalkObject(info, plain, path);
                 break;
+        }
+    }
+
+    // Reading a reference checks its contract. That must fail at startup, and not when a saved state is opened.
+    private void WalkContract(Type contract, string path)
+    {
+        // An INode<T> that returns INode<List<T>> never repeats a type.
+        if (contract.IsGenericType && !seen.Add(contract.GetGenericTypeDefinition()))
+            return;
+        foreach (ContractMethod method in ContractCatalog.Get(contract).Methods)
+        {
+            foreach (Type type in method.PayloadTypes.Where(static t => !PayloadTypes.IsNative(t)))
+                Walk(type, $"{path}.{method.Name}: {WireTypeNames.Of(type)}");
         }
     }
 
@@ -124,6 +142,11 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
                 throw new ContractException(
                     $"{path}: it is {(type.IsInterface ? "an interface" : "abstract")}, so its concrete type is "
                         + "unknown. Declare the derived types with [JsonDerivedType], or send a concrete class."
+                        + (
+                            type.IsInterface
+                                ? " For an actor reference, mark the interface with [ProcessContract]."
+                                : ""
+                        )
                 );
             return;
         }
@@ -302,8 +325,6 @@ internal static class UnsendableTypes
             || Is<ProcessContext>()
         )
             return "it belongs to this node. Send an identifier instead.";
-        if (type.IsInterface && type.IsDefined(typeof(ProcessContractAttribute), inherit: false))
-            return "a proxy cannot be sent. Send the Pid or ProcessRef, and get the proxy on the receiving side.";
         if (type.IsArray && type.GetArrayRank() > 1)
             return "multidimensional arrays are not supported. Use a jagged array.";
         return type.ContainsGenericParameters ? "it is an open generic type." : null;

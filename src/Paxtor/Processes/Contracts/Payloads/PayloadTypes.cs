@@ -102,6 +102,7 @@ internal sealed class DeclaringSerializer(
 
     public void Serialize<T>(IBufferWriter<byte> writer, T value)
     {
+        using SerializingNode node = new(Declarations.Runtime);
         if (json is null || writer is not ProtoWriter bytes)
             serializer.Serialize(writer, value);
         else if (verifies == false)
@@ -110,5 +111,9 @@ internal sealed class DeclaringSerializer(
             new RoundTrip(json, Declarations.Warn).WriteMessage(json, bytes, value, always: verifies == true);
     }
 
-    public T? Deserialize<T>(ReadOnlySpan<byte> bytes) => serializer.Deserialize<T>(bytes);
+    public T? Deserialize<T>(ReadOnlySpan<byte> bytes)
+    {
+        using SerializingNode node = new(Declarations.Runtime);
+        return serializer.Deserialize<T>(bytes);
+    }
 }

@@ -19,6 +19,8 @@ internal sealed class DeferredEndpoint(
         known
         ?? (processes.Started is { } runtime ? known = ProxyEndpoints.Of(runtime, contract, process, options) : null);
 
+    internal override ProxyAddress? Address => processes.AddressOf(process);
+
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken

@@ -14,6 +14,9 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, string? nam
 
     private string Whom => name is null ? pid.ToString() : $"{name} on {runtime.Node}";
 
+    internal override ProxyAddress? Address =>
+        new(runtime) { Other = name is null ? pid : ProcessRef.Named(name, runtime.Node) };
+
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken

@@ -32,6 +32,8 @@ internal static class ProxyEndpoints
         /// <summary>Replaced as a whole. If two threads add at once, one endpoint is made again later.</summary>
         private (CallOptions Options, ProcessEndpoint Endpoint)[] made = [];
 
+        internal override ProxyAddress? Address => usual.Address;
+
         public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
             in TRequest request,
             CancellationToken cancellationToken

@@ -16,6 +16,8 @@ internal sealed class RegistryEndpoint(
     /// <summary>The endpoint of the last pid.</summary>
     private Known? known;
 
+    internal override ProxyAddress? Address => new(runtime) { Other = ProcessRef.Via(registry, key) };
+
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
         CancellationToken cancellationToken

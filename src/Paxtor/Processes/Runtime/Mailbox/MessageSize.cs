@@ -42,7 +42,7 @@ internal struct MessageSize
         typeof(CancellationToken),
         typeof(IServiceProvider),
         typeof(IProcessRegistry),
-        typeof(ProcessEndpoint),
+        typeof(IActorReference),
         typeof(JsonSerializerOptions),
     ];
 

@@ -37,7 +37,6 @@ public sealed class ContractAnalyzerTests
             { "Task F(Lost x);", "PAX008", "Lost.Value: int: it would be written but not read back" },
             { "Task F(int[,] x);", "PAX008", "multidimensional" },
             { "Task F(Exception x);", "PAX008", "FaultInfo" },
-            { "Task F(IC x);", "PAX008", "a proxy cannot be sent" },
             { "Task F(int x); Task F(string x);", "PAX009", "is an overload" },
             {
                 "[ContractMethod(\"H\")] Task F(int x); [ContractMethod(\"H\")] Task G();",

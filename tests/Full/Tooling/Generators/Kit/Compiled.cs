@@ -99,6 +99,7 @@ internal sealed class Compiled
         CompilationWithAnalyzers analyzed = compilation.WithAnalyzers([
             new ContractAnalyzer(),
             new HandlerAnalyzer(),
+            new ReferenceAnalyzer(),
             new LockAnalyzer(),
             new FenceAnalyzer(),
             new StateAnalyzer(),
