@@ -209,6 +209,13 @@ module Paxtor =
     let savedOr (initial: 'State) (state: DurableState<'State>) : 'State =
         if state.HasValue then state.Value else initial
 
+    /// <summary>Changes a state after all earlier changes, and returns what it has saved.</summary>
+    /// <param name="initial">The value to change if nothing was saved.</param>
+    /// <param name="change">Computes the next state.</param>
+    /// <param name="state">The state.</param>
+    let update (initial: 'State) (change: 'State -> 'State) (state: DurableState<'State>) : Task<'State> =
+        state.UpdateAsync(fun _ -> change (savedOr initial state)).AsTask()
+
     /// <summary>Returns the pid of a reference, or None. A reference by name starts its process.</summary>
     /// <param name="reference">Any reference.</param>
     /// <param name="processes">The node's processes, or a process's own.</param>
@@ -229,6 +236,28 @@ module Paxtor =
     /// <param name="names">The node's names.</param>
     let get<'Contract when 'Contract: not struct> (key: obj) (names: INames) : 'Contract =
         names.Get<'Contract>(Key.from key)
+
+    /// <summary>Returns a topic whose type of messages <c>AddPaxtorTopic</c> has declared.</summary>
+    /// <param name="key">The key among the topics of that type.</param>
+    /// <param name="names">The node's names.</param>
+    let topic<'Message> (key: obj) (names: INames) : IPaxtorTopic<'Message> = names.GetTopic<'Message>(Key.from key)
+
+    /// <summary>Handles the messages of a subscription one at a time, until its token is cancelled.</summary>
+    /// <param name="onMessage">Handles a message.</param>
+    /// <param name="onGap">Called where messages may have been missed.</param>
+    /// <param name="messages">The result of <c>SubscribeAsync</c>.</param>
+    let receive
+        (onMessage: 'Message -> Task<unit>)
+        (onGap: unit -> Task<unit>)
+        (messages: System.Collections.Generic.IAsyncEnumerable<PaxtorTopicMessage<'Message>>)
+        : Task<unit> =
+        task {
+            use each = messages.GetAsyncEnumerator()
+
+            while! each.MoveNextAsync().ConfigureAwait(Context.isOwn ()) do
+                let handled = if each.Current.IsGap then onGap () else onMessage each.Current.Value
+                do! handled.ConfigureAwait(Context.isOwn ())
+        }
 
     /// <summary>
     /// Returns a reference to the one process with a key in the whole cluster. The first use starts the process on one

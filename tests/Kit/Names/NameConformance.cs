@@ -253,6 +253,40 @@ public abstract class NameConformance : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Topic_MovesWithoutAGap_AndReportsOneAfterACrash()
+    {
+        IDiary diary = nodes["a"].Names.Get<IDiary>("d", Deadlines.PatientCalls);
+        Assert.Empty(await diary.ReadAsync());
+        await JoinAsync("d", Hosts);
+        IPaxtorTopic<string> topic = nodes["a"].Names.GetTopic<string>(1);
+        await topic.AddSubscriberAsync<IDiary>("d");
+        await using var loop = (await nodes["b"].Names.GetTopic<string>(1).SubscribeAsync()).GetAsyncEnumerator();
+        await topic.PublishAsync("one");
+        await JoinAsync("e", Hosts + new Action<PaxtorOptions>(Deadlines.Expiring));
+        await LeaveAsync("d");
+        await ExpectAsync("one");
+        await topic.PublishAsync("two");
+        await ExpectAsync("two");
+
+        await JoinAsync("f", Hosts);
+        await nodes["e"].KillAsync();
+        nodes.Remove("e");
+        await ExpectAsync("(gap)");
+        await topic.PublishAsync("three");
+        await ExpectAsync("three");
+        Assert.Equal(["one", "two", "(gap)", "three"], await diary.ReadAsync());
+
+        static void Hosts(PaxtorOptions options) => options.Processes.AddPaxtorTopic<string>("news");
+
+        async Task ExpectAsync(string line)
+        {
+            Assert.True(await loop.MoveNextAsync().AsTask().WaitAsync(Wait.Limit));
+            Assert.Equal(line, $"{loop.Current}");
+            await Wait.UntilAsync(async () => (await diary.ReadAsync()).Contains(line));
+        }
+    }
+
+    [Fact]
     public async Task Reminder_WakesANameWithoutAProcess()
     {
         // A node looks for due reminders only after its first time to live.
@@ -331,7 +365,7 @@ public abstract class NameConformance : IAsyncLifetime
             SessionMargin = TimeSpan.FromSeconds(10),
             StopTimeout = TestOptions.RequestTimeout,
         }.Patient();
-        options.Processes.Add<Clerk>().Add<Another>().Add<Diary>();
+        options.Processes.Add<Clerk>().Add<Another>().Add<Diary>().AddPaxtorTopic<string>("news", hostsTopics: false);
         change?.Invoke(options);
         Configure(options, name);
         PaxtorNode added = nodes[name] = await PaxtorNode.StartAsync(options);

@@ -101,6 +101,10 @@ internal static class Checks
         while (await cell.GetAsync() != next)
             await Task.Yield();
         Console.WriteLine($"fans {(await node.Names.Get<IFans>("ada").AddAsync(shop, new Fan(cell)))[shop]}");
+        IPaxtorTopic<Fan> topic = node.Names.GetTopic<Fan>(next);
+        IAsyncEnumerable<PaxtorTopicMessage<Fan>> published = await topic.SubscribeAsync();
+        await topic.PublishAsync(new Fan(cell));
+        Console.WriteLine($"topic {await (await published.FirstAsync()).Value!.Cell.GetAsync() == next}");
         Console.WriteLine($"profile {await node.Names.Get<IProfile>("ada").TouchAsync()}");
         Console.WriteLine($"lines {(await node.Names.Get<ILines>("ada").RaiseAsync()).Single()}");
 

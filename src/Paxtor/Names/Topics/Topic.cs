@@ -29,8 +29,6 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
 
     public ITopicActor Actor { get; }
 
-    public KeyValuePair<string, object?> Tag => new("paxtor.topic", declared);
-
     public static void CheckHandler(ProcessDeclaration actor)
     {
         if (!typeof(IPaxtorTopicHandler<T>).IsAssignableFrom(actor.Type))
@@ -46,7 +44,7 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
         await Actor
             .PublishAsync(Encode(message, service.Runtime.Serializer), cancellationToken)
             .ConfigureAwait(OwnContext.IsCurrent);
-        TopicTelemetry.Published.Add(1, Tag);
+        TopicTelemetry.Published.Add(1);
     }
 
     public async Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeAsync(

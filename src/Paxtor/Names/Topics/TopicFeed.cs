@@ -45,7 +45,7 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
     public PaxtorTopicMessage<T> ReportGap()
     {
         Interlocked.Increment(ref gaps);
-        TopicTelemetry.Gaps.Add(1, topic.Tag);
+        TopicTelemetry.Gaps.Add(1);
         return new(Key);
     }
 

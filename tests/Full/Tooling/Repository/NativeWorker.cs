@@ -90,6 +90,7 @@ internal sealed class NativeWorker(params string[] command)
                 refused True
                 cell {release - 1}
                 fans {release}
+                topic True
                 profile {(isFirst ? OldProfile : NewProfile)}
                 lines [Line {"{"} Item = tea, Count = {release} {"}"}, 1]
                 child Large 7
