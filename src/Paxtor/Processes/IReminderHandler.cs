@@ -8,7 +8,7 @@ namespace Paxtor;
 /// <para>The backoff of a failed reminder is as long as the reminder is late, from 1 s to 30 s. It is kept in memory,
 /// so a node that takes the actor over tries once without waiting. If the node shuts down during a backoff, the actor's
 /// other reminders can be up to 30 s late. A class that sets <see cref="NameOptions.MaxReminderRetries"/> or a backoff
-/// has its failures and pauses stored instead.</para>
+/// has its pauses stored instead.</para>
 /// <para>Calls and overdue reminders take turns, so neither starves the other, even if each makes the actor exit. An
 /// actor that a call activates gets an overdue reminder within a second. To count missed due times, keep the last
 /// <c>Reminder.Due</c> in the state.</para>

@@ -130,7 +130,7 @@ internal sealed record StateRecord
 /// <param name="DueMs">The next due time in milliseconds since 1970.</param>
 internal sealed record ReminderRecord(string Name, Schedule Schedule, long DueMs)
 {
-    /// <summary>The failed attempts for this due time. Counted only for a class with a retry policy.</summary>
+    /// <summary>The failed attempts for this due time.</summary>
     public int Failures { get; init; }
 
     /// <summary>
@@ -139,11 +139,21 @@ internal sealed record ReminderRecord(string Name, Schedule Schedule, long DueMs
     /// </summary>
     public long RetryMs { get; init; }
 
+    /// <summary>Ignores <see cref="Failures"/>, or a failure on another node would end the pause on this one.</summary>
+    public bool Equals(ReminderRecord? other) =>
+        other is not null
+        && (Name, DueMs, RetryMs) == (other.Name, other.DueMs, other.RetryMs)
+        && Schedule == other.Schedule;
+
+    public override int GetHashCode() => HashCode.Combine(Name, DueMs);
+
+    /// <summary>Returns the reminder with one more failure.</summary>
+    public ReminderRecord Failed() => this with { Failures = Math.Min(Failures, int.MaxValue - 1) + 1 };
+
     /// <summary>Returns the reminder with one more failure, and a pause before its retry.</summary>
     public ReminderRecord Failed(long nowMs, TimeSpan pause) =>
-        this with
+        Failed() with
         {
-            Failures = Math.Min(Failures, int.MaxValue - 1) + 1,
             RetryMs = nowMs + (long)Math.Ceiling(pause.TotalMilliseconds),
         };
 

@@ -106,7 +106,11 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
         state.Delivered = due;
         // The handler gets the latest due time that has passed. Those before it were missed.
         DateTimeOffset first = DateTimeOffset.FromUnixTimeMilliseconds(due.DueMs);
-        Reminder reminder = new(due.Name, due.Schedule.Latest(first, DateTimeOffset.FromUnixTimeMilliseconds(nowMs)));
+        Reminder reminder = new(due.Name, due.Schedule.Latest(first, DateTimeOffset.FromUnixTimeMilliseconds(nowMs)))
+        {
+            Attempt = int.CreateSaturating(due.Failures + 1L),
+            IsLastAttempt = due.Failures >= state.Declaration.Names.ReminderRetries?.MaxRetries,
+        };
         return new ReminderMessage(reminder, TryBegin, OnHandled, OnFailed);
     }
 
@@ -181,31 +185,34 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
         ScheduleNext();
         if (activation.Session!.IsLost)
             return false;
-        bool isCounted = await CountFailureAsync().ConfigureAwait(false);
+        bool hasPause = await CountFailureAsync().ConfigureAwait(false);
         bool isLeftEmpty = await Writer.CloseAsync().ConfigureAwait(false);
         if (!activation.MovesAtEnd && Writer.Record.WakeAt is { } due)
-            Rest(due, NowMs, isCounted);
+            Rest(due, NowMs, hasPause);
         return isLeftEmpty;
     }
 
-    /// <summary>Stores the handler's failure, or gives up its due time, if the class has a retry policy.</summary>
-    /// <returns>Whether that is stored.</returns>
+    /// <summary>Stores the handler's failure, or gives up its due time.</summary>
+    /// <returns>Whether the record also says what follows, as it does for a class with a retry policy.</returns>
     private async ValueTask<bool> CountFailureAsync()
     {
         if (
             thrown is not { } failure
-            || state.Declaration.Names.ReminderRetries is not { } retries
             || !IsSet(begun!)
             // With few retries, a deployment would otherwise give up the reminders that it interrupts.
             || (failure.IsCancellation && (activation.MovesAtEnd || Host.IsLeaving))
         )
             return false;
         ReminderRecord failed = begun!;
-        TimeSpan? pause = retries.PauseAfter(failed.Failures);
+        ReminderRetries? retries = state.Declaration.Names.ReminderRetries;
+        ReminderRecord? next =
+            retries is null ? failed.Failed()
+            : retries.Value.PauseAfter(failed.Failures) is { } pause ? failed.Failed(NowMs, pause)
+            : null;
         SaveResult result = await Writer
             .SaveAsync(record =>
                 !record.Reminders.Contains(failed) ? record
-                : pause is { } span ? ReminderEdits.Replace(record, failed, failed.Failed(NowMs, span))
+                : next is not null ? ReminderEdits.Replace(record, failed, next)
                 : state.WithHandled(record, failure.Reminder)
             )
             .ConfigureAwait(false);
@@ -215,26 +222,26 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
             return false;
         }
 
-        if (pause is null)
+        if (next is null)
         {
             Host.Metrics.ReminderAbandoned();
             NameLogMessages.ReminderAbandoned(Host.Log, Key, failed.Name, failure.Reminder.Due, failed.Failures + 1L);
         }
 
-        return true;
+        return retries is not null;
     }
 
     /// <summary>Leaves what the next activation on this node must know about the reminders.</summary>
     /// <param name="dueMs">The earliest due time.</param>
     /// <param name="nowMs">The present time.</param>
-    /// <param name="isCounted">Whether the record has the failure of the last reminder.</param>
-    private void Rest(long dueMs, long nowMs, bool isCounted)
+    /// <param name="hasPause">Whether the record has the pause after the last reminder.</param>
+    private void Rest(long dueMs, long nowMs, bool hasPause)
     {
         if (dueMs > nowMs && turns is not { HasPaused: true })
             return;
         // It has thrown, or could not be marked as handled.
         if (
-            !isCounted
+            !hasPause
             && begun is { } failed
             && Writer.Record.Reminders.FirstOrDefault(r => r.Name == failed.Name && r.DueMs <= nowMs) is { } due
             && (thrown is not null || due == failed)

@@ -3,7 +3,7 @@ using Paxtor.Foundation.Time;
 namespace Paxtor.Names;
 
 /// <summary>
-/// Decides when a failed reminder is retried. A value is the policy of a class that has set one, whose failures are
+/// Decides when a failed reminder is retried. A value is the policy of a class that has set one, whose pauses are
 /// stored. Other classes get <see cref="DefaultPauseMs"/>.
 /// </summary>
 /// <param name="MaxRetries">The retries of one due time; null for no limit.</param>

@@ -8,7 +8,7 @@ namespace Paxtor.Names;
 /// </summary>
 /// <remarks>
 /// A failure does not move the stored due time, which the handler gets again and <c>Every</c> is counted from. Unless
-/// the class has <see cref="ReminderRetries"/>, it is not stored, so each node learns of it by one attempt of its own.
+/// the class has <see cref="ReminderRetries"/>, its pause is not stored, so each node makes one attempt of its own.
 /// </remarks>
 internal sealed class ReminderTurns
 {
@@ -30,7 +30,7 @@ internal sealed class ReminderTurns
 
     public bool HasPaused => paused.Count > 0;
 
-    /// <summary>Returns the pause after a failure that is not stored. Thread-safe.</summary>
+    /// <summary>Returns the pause after a failure, without a retry policy. Thread-safe.</summary>
     public long PauseAfter(ReminderRecord reminder, long nowMs) =>
         ReminderRetries.DefaultPauseMs(nowMs - LateSince(reminder));
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Paxtor.Names;
 using Paxtor.Testing;
@@ -43,7 +44,10 @@ public sealed class ReminderRetryTests
         }
 
         run.RunUntil(() => run.Log.Has("is given up"));
-        Assert.Equal(3, run.Script.Got.Count);
+        Assert.Equal(
+            [(1, false), (2, false), (3, true)],
+            run.Script.Got.Select(static g => (g.Reminder.Attempt, g.Reminder.IsLastAttempt))
+        );
         Assert.All(run.Script.Got.Zip(run.Script.Got.Skip(1)), static p =>
             Assert.InRange((p.Second.At - p.First.At).TotalSeconds, 69, 72)
         );
@@ -64,6 +68,30 @@ public sealed class ReminderRetryTests
         Assert.Equal((2, starts + 1), (run.Script.Got.Count, run.Script.Starts));
         run.RunFor(3);
         Assert.Equal(0, run.Cluster.Nodes.Sum(static n => n.NameService!.Host.Count));
+    }
+
+    [Fact]
+    public void Attempts_WithoutAPolicy_AreCountedAcrossNodes_UntilOneSucceeds()
+    {
+        using ErrandsCluster run = new(Key);
+        run.Script.OnReminder = static (_, r) => r.Attempt < 4 ? throw new IOException("no mail") : default;
+        run.Call(static e => e.Context.RemindAsync("flaky", Schedule.Every(Seconds(60))));
+        run.RunUntil(() => run.Script.Got.Count == 2);
+        run.RunFor(0.5);
+        run.Host.Kill();
+        run.RunUntil(() => run.Script.Got.Count == 5);
+        Assert.Equal([1, 2, 3, 4, 1], run.Script.Got.Select(static g => g.Reminder.Attempt));
+        Assert.DoesNotContain(run.Script.Got, static g => g.Reminder.IsLastAttempt);
+    }
+
+    [Fact]
+    public async Task Attempt_IsNoPartOfARemindersIdentity()
+    {
+        Reminder first = new("bill", DateTimeOffset.UnixEpoch);
+        Reminder last = first with { Attempt = 3, IsLastAttempt = true };
+        Assert.Equal((first, first.GetHashCode(), $"{first}"), (last, last.GetHashCode(), $"{last}"));
+        Assert.Equal(JsonSerializer.Serialize(new { first.Name, first.Due }), JsonSerializer.Serialize(last));
+        await new DurableState<Reminder>(first).SaveAsync(last);
     }
 
     [Fact]
