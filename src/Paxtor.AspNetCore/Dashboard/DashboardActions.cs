@@ -22,7 +22,10 @@ internal sealed class DashboardActions(PaxtorNode node)
     /// <summary>All actions, by the role that they need.</summary>
     public static readonly (DashboardRole? Role, string[] Names)[] All =
     [
-        (DashboardRole.Member, ["end-process", "remove-name", "drain-worker", "run-job", "pause-job", "resume-job"]),
+        (
+            DashboardRole.Member,
+            ["end-process", "remove-name", "drain-worker", "run-job", "cancel-job", "pause-job", "resume-job"]
+        ),
         (DashboardRole.Operator, ["release-lock", "move-names", "take-names", "replace-voter"]),
     ];
 
@@ -147,6 +150,13 @@ internal sealed class DashboardActions(PaxtorNode node)
         {
             case "run-job":
                 return new(null, c => node.Admin.Jobs.As(user).RunNowAsync(Key(), c));
+            case "cancel-job":
+                DateTimeOffset due = request.Due ?? throw new ArgumentException("'due' is missing from the request.");
+                return new(null, async c =>
+                {
+                    if (!await node.Admin.Jobs.As(user).CancelAsync(Key(), due, c).ConfigureAwait(false))
+                        throw new InvalidOperationException("That run is no longer in progress.");
+                });
             case "pause-job":
                 return new(null, c => node.Admin.Jobs.As(user).PauseAsync(Key(), c));
             case "resume-job":
@@ -219,6 +229,7 @@ internal sealed class DashboardActions(PaxtorNode node)
         string? Node = null,
         string? Pool = null,
         string? Voter = null,
-        string? By = null
+        string? By = null,
+        DateTimeOffset? Due = null
     );
 }

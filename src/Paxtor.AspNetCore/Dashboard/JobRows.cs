@@ -27,6 +27,11 @@ internal sealed record ServiceRow(
 
     public bool IsRunRequested { get; init; }
 
+    /// <summary>Identifies the run in progress, so that a cancellation cannot hit a later one.</summary>
+    public DateTimeOffset? RunningDue { get; init; }
+
+    public bool IsStopping { get; init; }
+
     public static ServiceRow Of(ScheduledJobInfo job)
     {
         ServiceRow row = new(
@@ -41,6 +46,8 @@ internal sealed record ServiceRow(
             NextRetry = job.NextRetry,
             IsPaused = job.IsPaused,
             IsRunRequested = job.IsRunRequested,
+            RunningDue = job.RunningDue,
+            IsStopping = job.IsStopping,
         };
         bool isInHistory = row.Begun is null || job.Runs.Any(r => r.Due == job.Recorded!.Due);
         return job.Runs is [var last, ..] && (isInHistory || last.Started >= row.Begun)

@@ -174,10 +174,14 @@ public static class ClusterSingletonServiceCollectionExtensions
         ClusterSingletonOptions options = new();
         configure?.Invoke(options);
         options.Validate();
-        if (schedule is null && (options.MaxRetries is not null || options.RunAtStart))
+        if (
+            schedule is null
+            && (options.MaxRetries is not null || options.RunTimeout > TimeSpan.Zero || options.RunAtStart)
+        )
             throw new ArgumentException(
-                $"The singleton {key} has no schedule, but sets {nameof(options.MaxRetries)} or "
-                    + $"{nameof(options.RunAtStart)}. Pass a schedule to AddClusterSingleton, or remove the option.",
+                $"The singleton {key} has no schedule, but sets {nameof(options.MaxRetries)}, "
+                    + $"{nameof(options.RunTimeout)} or {nameof(options.RunAtStart)}. Pass a schedule to "
+                    + "AddClusterSingleton, or remove the option.",
                 nameof(configure)
             );
         SingletonRegistration registration = new(cluster, key, service, options, schedule);

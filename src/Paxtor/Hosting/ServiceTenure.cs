@@ -51,6 +51,10 @@ internal sealed class ServiceTenure(
             static t => ((TaskCompletionSource)t!).TrySetResult(),
             stopRequested
         );
+        tenure.Interrupted.UnsafeRegister(
+            _ => ThreadPool.UnsafeQueueUserWorkItem(static t => t.Interrupt(), this, preferLocal: false),
+            null
+        );
         Exception? error = null;
         // All that a scheduled run does belongs to its trace.
         Activity? run = tenure.Due == default ? null : StartSpan("paxtor.singleton.run");
@@ -83,6 +87,9 @@ internal sealed class ServiceTenure(
             run?.SetStatus(ActivityStatusCode.Error, FaultInfo.MessageOf(e));
         }
 
+        bool isInterrupted = tenure.Interrupted.IsCancellationRequested && !hasReturned;
+        if (isInterrupted)
+            run?.SetStatus(ActivityStatusCode.Error, "The run timed out or was cancelled.");
         Spans.End(run);
         bool wasStopRequested = stopRequested.Task.IsCompleted && !hasReturned;
         lost.Unregister();
@@ -90,7 +97,7 @@ internal sealed class ServiceTenure(
             return error is null ? new TenureEnd(TenureEndKind.Completed) : new TenureEnd(TenureEndKind.Faulted, error);
         if (error is not null and not OperationCanceledException)
             SingletonLogMessages.EndedBadly(log, error, registration.Key, registration.Service.Name, tenure.Token);
-        return new TenureEnd(TenureEndKind.Stopped);
+        return new TenureEnd(TenureEndKind.Stopped, isInterrupted ? error : null);
     }
 
     /// <summary>Makes the <see cref="DurableState{T}"/> for the constructor, if it takes one.</summary>
@@ -141,6 +148,9 @@ internal sealed class ServiceTenure(
         }
         finally
         {
+            // Even if StopAsync has thrown, the next run must not overlap this one.
+            if (execution is not null && tenure.Interrupted.IsCancellationRequested)
+                await execution.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             Spans.End(span);
         }
 
@@ -169,14 +179,16 @@ internal sealed class ServiceTenure(
 
     private static async Task<Exception?> FaultOfAsync(Task execution)
     {
-        await execution.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (execution.IsCanceled)
-            return new TaskCanceledException(execution);
-        return execution.Exception is { } all
-            ? all.InnerExceptions.Count == 1
-                ? all.InnerException
-                : all
-            : null;
+        try
+        {
+            // Only an await reveals the exception of a cancelled task, such as the timeout of an HttpClient.
+            await execution.ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (execution.IsCompleted)
+        {
+            return execution.Exception is { InnerExceptions.Count: > 1 } all ? all : e;
+        }
     }
 
     private static async ValueTask DisposeAsync(object service)
@@ -195,6 +207,13 @@ internal sealed class ServiceTenure(
         // cancelled.
         if (!started)
             CancelStart();
+    }
+
+    /// <summary>Also cancels the token of a service whose own <c>StopAsync</c> does not.</summary>
+    private void Interrupt()
+    {
+        stopRequested.TrySetResult();
+        CancelStart();
     }
 
     private void CancelStart()

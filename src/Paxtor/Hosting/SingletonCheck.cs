@@ -5,7 +5,7 @@ using Paxtor.Node;
 
 namespace Paxtor.Hosting;
 
-/// <summary>Degraded while a singleton fails repeatedly on this node.</summary>
+/// <summary>Degraded while a singleton fails repeatedly on this node, or a run does not stop.</summary>
 internal sealed class SingletonCheck(string cluster, IServiceProvider services, TimeProvider time) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(
@@ -28,6 +28,8 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             data[singleton.Key.ToString()] = Describe(status);
             if (status.Phase == SingletonPhase.LacksServices)
                 failing.Add($"{singleton} {Describe(status)}.");
+            if (status.Run?.Problem is { } problem)
+                failing.Add(problem);
             if (status.Failure is { } run && (run.RetriesExhausted || status.Faults == 0))
             {
                 error ??= status.Faults > 0 ? status.Error : null;

@@ -49,6 +49,13 @@ public sealed class ClusterSingletonOptions
     public int? MaxRetries { get; set; }
 
     /// <summary>
+    /// For a singleton with a schedule: the time limit of each attempt. At the limit, its stopping token is cancelled,
+    /// and it fails with a <see cref="TimeoutException"/> and is retried like any other. A run that ignores the token
+    /// degrades the health check, and no other run starts until it returns. Default null: no limit.
+    /// </summary>
+    public TimeSpan? RunTimeout { get; set; }
+
+    /// <summary>
     /// For a singleton with a schedule: whether it also runs once when the application starts. That is when a node
     /// starts while no other has the singleton, or when the first node with another build of the service's assembly
     /// takes over. Further replicas and failovers cause no run. Default false.
@@ -72,6 +79,12 @@ public sealed class ClusterSingletonOptions
                 null,
                 $"{nameof(ClusterSingletonOptions)}.{nameof(MaxRetries)} is {MaxRetries}; it must be zero or greater, "
                     + "or null for no limit."
+            );
+        if (RunTimeout <= TimeSpan.Zero && RunTimeout != Timeout.InfiniteTimeSpan)
+            throw new ArgumentOutOfRangeException(
+                null,
+                $"{nameof(ClusterSingletonOptions)}.{nameof(RunTimeout)} is {RunTimeout}; it must be greater than "
+                    + "zero, or null for no limit."
             );
         if (BackOff <= TimeSpan.Zero)
             throw new ArgumentOutOfRangeException(

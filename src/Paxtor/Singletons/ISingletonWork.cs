@@ -11,6 +11,9 @@ internal enum TenureEndKind
 
     /// <summary>The work threw.</summary>
     Faulted,
+
+    /// <summary>An operator cancelled the run.</summary>
+    Cancelled,
 }
 
 /// <summary>The end of the work of a tenure. None of its code runs any more.</summary>

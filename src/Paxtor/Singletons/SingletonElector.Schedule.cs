@@ -119,11 +119,11 @@ internal sealed partial class SingletonElector
         {
             save = ChangeAsync(hold, j => rules.Clamp(j, now));
         }
-        else if (job.Extra is { } extra && !rules.IsRetried(extra))
+        else if (job.Extra is { } extra && (!rules.IsRetried(extra) || job.IsCancelled(extra)))
         {
             save = GiveUpAsync(hold, writer, extra, null);
         }
-        else if (job.AttemptOf(stored) is { } attempt && rules.IsExhausted(attempt))
+        else if (job.AttemptOf(stored) is { } attempt && (rules.IsExhausted(attempt) || job.IsCancelled(attempt)))
         {
             save = GiveUpAsync(hold, writer, attempt, stored! with { Ended = now });
         }
@@ -184,7 +184,7 @@ internal sealed partial class SingletonElector
             || (closed is not null && !await RecordAsync(hold, writer, closed).ConfigureAwait(false))
         )
             return false;
-        if (rules.IsExhausted(attempt))
+        if (rules.IsExhausted(attempt) && !journal.Record.IsCancelled(attempt))
         {
             int? limit = registration.Options.MaxRetries;
             JobLogMessages.GaveUp(log, registration.Key, registration.Service.Name, attempt.Due, attempt.Number, limit);
@@ -248,10 +248,17 @@ internal sealed partial class SingletonElector
         if (isScheduled && !await RecordAsync(hold, writer, run).ConfigureAwait(false))
             return TimeSpan.Zero;
 
-        long begin = locks.Loop.Time.GetTimestamp();
+        DateTimeOffset? following = (isScheduled ? run : last).Following;
+        RunMonitor monitor = new(
+            Loop,
+            registration,
+            attempt,
+            (following < now ? last.Schedule.Next(now) : following) - now,
+            log
+        );
         SingletonMetrics.Delayed(registration, now - attempt.Due);
-        TenureEnd? end = await RunWorkAsync(hold, writer, attempt).ConfigureAwait(false);
-        TimeSpan took = locks.Loop.Time.GetElapsedTime(begin);
+        TenureEnd? end = monitor.Judge(await RunWorkAsync(hold, writer, monitor).ConfigureAwait(false));
+        TimeSpan took = monitor.Age;
         SingletonMetrics.Ran(registration, took, end?.Kind);
         if (end is not { Kind: var kind, Error: var error })
             return NotCompleted(hold, end);
@@ -266,7 +273,11 @@ internal sealed partial class SingletonElector
             return TimeSpan.Zero;
         // Also while the node stops, or a requested run that has completed would be repeated.
         isSaved = await journal
-            .ChangeAsync(hold, j => rules.End(j, attempt, after, took, error), () => hold.IsHeld)
+            .ChangeAsync(
+                hold,
+                j => rules.End(j.WithStop(monitor.Reason), attempt, after, took, error),
+                () => hold.IsHeld
+            )
             .ConfigureAwait(false);
         return isSaved ? pause : TimeSpan.Zero;
     }
@@ -284,6 +295,12 @@ internal sealed partial class SingletonElector
             return registration.Options.WhenCompleted == SingletonCompletion.HandOver
                 ? registration.Options.BackOff
                 : null;
+        }
+
+        if (end.Kind == TenureEndKind.Cancelled)
+        {
+            JobLogMessages.Cancelled(log, key, service, attempt.Due, took);
+            return null;
         }
 
         if (end.Kind != TenureEndKind.Faulted || (rules.IsRetried(attempt) && !rules.SharesBackOff))
@@ -389,7 +406,12 @@ internal sealed partial class SingletonElector
 
     private void LogOver(Schedule schedule, RunRecord last)
     {
-        if (last.Due == schedule.Once && last.Ended is { } ended && JobRules.Failure(journal.Record, last) is null)
+        if (
+            last.Due == schedule.Once
+            && last.Ended is { } ended
+            && JobRules.Failure(journal.Record, last) is null
+            && !journal.Record.IsCancelled(last)
+        )
             SingletonLogMessages.RanOnce(log, registration.Key, registration.Service.Name, schedule, ended);
         else
             SingletonLogMessages.NeverDue(log, registration.Key, registration.Service.Name, schedule);

@@ -183,9 +183,9 @@ internal sealed partial class SingletonElector
     /// <summary>Runs the work once.</summary>
     /// <param name="hold">The ownership.</param>
     /// <param name="writer">The record of the singleton; null when it needs none.</param>
-    /// <param name="attempt">The attempt of a scheduled job; null without a schedule.</param>
+    /// <param name="run">The attempt of a scheduled job; null without a schedule.</param>
     /// <returns>Null when it was abandoned and may still run.</returns>
-    private async ValueTask<TenureEnd?> RunWorkAsync(LockHold hold, StateWriter? writer, JobAttempt? attempt)
+    private async ValueTask<TenureEnd?> RunWorkAsync(LockHold hold, StateWriter? writer, RunMonitor? run)
     {
         // First the demand, then the look at the clock. In the other order, a loss in between would not end the node.
         hold.DemandFailFast(registration.Options.OnLost);
@@ -193,7 +193,7 @@ internal sealed partial class SingletonElector
             return new TenureEnd(TenureEndKind.Stopped);
         (ended, passes) = (null, 0);
         Report(SingletonPhase.Running, hold.Token);
-        DateTimeOffset due = attempt?.Due ?? default;
+        DateTimeOffset due = run?.Attempt.Due ?? default;
         if (due == default)
             SingletonLogMessages.Begins(log, registration.Key, registration.Service.Name, hold.Token);
         else
@@ -204,13 +204,19 @@ internal sealed partial class SingletonElector
         SingletonTenure tenure = new(hold)
         {
             Due = due,
-            Attempt = attempt?.Number ?? 1,
-            Trigger = attempt?.Trigger ?? ScheduledJobTrigger.Schedule,
+            Attempt = run?.Attempt.Number ?? 1,
+            Interrupted = run?.Interrupted ?? default,
+            Trigger = run?.Attempt.Trigger ?? ScheduledJobTrigger.Schedule,
             State = registration.State is null ? null : new SingletonState(registration, locks, hold, writer!),
         };
         work.Begin(tenure, end => WorkEnded(hold, end));
+        Publish(status with { Run = run });
+        if (run is not null)
+            await run.WatchAsync(hold, journal, wake, () => ended is null && !stopping && hold.IsHeld)
+                .ConfigureAwait(false);
         while (ended is null && !abandoned)
             await wake.WaitAsync().ConfigureAwait(false);
+        Publish(status with { Run = null });
         SingletonMetrics.Ended(registration);
         return ended;
     }

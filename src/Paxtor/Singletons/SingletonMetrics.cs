@@ -102,6 +102,7 @@ internal static class SingletonMetrics
                 {
                     TenureEndKind.Completed => "returned",
                     TenureEndKind.Faulted => "failed",
+                    TenureEndKind.Cancelled => "cancelled",
                     _ => "interrupted",
                 }
             )

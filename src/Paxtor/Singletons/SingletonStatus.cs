@@ -46,4 +46,7 @@ internal sealed record SingletonStatus(
 
     /// <summary>The last failure, on any node, of a scheduled job that this node owns, until a run completes.</summary>
     public ScheduledJobRun? Failure { get; init; }
+
+    /// <summary>The run of a scheduled job that is in progress on this node.</summary>
+    public RunMonitor? Run { get; init; }
 }

@@ -36,6 +36,9 @@ public sealed class SingletonTenure(LockHandle ownership)
     /// <summary>The owner of the service's durable state. Null when the service has none.</summary>
     internal SingletonState? State { get; init; }
 
+    /// <summary>Cancelled, on the loop, when this run has timed out or an operator has cancelled it.</summary>
+    internal CancellationToken Interrupted { get; init; }
+
     /// <summary>The owner of the lock, as <see cref="ILocks.WhereIsAsync"/> returns it for <see cref="Key"/>.</summary>
     public Pid Pid => ownership.Pid;
 

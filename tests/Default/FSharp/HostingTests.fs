@@ -33,7 +33,39 @@ type OnTime(tenure: SingletonTenure, due: Due) =
         due.Tell tenure.Due
         Task.CompletedTask
 
+type Endless(due: Due, tenure: SingletonTenure) =
+    inherit BackgroundService()
+
+    override _.ExecuteAsync stopping =
+        due.Tell tenure.Due
+        TaskCompletionSource().Task.WaitAsync stopping
+
 type HostingTests() =
+    [<Fact>]
+    member _.Run_HasATimeout_AndIsCancelled() : Task =
+        task {
+            let builder = Host.CreateEmptyApplicationBuilder(HostApplicationBuilderSettings()) |> Paxtor.addPaxtor Nodes.settings
+            let key, began = Key.from "endless", Due()
+
+            builder.Services
+                .AddSingleton(began)
+                .AddClusterSingleton<Endless>(key, Schedule.At DateTimeOffset.UtcNow, fun o -> o.RunTimeout <- TimeSpan.FromHours 1.0)
+            |> ignore
+
+            use host = builder.Build()
+            do! host.StartAsync()
+            let! due = began.Task
+            let jobs = host.Services.GetRequiredService<IScheduledJobs>()
+            let! other = jobs.CancelAsync(key, due.AddDays 1.0)
+            let! current = jobs.CancelAsync key
+            Assert.Equal((false, true), (other, current))
+            do! host.StopAsync()
+        }
+
+    [<Fact>]
+    member _.Reminder_IsMadeWithItsAttempt() =
+        Assert.Equal(3, Reminder("bill", DateTimeOffset.UnixEpoch, Attempt = 3, IsLastAttempt = true).Attempt)
+
     [<Fact>]
     member _.Host_HasNode_Processes_AndASingleton() : Task =
         task {

@@ -5,11 +5,12 @@ import {
 } from './page.js';
 
 /**
- * @typedef {{ begun?: string, ended?: string, outcome?: 'running' | 'succeeded' | 'failed' | 'interrupted' }} Attempt
+ * @typedef {{ begun?: string, ended?: string, isStopping?: boolean,
+ *   outcome?: 'running' | 'succeeded' | 'failed' | 'interrupted' | 'cancelled' }} Attempt
  * @typedef {Attempt & { trigger: string, attempt: number, node: string, error?: string,
  *   retriesExhausted: boolean }} Run
  * @typedef {Attempt & { key: string, schedule: string, node?: string, next?: string, nextRetry?: string,
- *   isPaused: boolean, isRunRequested: boolean, problem?: string }} Job
+ *   isPaused: boolean, isRunRequested: boolean, runningDue?: string, problem?: string }} Job
  */
 
 /** @returns {Job[] | undefined} */
@@ -50,13 +51,15 @@ const outcomes = {
   succeeded: ['Succeeded', ''],
   failed: ['Failed', 'bad'],
   interrupted: ['Interrupted', 'warn'],
+  cancelled: ['Cancelled', 'warn'],
 };
 
 /** @param {Attempt} attempt */
-function outcomeOf({ begun, ended, outcome }) {
+function outcomeOf({ begun, ended, outcome, isStopping }) {
   if (!begun) return h('span', { class: 'soft' }, 'Never');
   // An older node records no outcome, and a newer one may record an unknown one.
   const [word, level] = (outcome && outcomes[outcome]) ?? ['Started', ''];
+  if (isStopping) return [h('span', { class: 'bad' }, 'Told to stop'), ', still running after ', ago(begun)];
   if (outcome === 'running') return [word, ' for ', ago(begun)];
   const took = ended ? Math.max(0, Date.parse(ended) - Date.parse(begun)) : null;
   return [h('span', { class: level }, word), ' ', ago(begun), ' ago',
@@ -75,7 +78,10 @@ export function jobDetail(key, runs) {
     facts(['Schedule', job.schedule], ['Next run', nextRun(job)], ['Node', leaderOf(job)], ['Lock', lockLink(key)]),
     buttons(
       button('member', 'Run now', runNow(key)),
+      !!job.runningDue && button('member', 'Cancel run', cancel(key, job.runningDue)),
       job.isPaused ? button('member', 'Resume', resume(key)) : button('member', 'Pause', pause(key))),
+    job.isStopping && h('p', { class: 'bad' },
+      'The run timed out or was cancelled. No other run starts until it returns or its node is restarted.'),
     h('section', null, h('h3', null, 'Latest runs'),
       runs.length === 0 ? h('p', { class: 'soft' }, 'None recorded.') : h('ol', { class: 'queue' }, runs.map(drawRun))),
   ];
@@ -94,6 +100,16 @@ const runNow = (key) => ({
   action: 'run-job', body: { key }, question: `Run the job ${plain(key)} now?`,
   text: 'An extra run starts as soon as none is in progress, even if the job is paused. The schedule is unchanged.',
   done: `Requested a run of ${plain(key)}.`,
+});
+
+/**
+ * @param {string} key
+ * @param {string} due
+ */
+const cancel = (key, due) => ({
+  action: 'cancel-job', body: { key, due }, question: `Cancel the current run of ${plain(key)}?`,
+  text: 'Its stopping token is cancelled, and it is not retried. The schedule is unchanged.',
+  done: `Cancelled the run of ${plain(key)}.`,
 });
 
 /** @param {string} key */

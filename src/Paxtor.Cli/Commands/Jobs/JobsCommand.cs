@@ -3,11 +3,11 @@ using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
 
-/// <summary><c>paxtor jobs</c>: lists, shows, runs, pauses and resumes scheduled jobs.</summary>
+/// <summary><c>paxtor jobs</c>: lists, shows, runs, cancels, pauses and resumes scheduled jobs.</summary>
 internal static class JobsCommand
 {
     private const string Description = """
-        Lists, runs, pauses and resumes scheduled jobs.
+        Lists, runs, cancels, pauses and resumes scheduled jobs.
 
         A scheduled job is a cluster singleton with a schedule. Each line shows its key, schedule, status, leader, next
         due time and last completed attempt. Times are in UTC.
@@ -19,6 +19,7 @@ internal static class JobsCommand
           paxtor jobs --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
           paxtor jobs show report
           paxtor jobs run report
+          paxtor jobs cancel report
           paxtor jobs pause report
         """;
 
@@ -41,6 +42,16 @@ internal static class JobsCommand
 
         The command returns once the request is durable. The run starts as soon as no other is in progress, even if the
         job is paused, and does not change the schedule. Requests that wait at the same time share one run.
+        """;
+
+    private const string CancelDescription = """
+        Cancels the run of a job that is in progress.
+
+        The command returns once the order is durable. The run's stopping token is cancelled, and it is not retried.
+        Until it returns, the job's status is "told to stop, still running". The schedule is unchanged.
+
+        Exit codes: 0 done; 64 usage error; 65 the job's leader runs an older version; 66 no such job, or no run in
+        progress; 69 no quorum; 77 access denied for this credential; 78 invalid configuration.
         """;
 
     private const string PauseDescription = """
@@ -75,6 +86,7 @@ internal static class JobsCommand
         });
         command.Add(CreateShow());
         command.Add(Create("run", RunDescription + ChangeExitCodes, RunAsync));
+        command.Add(Create("cancel", CancelDescription, CancelAsync));
         command.Add(Create("pause", PauseDescription + ChangeExitCodes, PauseAsync));
         command.Add(Create("resume", ResumeDescription + ChangeExitCodes, ResumeAsync));
         return command;
@@ -103,6 +115,21 @@ internal static class JobsCommand
             : job.RunningOn is not null ? " It starts after the run in progress."
             : "";
         Output.Line($"Requested a run of {job.Key}, with the due time {JobsView.Time(due)}.{start}");
+    }
+
+    private static async Task CancelAsync(ClientCall call, IScheduledJobs jobs, ScheduledJobInfo job)
+    {
+        DateTimeOffset due = job.RunningDue ?? default;
+        if (!await jobs.CancelAsync(job.Key, due, call.Stop).ConfigureAwait(false))
+            throw new CommandException(
+                ExitCodes.Absent,
+                (job.RunningOn is null ? $"{job.Key} has no run in progress" : $"the run of {job.Key} has just ended")
+                    + ", so nothing was cancelled. To stop retries and later runs: paxtor jobs pause"
+            );
+        Output.Line(
+            $"Cancelled the run of {job.Key} for {JobsView.Time(due)} on {job.RunningOn}."
+                + (job.IsStopping ? " It was told to stop before; if it ignores that, restart its node." : "")
+        );
     }
 
     private static async Task PauseAsync(ClientCall call, IScheduledJobs jobs, ScheduledJobInfo job)

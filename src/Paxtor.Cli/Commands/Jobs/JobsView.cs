@@ -18,6 +18,7 @@ internal static class JobsView
             RunRequested = job.IsRunRequested,
             job.Leader,
             job.RunningOn,
+            Stopping = job.IsStopping,
             Runs = job.Runs.Select(static r => new
             {
                 r.Due,
@@ -96,7 +97,9 @@ internal static class JobsView
     {
         string?[] parts =
         [
-            job.RunningOn is null ? null : "running",
+            job.RunningOn is null ? null
+            : job.IsStopping ? "told to stop, still running"
+            : "running",
             job.IsPaused ? "paused" : null,
             job.IsRunRequested ? "run requested" : null,
             job.NextRetry is { } retry ? (retry > now ? $"retry in {Output.Ago(retry - now)}" : "retry due") : null,

@@ -56,6 +56,42 @@ internal static class JobOrders
             stored.Job.IsPaused ? stored.Job with { ResumedAt = now } : stored.Job
         );
 
+    /// <summary>Cancels the run for a due time.</summary>
+    /// <returns>False if it is not in progress.</returns>
+    /// <exception cref="ContractException">Its node would ignore the order.</exception>
+    public static async ValueTask<bool> CancelAsync(ICoordinationStore store, LockKey key, DateTimeOffset due)
+    {
+        (bool runs, bool ran) = (false, false);
+        JobRecord job = await ChangeAsync(store, key, (stored, _) =>
+            {
+                runs =
+                    stored.Run is { } run
+                    && ScheduledJobInfo.Of(key, run.Schedule, run, stored.Job, stored.Leader).RunningDue == due;
+                ran |= runs;
+                if (
+                    runs
+                    && (
+                        stored.Job.Stop == RunStop.Unwatched
+                        || stored.Job.Runs is not [{ Outcome: ScheduledJobOutcome.Running } open, ..]
+                        || open.Node != stored.Leader
+                    )
+                )
+                    throw new ContractException(
+                        $"The run of the job {key} cannot be cancelled: its node {stored.Leader} runs an older release "
+                            + "of Paxtor, or cannot save the job's history. To stop the run, pause the job and restart "
+                            + "that node."
+                    );
+                return runs ? stored.Job.WithStop(RunStop.Cancelled) : stored.Job;
+            })
+            .ConfigureAwait(false);
+        // A write without a response may have stopped the run already.
+        return runs
+            || (
+                ran
+                && job.WithoutRunning(null).Runs.Any(r => r.Due == due && r.Outcome == ScheduledJobOutcome.Cancelled)
+            );
+    }
+
     /// <summary>Changes the record. A late copy of a write does no harm, because it compares the revision.</summary>
     /// <param name="store">The store.</param>
     /// <param name="key">The key of the job.</param>

@@ -86,6 +86,20 @@ internal sealed class ScheduledJobs : IScheduledJobs
     public Task ResumeAsync(LockKey key, CancellationToken cancellationToken = default) =>
         ChangeAsync(key, "resume", JobOrders.ResumeAsync, cancellationToken);
 
+    public async Task<bool> CancelAsync(LockKey key, CancellationToken cancellationToken = default)
+    {
+        ScheduledJobInfo job = await GetAsync(key, cancellationToken).ConfigureAwait(false);
+        return await CancelAsync(key, job.RunningDue ?? default, cancellationToken).ConfigureAwait(false);
+    }
+
+    public Task<bool> CancelAsync(LockKey key, DateTimeOffset due, CancellationToken cancellationToken = default) =>
+        ChangeAsync(
+            key,
+            due == default ? "attempt to cancel a run of" : $"cancel the run for {due:u} of",
+            (store, job) => JobOrders.CancelAsync(store, job, due),
+            cancellationToken
+        );
+
     private async Task<(StoredJob Stored, Schedule Schedule)> FindAsync(
         LockKey key,
         CancellationToken cancellationToken

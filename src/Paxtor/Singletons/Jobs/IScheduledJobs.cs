@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>
@@ -35,7 +37,7 @@ public interface IScheduledJobs
     /// <returns>The <see cref="ScheduledJobRun.Due"/> of that run, which is the time of the request.</returns>
     /// <exception cref="ScheduledJobNotFoundException">There is no such job.</exception>
     /// <exception cref="AccessDeniedException">The node's credential does not allow it.</exception>
-    /// <exception cref="ContractException">Only nodes of an older release have run the job.</exception>
+    /// <exception cref="ContractException">The job's leader runs an older release, and would ignore it.</exception>
     /// <exception cref="LimitReachedException">The store is full.</exception>
     /// <exception cref="QuorumUnavailableException">
     /// There is no quorum. If it was lost during the call, the change may have been made.
@@ -55,4 +57,22 @@ public interface IScheduledJobs
     /// </summary>
     /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
     Task ResumeAsync(LockKey key, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Cancels the stopping token of the run in progress, and returns once that order is durable. The run is not
+    /// retried. Later due times and waiting requests run normally, once it has returned.
+    /// </summary>
+    /// <returns>False if no run is in progress, which includes one that waits for its start or a retry.</returns>
+    /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
+    Task<bool> CancelAsync(LockKey key, CancellationToken cancellationToken = default) =>
+        throw DefaultMember.NotSupported(this, nameof(CancelAsync));
+
+    /// <summary>Cancels the run in progress only if it is a certain one, such as one that a user has seen.</summary>
+    /// <param name="key">The key that was given to <c>AddClusterSingleton</c>.</param>
+    /// <param name="due">The run's <see cref="ScheduledJobRun.Due"/>, which <see cref="RunNowAsync"/> returns.</param>
+    /// <param name="cancellationToken">Ends the wait. The change may be made nevertheless.</param>
+    /// <returns>False if that run is not in progress.</returns>
+    /// <inheritdoc cref="RunNowAsync" path="/exception"/>
+    Task<bool> CancelAsync(LockKey key, DateTimeOffset due, CancellationToken cancellationToken = default) =>
+        throw DefaultMember.NotSupported(this, nameof(CancelAsync));
 }

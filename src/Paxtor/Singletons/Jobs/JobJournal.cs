@@ -24,7 +24,7 @@ internal sealed class JobJournal(
 ) : IWatchObserver
 {
     /// <summary>The time after which the record is read without a signal, which a full store does not take.</summary>
-    private static readonly TimeSpan ReadInterval = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan ReadInterval = TimeSpan.FromMinutes(1);
 
     private readonly StoreKey key = JobKeys.Record(registration.Key);
     private IWatch? watch;

@@ -78,4 +78,45 @@ internal static partial class JobLogMessages
         "The singleton {Key} ({Service}) skips the due times within its pause, up to {Due:u}."
     )]
     public static partial void Skipped(ILogger log, LockKey key, string service, DateTimeOffset due);
+
+    [LoggerMessage(
+        667,
+        LogLevel.Warning,
+        "The singleton {Key} ({Service}) is stopping its run for {Due:u}, which {Cause}."
+    )]
+    public static partial void Stops(ILogger log, LockKey key, string service, DateTimeOffset due, string cause);
+
+    [LoggerMessage(
+        668,
+        LogLevel.Information,
+        "The singleton {Key} ({Service}) stopped its cancelled run for {Due:u} after {Took}. It is not retried."
+    )]
+    public static partial void Cancelled(ILogger log, LockKey key, string service, DateTimeOffset due, TimeSpan took);
+
+    [LoggerMessage(
+        669,
+        LogLevel.Warning,
+        "The singleton {Key} ({Service}) is still in its run for {Due:u} after {Age}, and later runs wait for it. To "
+            + "limit runs, set RunTimeout. To cancel this one: paxtor jobs cancel"
+    )]
+    public static partial void RunsLong(ILogger log, LockKey key, string service, DateTimeOffset due, TimeSpan age);
+
+    [LoggerMessage(
+        670,
+        LogLevel.Error,
+        "The singleton {Key} ({Service}) ignores its stopping token: its run for {Due:u} {Cause}, but is still running "
+            + "after {Age}. No other run starts until it returns or this node is restarted. Pass the token to "
+            + "everything that the job awaits."
+    )]
+    public static partial void DoesNotStop(
+        ILogger log,
+        LockKey key,
+        string service,
+        DateTimeOffset due,
+        string cause,
+        TimeSpan age
+    );
+
+    [LoggerMessage(671, LogLevel.Error, "The singleton {Key} ({Service}) cannot read its record. Its run continues.")]
+    public static partial void NoOrders(ILogger log, Exception error, LockKey key, string service);
 }

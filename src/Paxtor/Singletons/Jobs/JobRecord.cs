@@ -44,6 +44,12 @@ internal sealed record JobRecord
     /// <summary>The history, newest first.</summary>
     public ImmutableArray<ScheduledJobRun> Runs { get; init; } = [];
 
+    /// <summary>
+    /// Whether the latest attempt was told to stop. Each start resets it, and an older owner drops it, so it never
+    /// applies to a later attempt.
+    /// </summary>
+    public RunStop Stop { get; init; }
+
     public bool IsPaused => PausedAt is not null && ResumedAt is null;
 
     /// <summary>Cuts a time to what records hold, so that it is equal on all nodes.</summary>
@@ -59,6 +65,15 @@ internal sealed record JobRecord
     /// </summary>
     public JobAttempt? AttemptOf(RunRecord? run) =>
         run is { IsOpen: true } && Scheduled?.Due == run.Due ? Scheduled : null;
+
+    public bool IsCancelled(JobAttempt attempt) =>
+        Runs.Any(r =>
+            r.Outcome == ScheduledJobOutcome.Cancelled && r.Due == attempt.Due && r.Trigger == attempt.Trigger
+        );
+
+    public bool IsCancelled(RunRecord run) => IsCancelled(new JobAttempt(run.Due, ScheduledJobTrigger.Schedule));
+
+    public JobRecord WithStop(RunStop stop) => Stop < stop ? this with { Stop = stop } : this;
 
     /// <summary>Requests an extra run. A request that still waits serves this one too.</summary>
     /// <param name="trigger">Who requests it.</param>
@@ -90,7 +105,8 @@ internal sealed record JobRecord
                 }
                 : open with
                 {
-                    Outcome = ScheduledJobOutcome.Interrupted,
+                    Outcome =
+                        Stop == RunStop.Cancelled ? ScheduledJobOutcome.Cancelled : ScheduledJobOutcome.Interrupted,
                 };
         return this with { Runs = Runs.SetItem(0, ended) };
     }
@@ -106,6 +122,16 @@ internal sealed record JobRecord
 
         return this;
     }
+}
+
+/// <summary>Why an attempt must stop. The numbers are stored, and a higher one overrides a lower.</summary>
+internal enum RunStop
+{
+    /// <summary>An older release wrote the record last, and as the owner would ignore a cancellation.</summary>
+    Unwatched = 0,
+    None = 1,
+    TimedOut = 2,
+    Cancelled = 3,
 }
 
 /// <summary>The latest attempt of a run.</summary>

@@ -5,8 +5,8 @@ using Paxtor.Store;
 namespace Paxtor.State;
 
 /// <summary>
-/// Writes and reads a <see cref="JobRecord"/> as protobuf. All but the history has a fixed length, because a full store
-/// refuses a record that grows.
+/// Writes and reads a <see cref="JobRecord"/> as protobuf. No order of an operator changes its length, because a full
+/// store refuses a record that grows.
 /// </summary>
 internal static class JobRecordFormat
 {
@@ -21,14 +21,17 @@ internal static class JobRecordFormat
             Request = (int?)job.Request ?? 0,
             Starts = job.Starts.Count,
             Build = job.Starts.Build,
+            Stop = (int)job.Stop,
         }.Write(writer);
         WriteAttempt(writer, JobProto.ScheduledField, job.Scheduled);
         WriteAttempt(writer, JobProto.ExtraField, job.Extra);
         foreach (ScheduledJobRun run in job.Runs)
         {
+            bool isCancelled = run.Outcome == ScheduledJobOutcome.Cancelled;
             new JobRunProto(StoredTime.Write(run.Due), StoredTime.Write(run.Started), run.Duration?.Ticks ?? -1)
             {
-                Outcome = (int)run.Outcome,
+                Outcome = (int)(isCancelled ? ScheduledJobOutcome.Interrupted : run.Outcome),
+                Cancelled = isCancelled,
                 Trigger = (int)run.Trigger,
                 Attempt = run.Attempt,
                 Node = run.Node,
@@ -76,6 +79,7 @@ internal static class JobRecordFormat
             Starts = (read.Starts ?? 0, read.Build ?? 0),
             Scheduled = ReadAttempt(read.Scheduled),
             Extra = ReadAttempt(read.Extra),
+            Stop = (RunStop)read.Stop,
             Runs = read.Runs.Count == 0 ? [] : [.. read.Runs.Take(JobRecord.MaxRuns).Select(ReadRun)],
         };
         return job is { Request: not null, RequestedAt: null }
@@ -113,7 +117,9 @@ internal static class JobRecordFormat
             Due = StoredTime.Read(read.Due),
             Started = StoredTime.Read(read.Started),
             Duration = read.DurationTicks is >= 0 and long ticks ? new TimeSpan(ticks) : null,
-            Outcome = (ScheduledJobOutcome?)read.Outcome ?? ScheduledJobOutcome.Running,
+            Outcome = read.Cancelled
+                ? ScheduledJobOutcome.Cancelled
+                : (ScheduledJobOutcome?)read.Outcome ?? ScheduledJobOutcome.Running,
             Trigger = (ScheduledJobTrigger)(read.Trigger ?? 0),
             Attempt = read.Attempt == 0 ? 1 : read.Attempt,
             Node = read.Node,

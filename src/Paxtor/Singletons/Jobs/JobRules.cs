@@ -95,6 +95,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
         job = With(job, attempt with { RetryAt = RetryTime(attempt, now) }) with
         {
             Runs = [run, .. job.Runs.Take(JobRecord.MaxRuns - 1)],
+            Stop = RunStop.None,
         };
         if (attempt.Trigger != ScheduledJobTrigger.Schedule)
             return job with { Request = null };
@@ -127,6 +128,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     {
         ScheduledJobOutcome outcome =
             after is null ? ScheduledJobOutcome.Succeeded
+            : job.Stop == RunStop.Cancelled ? ScheduledJobOutcome.Cancelled
             : after.Threw ? ScheduledJobOutcome.Failed
             : ScheduledJobOutcome.Interrupted;
         ScheduledJobRun Ended(ScheduledJobRun run) =>
@@ -135,7 +137,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
                 Duration = took,
                 Outcome = outcome,
                 Error = error is null ? null : Describe(error),
-                RetriesExhausted = after is { Threw: true } && IsExhausted(after),
+                RetriesExhausted = outcome == ScheduledJobOutcome.Failed && IsExhausted(after!),
             };
         job = job.WithRun(attempt, Ended);
         return after is not null ? With(job, after)
@@ -146,7 +148,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <summary>Records that no attempt follows one that has not completed.</summary>
     public JobRecord GiveUp(JobRecord job, JobAttempt attempt)
     {
-        if (IsExhausted(attempt) && !attempt.Threw)
+        if (IsExhausted(attempt) && !attempt.Threw && !job.IsCancelled(attempt))
             job = job.WithRun(attempt, static run =>
                 run with
                 {
@@ -162,7 +164,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     public static ScheduledJobRun? Failure(JobRecord job, RunRecord last) =>
         job.Runs.FirstOrDefault(static r => r.Outcome is ScheduledJobOutcome.Succeeded or ScheduledJobOutcome.Failed)
             is { Outcome: ScheduledJobOutcome.Failed } failed
-        && !(last.Ended is not null && last.Begun > failed.Started)
+        && !(last.Ended is not null && last.Begun > failed.Started && !job.IsCancelled(last))
             ? failed
             : null;
 
@@ -189,12 +191,24 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
         : SharesBackOff ? JobRecord.Cut(now + FailureBackoff.Pause(options, attempt.Counted, random))
         : now;
 
-    /// <summary>Returns the type and message of an exception as one line of valid Unicode, within the limit.</summary>
+    /// <summary>Returns an exception and its causes as one line of valid Unicode, within the limit.</summary>
     private static string Describe(Exception error)
     {
         string message = FaultInfo.MessageOf(error);
         StringBuilder text = new();
         string whole = $"{error.GetType().Name}: {message.AsSpan(0, Math.Min(message.Length, MaxErrorChars))}";
+        // What follows a bare cancellation only says how the operation was aborted.
+        string[] bare = [new TaskCanceledException().Message, new OperationCanceledException().Message];
+        for (
+            FaultInfo? cause = FaultInfo.Of(error).Inner;
+            cause is not null && !bare.Contains(cause.Message);
+            cause = cause.Inner
+        )
+        {
+            if (!whole.Contains(cause.Message, StringComparison.Ordinal))
+                whole += $" ---> {cause.Type[(cause.Type.LastIndexOfAny(['.', '+']) + 1)..]}: {cause.Message}";
+        }
+
         foreach (Rune rune in whole.EnumerateRunes())
         {
             if (text.Length + rune.Utf16SequenceLength >= MaxErrorChars)

@@ -39,11 +39,20 @@ public sealed record ScheduledJobInfo
     /// <summary>The node on which a run is in progress. Null between runs.</summary>
     public string? RunningOn { get; init; }
 
+    /// <summary>Whether the run in progress has timed out or was cancelled, and has not returned yet.</summary>
+    public bool IsStopping { get; init; }
+
     /// <summary>The last 20 attempts, newest first, including one in progress.</summary>
     public IReadOnlyList<ScheduledJobRun> Runs { get; init; } = [];
 
     /// <summary>The last scheduled run, which is all that nodes of older releases record.</summary>
     internal RunRecord? Recorded { get; init; }
+
+    /// <summary>The due time of the run in progress. Null between runs.</summary>
+    internal DateTimeOffset? RunningDue =>
+        RunningOn is null ? null
+        : Runs is [{ Outcome: ScheduledJobOutcome.Running } run, ..] ? run.Due
+        : Recorded?.Due;
 
     /// <summary>Describes a job by its records.</summary>
     /// <param name="key">The key of the job.</param>
@@ -59,7 +68,9 @@ public sealed record ScheduledJobInfo
         DateTimeOffset? next = job.IsPaused ? null : run?.Following;
         if (next is { } due && job.Skips(schedule, due))
             next = schedule.Next(schedule.Latest(due, job.ResumedAt!.Value));
-        DateTimeOffset? retry = new[] { job.AttemptOf(run)?.RetryAt, job.Extra?.RetryAt }.Min();
+        DateTimeOffset? retry = new[] { job.AttemptOf(run), job.Extra }.Min(a =>
+            a is null || job.IsCancelled(a) ? null : a.RetryAt
+        );
         return new ScheduledJobInfo
         {
             Key = key,
@@ -71,6 +82,7 @@ public sealed record ScheduledJobInfo
             Leader = leader,
             // Nodes of older releases keep no history.
             RunningOn = isRunning || (run is { IsOpen: true } && job.AttemptOf(run) is null) ? leader : null,
+            IsStopping = isRunning && job.Stop > RunStop.None,
             Runs = job.Runs,
             Recorded = run,
         };

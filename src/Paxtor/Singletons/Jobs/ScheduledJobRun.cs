@@ -24,7 +24,7 @@ public sealed record ScheduledJobRun
     /// <summary>The node that ran it, <c>name@host</c>.</summary>
     public required string Node { get; init; }
 
-    /// <summary>Why it failed: the exception's type and message, cut to 300 characters. Otherwise null.</summary>
+    /// <summary>Why it failed: the exception and its causes, cut to 300 characters. Otherwise null.</summary>
     public string? Error { get; init; }
 
     /// <summary>Whether it was the last attempt that <see cref="ClusterSingletonOptions.MaxRetries"/> allows.</summary>
@@ -40,11 +40,14 @@ public enum ScheduledJobOutcome
     /// <summary>The job completed.</summary>
     Succeeded = 1,
 
-    /// <summary>The job threw an exception, or was interrupted with no retry left.</summary>
+    /// <summary>The job threw an exception, timed out, or was interrupted with no retry left.</summary>
     Failed = 2,
 
     /// <summary>Its node shut down, crashed or lost the leadership.</summary>
     Interrupted = 3,
+
+    /// <summary>It was cancelled from code, the command or the dashboard, and is not retried.</summary>
+    Cancelled = 4,
 }
 
 /// <summary>Why a scheduled job runs. A retry has the trigger of its first attempt.</summary>

@@ -23,6 +23,7 @@ public sealed class AuditTests
         ("jobs pause", "report", "pause", "the job \"report\""),
         ("jobs resume", "report", "resume", "the job \"report\""),
         ("jobs run", "report", "request", "a run of the job \"report\""),
+        ("jobs cancel", "report", "attempt", "to cancel a run of the job \"report\""),
         ("locks release", "held", "release", "the lock \"held\""),
         ("names remove", "till", "remove", "the permanent actor \"till\""),
         ("names move", "n1", "move", "all actors off n1"),

@@ -44,4 +44,35 @@ public sealed class JobsCommandTests
         Assert.True(job.GetProperty("runRequested").GetBoolean());
         Assert.Equal("failed", job.GetProperty("runs")[0].GetProperty("outcome").GetString());
     }
+
+    [Fact]
+    public async Task Cancel_MarksTheRunInProgress_OrSaysWhyNot()
+    {
+        await using SingleNode single = await SingleNode.StartAsync();
+        DateTimeOffset due = new(2026, 3, 2, 2, 0, 0, TimeSpan.Zero);
+        RunRecord last = new(Schedule.Cron("0 2 * * *"), due);
+        JobRecord job = new()
+        {
+            Runs =
+            [
+                new()
+                {
+                    Due = due,
+                    Started = due,
+                    Outcome = ScheduledJobOutcome.Running,
+                    Node = single.Node.Name,
+                },
+            ],
+        };
+        await single.PutAsync(StateKeys.OfSingleton("report"), new StateRecord { Run = last.Encode() }.Encode());
+        await single.PutAsync(JobKeys.Record("report"), job.Encode());
+        await single.ExpectAsync(66, "paxtor jobs cancel report", "has no run in progress");
+        await using LockHandle owned = await single.Node.Locks.AcquireAsync("report");
+        await single.ExpectAsync(65, "paxtor jobs cancel report", "runs an older release");
+        await single.PutAsync(JobKeys.Record("report"), job.WithStop(RunStop.None).Encode());
+        Assert.Matches(
+            "(?s)^Cancelled the run of \"report\" for 2026-03-02 02:00:00Z on .*told to stop, still running",
+            await single.ExpectAsync(0, "paxtor jobs cancel report && paxtor jobs")
+        );
+    }
 }

@@ -54,6 +54,7 @@ internal static class NodeCalls
         caller.Call("IScheduledJobs.PauseAsync", () => jobs.PauseAsync("job"));
         caller.Call("IScheduledJobs.ResumeAsync", () => jobs.ResumeAsync("job"));
         caller.Call("IScheduledJobs.RunNowAsync", () => jobs.RunNowAsync("job"));
+        caller.Call("IScheduledJobs.CancelAsync", () => jobs.CancelAsync("job"));
     }
 
     private sealed class Filter : IOutgoingCallFilter

@@ -63,6 +63,7 @@ internal sealed class FakeWork : ISingletonWork
         Began.Add((tenure, node.Simulation.Now));
         this.ended = ended;
         tenure.Lost.Register(EndIfHeeding);
+        tenure.Interrupted.Register(EndIfHeeding);
         if (Fails is { } error)
             End(new TenureEnd(TenureEndKind.Faulted, error));
         else if (Returns)
@@ -74,6 +75,8 @@ internal sealed class FakeWork : ISingletonWork
     public void Complete() => node.Loop.RunNow(() => End(new TenureEnd(TenureEndKind.Completed)));
 
     public void Fail(Exception error) => node.Loop.RunNow(() => End(new TenureEnd(TenureEndKind.Faulted, error)));
+
+    public void Heed() => node.Loop.RunNow(() => End(new TenureEnd(TenureEndKind.Stopped)));
 
     public void StopElector() => node.Loop.RunNow(Elector.Stop);
 

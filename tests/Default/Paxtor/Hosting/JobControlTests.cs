@@ -415,6 +415,124 @@ public sealed class JobControlTests
         Assert.Equal([1], world.Data.In(KeyRange.Single(JobKeys.Record("k"))).Single().Value.ToArray());
     }
 
+    [Fact]
+    public void RunTimeout_FailsEachAttempt_UpToMaxRetries()
+    {
+        FakeWork a = Hanging(new() { RunTimeout = TimeSpan.FromSeconds(90), MaxRetries = 1 });
+        world.Run(5 * Minute);
+        Assert.Equal([true, false], Info().Runs.Select(static r => r.RetriesExhausted));
+        Assert.All(Info().Runs, static r =>
+            Assert.Equal(
+                (Failed, 90, "TimeoutException: The run exceeded its RunTimeout of 00:01:30."),
+                (r.Outcome, (int)r.Duration!.Value.TotalSeconds, r.Error)
+            )
+        );
+        Assert.NotNull(a.Elector.Status.Failure);
+    }
+
+    [Theory]
+    [InlineData("stops", false, null)]
+    [InlineData("stops", true, 0)]
+    [InlineData("throws", false, 0)]
+    [InlineData("throws", true, null)]
+    [InlineData("crash", false, 0)]
+    [InlineData("crash", false, null)]
+    [InlineData("crash", true, 2)]
+    [InlineData("shutdown", false, 2)]
+    public void CancelledRun_IsNotRetried_HoweverItEnds(string end, bool isRequested, int? maxRetries)
+    {
+        FakeWork a = Hanging(new() { MaxRetries = maxRetries }, isRequested);
+        FakeWork b = Start(world.B, new() { MaxRetries = maxRetries });
+        a.Heeds = false;
+        Assert.True(Cancel(a.Due.Single()));
+        world.Until(() => a.Began[0].Tenure.Interrupted.IsCancellationRequested);
+        if (end == "shutdown")
+            a.StopElector();
+        if (end == "crash")
+            Crash(world.A);
+        else if (end == "throws")
+            a.Fail(new IOException());
+        else
+            a.Heed();
+        a.Returns = true;
+        world.Run(11 * Minute);
+        Assert.Equal(
+            [(Succeeded, 1, false), (Cancelled, 1, false)],
+            Info().Runs.Select(static r => (r.Outcome, r.Attempt, r.RetriesExhausted))
+        );
+        Assert.Equal(2, a.Began.Count + b.Began.Count);
+        Assert.False(log.Has("gave up"));
+    }
+
+    [Theory]
+    [InlineData(nameof(Fault.AnswerLost))]
+    [InlineData(nameof(Fault.Late))]
+    public void Cancel_ThatIsRepeatedOrLate_SparesTheNextRun(string fault)
+    {
+        FakeWork a = Hanging(new());
+        RunNow();
+        int writes = 0;
+        Operator.Store.Faults = t =>
+            t?.Then[0].Kind == OperationKind.Put && writes++ == 0 ? Enum.Parse<Fault>(fault) : Fault.None;
+        Assert.True(Cancel(a.Due.First()));
+        world.Run(Minute);
+        Assert.False(Cancel(a.Due.First()));
+        world.Run(Minute);
+        Assert.Equal([Running, Cancelled], Info().Runs.Select(static r => r.Outcome));
+    }
+
+    [Fact]
+    public void CancelledRetry_DoesNotClearTheFailure()
+    {
+        FakeWork a = Hanging(new());
+        a.Fail(new IOException());
+        world.Until(() => a.Began.Count == 2);
+        Assert.True(Cancel(a.Due.First()));
+        world.Run(Minute);
+        Assert.Equal((1, null), (a.Elector.Status.Failure?.Attempt, Info().NextRetry));
+    }
+
+    [Fact]
+    public void OlderNode_ThatRewritesTheRecord_PreventsACancelOnlyUntilTheLeaderReadsIt()
+    {
+        FakeWork a = Hanging(new());
+        WriteWithoutSignal(static j => j with { Stop = RunStop.Unwatched });
+        Assert.Throws<ContractException>(() => Cancel(a.Due.Single()));
+        world.Run(2 * Minute);
+        Assert.True(Cancel(a.Due.Single()));
+    }
+
+    [Fact]
+    public void RecordThatBecomesUnreadable_DoesNotReleaseARunningJob()
+    {
+        FakeWork a = Hanging(new());
+        world.Data.Commit(Transaction.Of(Operation.Put(JobKeys.Record("k"), new byte[] { 1 })));
+        world.Run(2 * Minute);
+        Assert.True(a.Began[0].Tenure.IsHeld && log.Has("cannot read its record"));
+    }
+
+    [Fact]
+    public void RunPastItsNextDueTime_IsReported_AtDoublingIntervals()
+    {
+        FakeWork a = Hanging(new() { RunTimeout = TimeSpan.MaxValue });
+        world.Run(10.5 * Minute);
+        Assert.False(log.Has("is still in its run"));
+        world.Run(25 * Minute);
+        Assert.Equal((2, true), (log.CountOf("is still in its run"), a.IsRunning));
+    }
+
+    private FakeWork Hanging(ClusterSingletonOptions options, bool isRequested = false)
+    {
+        FakeWork work = Waiting(world.A, options);
+        work.Returns = false;
+        if (isRequested)
+            RunNow();
+        world.Until(() => work.IsRunning, 11 * Minute);
+        return work;
+    }
+
+    private bool Cancel(DateTimeOffset due) => Operator.Run(() => JobOrders.CancelAsync(Operator.Store, "k", due));
+
     private static (DateTimeOffset, int, ScheduledJobOutcome) Summary(ScheduledJobRun run) =>
         (run.Due, run.Attempt, run.Outcome);
 

@@ -18,6 +18,7 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
     private readonly TestCluster cluster = new(new DateTimeOffset(2026, 3, 1, 18, 0, 0, TimeSpan.Zero));
     private readonly TestLog log = new();
     private readonly List<IHost> hosts = [];
+    private readonly Gate gate = new();
 
     [Fact]
     public async Task Job_IsOperatedFromANodeWithoutIt_AndEachChangeIsAudited()
@@ -72,6 +73,46 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task TimeoutOfAnHttpClient_IsRecordedWithItsCause() =>
+        Assert.Matches("^TaskCanceledException: .*HttpClient.Timeout[^>]*$", await ErrorOfAsync<Download>());
+
+    [Fact]
+    public async Task InnerExceptions_AreRecorded() =>
+        Assert.Equal(
+            "InvalidOperationException: See inside. ---> IOException: No paper.",
+            await ErrorOfAsync<Wrapping>()
+        );
+
+    [Theory]
+    [InlineData(ScheduledJobOutcome.Failed)]
+    [InlineData(ScheduledJobOutcome.Cancelled)]
+    public async Task RunThatIgnoresItsToken_IsReported_AndNotOverlapped(ScheduledJobOutcome outcome)
+    {
+        IHost host = await StartAsync<Deaf>("a", 0, TimeSpan.FromHours(1));
+        await host.Services.GetRequiredService<IScheduledJobs>().RunNowAsync("report");
+        IScheduledJobs jobs = (await cluster.StartNodeAsync("other")).Jobs;
+        CancellationToken token = await gate.Entered.Task;
+        if (outcome == ScheduledJobOutcome.Cancelled)
+            Assert.True(await jobs.CancelAsync("report"));
+        else
+            await cluster.AdvanceAsync(TimeSpan.FromHours(1));
+        await Wait.UntilAsync(() => token.IsCancellationRequested);
+        await cluster.AdvanceAsync(TimeSpan.FromDays(3));
+        await log.UntilAsync("ignores its stopping token");
+        Assert.Equal(HealthStatus.Degraded, (await HealthAsync(host)).Status);
+        Assert.True(await jobs.GetAsync("report") is { IsStopping: true, Runs: [_] });
+
+        gate.Open.SetResult();
+        await Wait.UntilAsync(async () => (await jobs.GetAsync("report")).Runs is [{ Duration: not null }, _]);
+        Assert.Equal(
+            [ScheduledJobOutcome.Succeeded, outcome],
+            (await jobs.GetAsync("report")).Runs.Select(static r => r.Outcome)
+        );
+        await Wait.UntilAsync(async () => (await HealthAsync(host)).Status == HealthStatus.Healthy);
+        Assert.False(await jobs.CancelAsync("report", default));
+    }
+
+    [Fact]
     public async Task UnknownKey_IsAnError_AndChangesNothing()
     {
         PaxtorNode node = await cluster.StartNodeAsync();
@@ -80,6 +121,7 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
             node.Jobs.GetAsync,
             node.Jobs.RunNowAsync,
             node.Jobs.PauseAsync,
+            node.Jobs.CancelAsync,
             node.Jobs.ResumeAsync,
         ];
         foreach (Func<LockKey, CancellationToken, Task> call in calls)
@@ -138,6 +180,12 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
     {
         ServiceCollection services = new();
         Assert.Throws<ArgumentOutOfRangeException>(() =>
+            services.AddClusterSingleton<Report>("a", Nightly, static o => o.RunTimeout = TimeSpan.Zero)
+        );
+        Assert.Throws<ArgumentException>(() =>
+            services.AddClusterSingleton<Report>("a", static o => o.RunTimeout = TimeSpan.MaxValue)
+        );
+        Assert.Throws<ArgumentOutOfRangeException>(() =>
             services.AddClusterSingleton<Report>("a", Nightly, static o => o.MaxRetries = -1)
         );
         Assert.Throws<ArgumentException>(() => services.AddClusterSingleton<Report>("a", static o => o.MaxRetries = 1));
@@ -156,15 +204,26 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
     private static async Task<HealthReportEntry> HealthAsync(IHost host) =>
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["paxtor.singletons"];
 
+    private async Task<string?> ErrorOfAsync<TJob>()
+        where TJob : BackgroundService
+    {
+        IScheduledJobs jobs = (await StartAsync<TJob>("a", 0)).Services.GetRequiredService<IScheduledJobs>();
+        await jobs.RunNowAsync("report");
+        await log.UntilAsync("gave up its run");
+        return (await jobs.GetAsync("report")).Runs[0].Error;
+    }
+
     private Task<IHost> StartAsync(string name) => StartAsync<Report>(name, 0);
 
-    private async Task<IHost> StartAsync<TJob>(string name, int? maxRetries)
+    private async Task<IHost> StartAsync<TJob>(string name, int? maxRetries, TimeSpan? timeout = null)
         where TJob : BackgroundService
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.AddPaxtor();
-        builder.Services.AddTestCluster(cluster, name).AddSingleton<ILoggerFactory>(log);
-        builder.Services.AddClusterSingleton<TJob>("report", Nightly, o => o.MaxRetries = maxRetries);
+        builder.Services.AddTestCluster(cluster, name).AddSingleton<ILoggerFactory>(log).AddSingleton(gate);
+        builder.Services.AddClusterSingleton<TJob>("report", Nightly, o =>
+            (o.MaxRetries, o.RunTimeout) = (maxRetries, timeout)
+        );
         IHost host = builder.Build();
         hosts.Add(host);
         await host.StartAsync();
@@ -182,5 +241,49 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
     {
         protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
             Singletons.Stage.ToldAsync(stoppingToken);
+    }
+
+    private sealed class Gate
+    {
+        public TaskCompletionSource<CancellationToken> Entered { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Open { get; } = new();
+    }
+
+    /// <summary>Ignores its token, and even fails to stop.</summary>
+    private sealed class Deaf(Gate gate) : BackgroundService
+    {
+        public override Task StopAsync(CancellationToken cancellationToken) =>
+            gate.Open.Task.IsCompleted ? Task.CompletedTask : throw new IOException("Busy.");
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            gate.Entered.TrySetResult(stoppingToken);
+            return gate.Open.Task;
+        }
+    }
+
+    private sealed class Wrapping : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            throw new InvalidOperationException("See inside.", new IOException("No paper."));
+    }
+
+    private sealed class Download : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            using HttpClient client = new(new Silent()) { Timeout = TimeSpan.FromMilliseconds(1) };
+            await client.GetAsync(new Uri("http://feed.invalid/"), stoppingToken);
+        }
+    }
+
+    private sealed class Silent : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request,
+            CancellationToken cancellationToken
+        ) => new TaskCompletionSource<HttpResponseMessage>().Task.WaitAsync(cancellationToken);
     }
 }

@@ -54,6 +54,28 @@ public sealed class JobTests(Site site)
         });
 
     [Fact]
+    public Task CancelledRun_IsRedUntilItReturns() =>
+        site.VisitAsync(
+            "services?job_=%22crawl%22",
+            async page =>
+            {
+                ILocator row = page.GetByRole(AriaRole.Row).Filter(new() { HasText = "crawl" });
+                await ActionTests.DoAsync(page, "Run now");
+                await ActionTests.DoAsync(page, "Cancel run");
+                await Assertions.Expect(row).ToContainTextAsync("Told to stop, still running");
+                Assert.True(await LiveTests.IsRedAsync(row));
+                await AccessibilityTests.CheckAsync(page);
+                Crawl.CleanedUp.SetResult();
+                await Assertions.Expect(row).ToContainTextAsync(new Regex("Cancelled.*in 99 days"));
+                await Assertions
+                    .Expect(page.GetByRole(AriaRole.Button, new() { Name = "Cancel run" }))
+                    .ToBeHiddenAsync();
+                Assert.Equal(1, await CountEventsAsync("A dashboard user cancels the run for "));
+            },
+            DashboardRole.Member
+        );
+
+    [Fact]
     public Task Viewer_SeesTheHistory_AndNoActions() =>
         site.VisitAsync(
             "services?job_=%22report%22",
@@ -81,5 +103,14 @@ public sealed class JobTests(Site site)
     {
         protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
             throw new IOException("<b>No disk</b>");
+    }
+
+    /// <summary>A job that runs until it is cancelled, and is slow to stop.</summary>
+    internal sealed class Crawl : BackgroundService
+    {
+        public static TaskCompletionSource CleanedUp { get; } = new();
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            Task.WhenAll(new TaskCompletionSource().Task.WaitAsync(stoppingToken), CleanedUp.Task);
     }
 }

@@ -15,6 +15,7 @@ public sealed class ProtectionTests(Site site)
         "take-names",
         "replace-voter",
         "run-job",
+        "cancel-job",
         "pause-job",
         "resume-job",
     ];

@@ -71,6 +71,7 @@ public sealed class Site : IAsyncLifetime, ICollectionFixture<Site>
         Task<Shop> cluster = Shop.StartAsync(Map, static services =>
             services
                 .AddClusterSingleton<NightlyReport>("report", Schedule.Every(TimeSpan.FromDays(99.5)))
+                .AddClusterSingleton<JobTests.Crawl>("crawl", Schedule.Every(TimeSpan.FromDays(99.5)))
                 .AddClusterSingleton<JobTests.Export>("export", Schedule.Every(TimeSpan.FromDays(99.5)), static o =>
                     (o.MaxRetries, o.BackOff) = (1, TimeSpan.FromMilliseconds(10))
                 )

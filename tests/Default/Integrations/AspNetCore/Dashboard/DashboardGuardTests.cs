@@ -99,6 +99,7 @@ public sealed class DashboardGuardTests : IAsyncLifetime
                     key = "\"a\"",
                     token = held.Token,
                     node = "test",
+                    due = DateTimeOffset.UnixEpoch,
                     voter = "b",
                     by = "c",
                 }
