@@ -16,7 +16,7 @@ public static class PaxtorTopicExtensions
     /// <param name="services">The services.</param>
     /// <param name="name">Identifies these topics between nodes and in the store, such as <c>"chat.v1"</c>.</param>
     /// <param name="hostsTopics">
-    /// Whether topics may run on this node. Pass false for all topics of a short-lived program.
+    /// Whether this node may run topics, of any type. Pass false for all topics of a short-lived program.
     /// </param>
     /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
     public static IServiceCollection AddPaxtorTopic<T>(

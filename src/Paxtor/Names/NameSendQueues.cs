@@ -157,7 +157,7 @@ internal sealed class QueuedCallTurn(NamedProcessSpec spec) : QueuedSend(spec)
 {
     internal override bool AwaitsProcess => true;
 
-    internal override WaitTarget WaitTarget => new() { Key = Spec.Key };
+    internal override WaitTarget WaitTarget => new() { Key = Spec.Key, NotPid = default(Pid) };
 
     public ValueTask Begin(CallTimeoutSweeper sweeper, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
@@ -168,6 +169,7 @@ internal sealed class NameService : IClusterNames
         Permanents.Start();
         Waker.Start(timeToLive);
         Balancer.Start();
+        CounterBaselines.Register(TopicTelemetry.AddZeros);
         if (Topics.Count == 0)
             return;
         StartOptions relay = new() { Name = DeclaredTopic.Relay, Timeout = Timeout.InfiniteTimeSpan };

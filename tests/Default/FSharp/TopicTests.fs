@@ -26,7 +26,7 @@ type Crowd(state: DurableState<int list>, context: ProcessContext, names: INames
             }
 
     interface IPaxtorTopicHandler<Cheer> with
-        member _.OnTopicMessageAsync message =
+        member _.OnTopicMessageAsync(message, _) =
             let report (sum: int) () = (names |> Paxtor.topic<Cheer> "totals").PublishAsync(Total sum)
 
             task {

@@ -23,7 +23,10 @@ public sealed record DiaryPages(ImmutableArray<string> Lines);
 
 /// <summary>A named process with a state and reminders.</summary>
 [Process("diary")]
-public sealed class Diary(DurableState<DiaryPages> pages, ProcessContext context) : IDiary, IReminderHandler, IPaxtorTopicHandler<string>
+public sealed class Diary(DurableState<DiaryPages> pages, ProcessContext context)
+    : IDiary,
+        IReminderHandler,
+        IPaxtorTopicHandler<string>
 {
     private ImmutableArray<string> Lines => pages.Value?.Lines ?? [];
 
@@ -50,7 +53,10 @@ public sealed class Diary(DurableState<DiaryPages> pages, ProcessContext context
 
     public ValueTask DeleteAsync() => pages.DeleteAsync();
 
-    public async ValueTask OnTopicMessageAsync(PaxtorTopicMessage<string> message) => await WriteAsync($"{message}");
+    public async ValueTask OnTopicMessageAsync(
+        PaxtorTopicMessage<string> message,
+        CancellationToken cancellationToken
+    ) => await WriteAsync($"{message}");
 
     public ValueTask OnReminderAsync(Reminder reminder) =>
         pages.SaveAsync(new DiaryPages(Lines.Add(reminder.Name)), reminder);

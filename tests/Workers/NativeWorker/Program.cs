@@ -22,7 +22,7 @@ if (role == "unlisted")
 else if (role == "host")
 {
     builder.Services.AddProcess<Shop>().AddProcess<Cell<long>>().AddProcess<Sleeper>().AddProcess<Fans>();
-builder.Services.AddPaxtorTopic<Fan>("fans");
+    builder.Services.AddPaxtorTopic<Fan>("fans");
     builder.Services.AddSingleton<IIncomingCallFilter, PeekFilter>();
     _ = isFirst ? builder.Services.AddProcess<OldProfile>() : builder.Services.AddProcess<NewProfile>();
     _ = isFirst ? builder.Services.AddProcess<NotedLines>() : builder.Services.AddProcess<Lines>();
@@ -39,7 +39,8 @@ else
         .Services.AddProcessClient<IShop>("shop")
         .AddProcessClient<ICell<long>>("cell")
         .AddProcessClient<ILines>("lines")
-        .AddProcessClient<IFans>("fans").AddPaxtorTopic<Fan>("fans", hostsTopics: false)
+        .AddProcessClient<IFans>("fans")
+        .AddPaxtorTopic<Fan>("fans", hostsTopics: false)
         .AddProcessClient<IProfile>("profile");
 }
 

@@ -216,9 +216,10 @@ internal class Activation : SessionResource, IProcessTenure
         if (!IsInGrace || cell is null)
             return;
         ProcessExtras extras;
+        HandlerToken[] handlers;
         lock (cell)
-            extras = cell.Extras;
-        if (extras.Handler is { Token.IsCancellationRequested: true } handler)
+            (extras, handlers) = (cell.Extras, cell.Extras.Tokens);
+        foreach (HandlerToken handler in handlers.Where(static h => h.Token.IsCancellationRequested))
             handler.Execute();
         if (extras.Stopping is { IsCancellationRequested: true } stopping)
             host.Runtime.Cancel(stopping);

@@ -25,9 +25,6 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     /// </summary>
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(1750);
 
-    /// <summary>Paces the callers that ask again and again until a process has finished its methods.</summary>
-    private static readonly TimeSpan FinishPause = TimeSpan.FromMilliseconds(20);
-
     public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("the actor was removed");
 
     private readonly Dictionary<LockKey, Activation> hosted = [];
@@ -133,14 +130,8 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                     && here.IsFinishing
                     && request.Conflict(here.Request.Class, here.Request.Restart) is null
                 )
-                {
-                    await new LoopAutoResetEvent(Loop).WaitAsync(FinishPause).ConfigureAwait(false);
-                    if (here.IsFinishing)
-                        return new(StartNameOutcome.Running, here.Pid, Names: Count) { IsLeaving = true };
-                }
-
-                if (Find(request.Key) == here)
-                    await here.WaitReleasedAsync().ConfigureAwait(false);
+                    return new(StartNameOutcome.Running, here.Pid, Names: Count) { IsLeaving = true };
+                await here.WaitReleasedAsync().ConfigureAwait(false);
                 if (here.MovedTo is { } pid && request.Conflict(here.Request.Class, here.Request.Restart) is null)
                     return new StartNameReply(StartNameOutcome.Running, pid, Names: Count);
                 continue;

@@ -11,15 +11,15 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
 
     internal override bool AwaitsProcess => true;
 
-    internal override WaitTarget WaitTarget => new() { Key = spec.Key };
+    internal override WaitTarget WaitTarget => new() { Key = spec.Key, NotPid = Method is null ? null : NotPid };
 
     public NamedProcessSpec Spec => spec;
 
     /// <summary>The method that the process must have; null for none.</summary>
     public ContractMethod? Method { get; init; }
 
-    /// <inheritdoc cref="ClassStart.Chain"/>
-    public CallContext? Chain { get; } = CallContext.CaptureChain();
+    /// <summary>See <see cref="ClassStart.Chain"/>. A message that nothing awaits has no origin, and no chain.</summary>
+    public CallContext? Chain { get; } = CallOrigin.Current is null ? null : CallContext.CaptureChain();
 
     /// <summary>The start arguments, as nodes send them.</summary>
     public byte[] Arguments { get; set; } = [];

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
 using Paxtor.Loop;
 using Paxtor.Processes;
 using Paxtor.Sessions;
@@ -44,6 +45,8 @@ internal sealed class NameResolver(NameService service)
         if (open.TryGetValue(key, out NameResolution? resolution))
         {
             resolution.Lookups.Add(lookup);
+            if (lookup.NotPid == default)
+                resolution.Joined?.Set();
             return;
         }
 
@@ -182,6 +185,11 @@ internal sealed class NameResolver(NameService service)
                     l.Method is not null && !Lacks(member, l.Spec, l.Method) && !l.Answer(reply.Pid, node)
                 );
                 (resolution.Owner, resolution.Prefer) = (member, node);
+                // The others ask again, instead of waiting there, so that a call back can still join.
+                if (resolution.IsWanted)
+                    await (resolution.Joined ??= new(Loop))
+                        .WaitAsync(Backoff.FromSeconds(0.001, 0.1).Delay(resolution.Polls++))
+                        .ConfigureAwait(false);
                 resolution.Tried.Clear();
                 return true;
             case StartNameOutcome.Running:
@@ -405,6 +413,11 @@ internal sealed class NameResolver(NameService service)
 
         /// <summary>The last node that was chosen among the capable ones.</summary>
         public string? Chosen { get; set; }
+
+        /// <summary>Ends the pause while the last process finishes its methods.</summary>
+        public LoopAutoResetEvent? Joined { get; set; }
+
+        public int Polls { get; set; }
 
         /// <summary>The node to ask next.</summary>
         public string? Prefer { get; set; }

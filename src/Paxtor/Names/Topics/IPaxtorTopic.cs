@@ -23,8 +23,8 @@ public interface IPaxtorTopic<T>
     /// <summary>Subscribes to the messages that are published from now on. During a failover, it waits.</summary>
     /// <param name="cancellationToken">Cancels the wait and the enumeration.</param>
     /// <returns>
-    /// The messages, without end. Leaving the loop unsubscribes. When this node stops, the enumeration throws an
-    /// <see cref="ObjectDisposedException"/>.
+    /// The messages, without end, for one loop at a time. Leaving the loop unsubscribes, and another one continues from
+    /// there. When this node stops, the loop throws an <see cref="ObjectDisposedException"/>.
     /// </returns>
     Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeAsync(CancellationToken cancellationToken = default);
 
@@ -54,7 +54,8 @@ public interface IPaxtorTopicHandler<T>
 {
     /// <summary>Handles a message or a gap. If it throws, the actor exits, and goes on with the next message.</summary>
     /// <param name="message">The message or gap.</param>
-    ValueTask OnTopicMessageAsync(PaxtorTopicMessage<T> message);
+    /// <param name="cancellationToken">Cancelled when the actor must exit, as for a call.</param>
+    ValueTask OnTopicMessageAsync(PaxtorTopicMessage<T> message, CancellationToken cancellationToken);
 }
 
 /// <summary>A message of a topic, or a gap in its messages.</summary>

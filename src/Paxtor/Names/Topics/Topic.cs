@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using Paxtor.Foundation.Wire;
 using Paxtor.Processes;
 using Paxtor.Quorum.Wire;
@@ -58,8 +57,12 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
             ObjectDisposedException.ThrowIf(service.Runtime.IsAborted, typeof(PaxtorNode));
             try
             {
-                byte[] head = await Actor.GetHeadAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
-                return ReadAsync((TopicFeeds<T>)service.Topics[declared], TopicPosition.Read(head), cancellationToken);
+                TopicPosition head = TopicPosition.Read(
+                    await Actor.GetHeadAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
+                );
+                TopicReader<T> reader = new((TopicFeeds<T>)service.Topics[declared], Key, new(head, head));
+                reader.Join();
+                return reader.ReadAllAsync(cancellationToken);
             }
             catch (Exception e)
                 when (e
@@ -109,23 +112,6 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
                 $"The actor {actor} was not subscribed, because the subscriptions of the topic {Name} have reached "
                     + $"their limit of {TopicLimits.SubscriberBytes:N0} bytes. Spread the actors over several topics."
             );
-    }
-
-    private async IAsyncEnumerable<PaxtorTopicMessage<T>> ReadAsync(
-        TopicFeeds<T> feeds,
-        TopicPosition after,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        using TopicReader<T> reader = new(feeds, Key, new(after, after));
-        while (true)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (reader.TryRead(out PaxtorTopicMessage<T>? message))
-                yield return message;
-            else
-                await reader.WaitAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
-        }
     }
 
     private byte[] Encode(T message, IPayloadSerializer serializer)

@@ -31,7 +31,11 @@ internal interface ITopicActor
 /// since the application's serializer may know only its own types.
 /// </remarks>
 [Process(Class, FullyInterleaved = true)]
-internal sealed class TopicActor(ProcessContext context) : ITopicActor, IProcessStart, IProcessStop, IReminderHandler
+internal sealed class TopicActor(ProcessContext context)
+    : ITopicActor,
+        IProcessStart,
+        IAsyncDisposable,
+        IReminderHandler
 {
     public const string Class = "paxtor.topic";
 
@@ -50,7 +54,7 @@ internal sealed class TopicActor(ProcessContext context) : ITopicActor, IProcess
     /// <summary>Restarts a topic that nobody calls, to tell its actors of a crash or to remove its state.</summary>
     private static readonly ReminderChange WakeUp = ReminderChange.Set("wake", Schedule.Every(TimeSpan.FromMinutes(1)));
 
-    /// <summary>How long an exit waits to learn how far the actors of this node have come.</summary>
+    /// <summary>How long an exit waits to learn how far the subscribed actors have come.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ProcessCell cell = (ProcessCell)context;
@@ -61,6 +65,7 @@ internal sealed class TopicActor(ProcessContext context) : ITopicActor, IProcess
 
     /// <summary>The earliest position from which a node without a stream may go on. Null if none has asked.</summary>
     private TopicPosition? unread;
+    private bool isLoaded;
     private bool isWaking;
     private long changes;
     private long savedChanges;
@@ -88,8 +93,9 @@ internal sealed class TopicActor(ProcessContext context) : ITopicActor, IProcess
         foreach (ReadOnlySpan<byte> known in saved.Subscribers)
             Add(
                 TopicProgressProto.Read(known).Actor,
-                unread is null ? new(default, log.Head) : TopicProgress.Read(known)
+                unread is null ? new(saved.IsSettled ? log.Head : default, log.Head) : TopicProgress.Read(known)
             );
+        isLoaded = true;
         cell.StartTimer(OnTickAsync, Tick, Tick, keepAlive: false);
         return BeginAsync();
 
@@ -144,6 +150,8 @@ internal sealed class TopicActor(ProcessContext context) : ITopicActor, IProcess
     {
         if (isSubscribed && !subscribers.ContainsKey(new LockKey(actor)))
         {
+            if (KeyAccess.Refuse(Name.Host.Access, cell.Runtime.Node, new LockKey(actor)) is { } denial)
+                throw new AccessDeniedException($"The topic's node could not activate this subscriber: {denial}");
             if (subscriberBytes + actor.Length + SubscriberOverhead > TopicLimits.SubscriberBytes)
                 return false;
             Add(actor, new(log.Head, log.Head));
@@ -168,22 +176,32 @@ internal sealed class TopicActor(ProcessContext context) : ITopicActor, IProcess
 
     public ValueTask OnReminderAsync(Reminder reminder) => default;
 
-    public async ValueTask OnStopAsync(ExitReason reason)
+    /// <summary>Hands the topic over. Unlike <c>OnStopAsync</c>, it also runs if the node stops during the start.</summary>
+    public async ValueTask DisposeAsync()
     {
-        // The relays of other nodes remember the progress, but that of this node may be stopping too.
-        Task local = Task.WhenAll(subscribers.Values.Where(static s => s.IsLocal).Select(static s => s.Delivery));
-        if (!local.IsCompleted)
-            await Task.WhenAny(local, Task.Delay(StopTimeout, cell.Time, Name.Lost)).ConfigureAwait(true);
+        TopicSubscriber[] offering = [.. subscribers.Values.Where(static s => s.OffersOn is not null)];
+        Task[] replies =
+        [
+            .. offering.DistinctBy(static s => s.OffersOn).Select(static s => s.WithdrawAsync()),
+            .. offering.Select(static s => s.Delivery),
+        ];
+        if (replies is not [])
+            await Task.WhenAny(Task.WhenAll(replies), Task.Delay(StopTimeout, cell.Time, Name.Lost))
+                .ConfigureAwait(true);
         foreach (TopicSubscriber subscriber in subscribers.Values)
             subscriber.Cancel();
-        if (ReferenceEquals(reason, IdleDeactivation.IdleReason))
+        if (ReferenceEquals(cell.ExitReason, IdleDeactivation.IdleReason))
             unread = null;
-        if (!Name.IsHeld || (subscribers.Count == 0 && unread is null))
+        if (!isLoaded || !Name.IsHeld || (subscribers.Count == 0 && unread is null))
             return;
         log.Trim(Oldest(unread ?? log.Head), TopicLimits.StateBytes - subscriberBytes - SubscriberOverhead);
         TopicPosition from = new(log.Head.Epoch, 0);
         ProtoWriter writer = WriteSubscribers();
-        writer.BytesAlways(TopicStateProto.LastField, NextBatch(ref from, int.MaxValue));
+        // An idle topic keeps no numbers, which a restored backup would give to other messages.
+        bool isSettled = unread is null && !IsDelivering;
+        new TopicStateProto { Last = isSettled ? [] : NextBatch(ref from, int.MaxValue), IsSettled = isSettled }.Write(
+            writer
+        );
         ReminderChange wake = subscribers.Count == 0 || IsDelivering ? WakeUp : ReminderChange.Forget(WakeUp.Name);
         await State.SaveWithRemindersAsync(writer.WrittenMemory, [wake]).ConfigureAwait(true);
     }

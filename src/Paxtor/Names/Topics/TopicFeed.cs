@@ -18,7 +18,9 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource closed = new();
-    private readonly HashSet<TopicReader<T>> readers = [];
+
+    /// <summary>Weak, since a subscription that is never enumerated is never disposed either.</summary>
+    private readonly HashSet<WeakReference<TopicReader<T>>> readers = [];
     private TopicPosition floor = floor;
     private TopicPosition headAtTick;
     private bool wasJoined;
@@ -35,11 +37,11 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
     {
         if (reader.Needed < floor)
             return false;
-        readers.Add(reader);
+        readers.Add(reader.Weak);
         return wasJoined = true;
     }
 
-    public void Leave(TopicReader<T> reader) => readers.Remove(reader);
+    public void Leave(TopicReader<T> reader) => readers.Remove(reader.Weak);
 
     /// <summary>Counts and returns the notice for one subscriber. Thread-safe.</summary>
     public PaxtorTopicMessage<T> ReportGap()
@@ -118,11 +120,14 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
             TopicTelemetry.Missed(feeds.Service.Log, topic.Name, count);
         lock (feeds.Gate)
         {
+            readers.RemoveWhere(static r => !r.TryGetTarget(out _));
             if ((wasJoined || readers.Count > 0) && !Runtime.IsAborted)
             {
                 floor = TopicPosition.Max(
                     floor,
-                    readers.Select(static r => r.Needed).Aggregate(headAtTick, TopicPosition.Min)
+                    readers
+                        .Select(r => r.TryGetTarget(out TopicReader<T>? alive) ? alive.Needed : headAtTick)
+                        .Aggregate(headAtTick, TopicPosition.Min)
                 );
                 Log.Trim(floor);
                 (headAtTick, wasJoined) = (Log.Head, false);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Paxtor.Processes;
 
 namespace Paxtor.Names;
@@ -76,47 +75,5 @@ internal sealed class TopicFeeds<T>(NameService service, string name) : ITopicFe
         lock (Gate)
             (isClosed, all) = (true, [.. open.Values.SelectMany(static f => f)]);
         all.ForEach(static f => f.Close());
-    }
-}
-
-/// <summary>Reads a topic for one subscriber, from the feeds of its node.</summary>
-internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProgress progress) : IDisposable
-{
-    private TopicFeed<T>? feed;
-
-    public TopicProgress Progress => progress;
-
-    /// <summary>Its position when it last waited. Under the lock of the feeds.</summary>
-    public TopicPosition Needed { get; private set; }
-
-    /// <summary>Waits until <see cref="TryRead"/> has something.</summary>
-    public ValueTask WaitAsync(CancellationToken cancellationToken)
-    {
-        lock (feeds.Gate)
-        {
-            Needed = progress.Offered;
-            feed?.Leave(this);
-            feed = feeds.Join(key, this);
-        }
-
-        return progress.IsUncertain ? default : feed.Log.WaitAsync(progress.Offered, cancellationToken);
-    }
-
-    public bool TryRead([NotNullWhen(true)] out PaxtorTopicMessage<T>? message)
-    {
-        message = null;
-        TopicPosition position = progress.Offered;
-        if (feed is null || !(progress.IsUncertain || feed.Log.TryRead(ref position, out message)))
-            return false;
-        progress = new(position, position);
-        if (message is not { IsGap: false })
-            message = feed.ReportGap();
-        return true;
-    }
-
-    public void Dispose()
-    {
-        lock (feeds.Gate)
-            feed?.Leave(this);
     }
 }

@@ -7,62 +7,95 @@ namespace Paxtor.Names;
 /// Puts the messages of one topic into the mailbox of one activation. It knows exactly how far that has come, also when
 /// the topic has lost a reply. On the context of the <see cref="TopicRelay"/>.
 /// </summary>
-internal abstract class TopicInbox
+internal abstract class TopicInbox(ProcessCell actor)
 {
+    private Task<TopicProgress>? last;
+    private CancellationTokenSource? offer;
+    private long usedAt;
+
+    public ProcessCell Actor => actor;
+
+    public bool IsStale =>
+        offer is null && (actor.Phase == ProcessPhase.Dead || actor.Time.GetElapsedTime(usedAt) > TopicRelay.Memory);
+
+    public void Withdraw() => offer?.Cancel();
+
     /// <param name="known">The progress as the topic knows it.</param>
     /// <param name="upTo">The position at which to stop.</param>
     /// <param name="cancellationToken">Stops earlier, without an exception.</param>
-    public abstract Task<TopicProgress> DeliverAsync(
-        TopicProgress known,
-        TopicPosition upTo,
-        CancellationToken cancellationToken
-    );
-}
-
-internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, LockKey key) : TopicInbox
-{
-    private Task<TopicProgress>? last;
-
-    public override Task<TopicProgress> DeliverAsync(
-        TopicProgress known,
-        TopicPosition upTo,
-        CancellationToken cancellationToken
-    ) => last = DeliverAsync(last, known, upTo, cancellationToken);
-
-    private async Task<TopicProgress> DeliverAsync(
-        Task<TopicProgress>? earlier,
+    public Task<TopicProgress> DeliverAsync(
         TopicProgress known,
         TopicPosition upTo,
         CancellationToken cancellationToken
     )
     {
-        TopicProgress own = earlier is null ? known : await earlier.ConfigureAwait(true);
-        // The topic is ahead if the actor was unsubscribed for a while.
-        using TopicReader<T> reader = new(feeds, key, own.Handled < known.Handled ? known : own);
+        return last = FollowAsync(last);
+
+        async Task<TopicProgress> FollowAsync(Task<TopicProgress>? earlier)
+        {
+            using CancellationTokenSource own = CancellationTokenSource.CreateLinkedTokenSource(
+                cancellationToken,
+                actor.Stopping
+            );
+            offer = own;
+            TopicProgress reached = earlier is null ? known : await earlier.ConfigureAwait(true);
+            // The topic is ahead if it was idle, or the actor was unsubscribed for a while.
+            reached = await PostAsync(reached.Handled < known.Handled ? known : reached, upTo, own.Token)
+                .ConfigureAwait(true);
+            (offer, usedAt) = (offer == own ? null : offer, actor.Time.GetTimestamp());
+            return reached;
+        }
+    }
+
+    /// <summary>A cancellation ends it at once, since the running handler may be waiting for the topic.</summary>
+    protected abstract Task<TopicProgress> PostAsync(
+        TopicProgress from,
+        TopicPosition upTo,
+        CancellationToken cancellationToken
+    );
+}
+
+internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, LockKey key) : TopicInbox(actor)
+{
+    /// <summary>How long messages of the topic are handled in a row while others wait in the mailbox.</summary>
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(5);
+
+    private Task posted = Task.CompletedTask;
+
+    protected override async Task<TopicProgress> PostAsync(
+        TopicProgress from,
+        TopicPosition upTo,
+        CancellationToken cancellationToken
+    )
+    {
+        using TopicReader<T> reader = new(feeds, key, from);
         try
         {
-            while (reader.Progress.Handled < upTo && !cancellationToken.IsCancellationRequested)
+            while (true)
             {
+                await posted.WaitAsync(cancellationToken).ConfigureAwait(true);
+                if (!(reader.Progress.Handled < upTo) || cancellationToken.IsCancellationRequested)
+                    break;
                 await reader.WaitAsync(cancellationToken).ConfigureAwait(true);
                 Delivery delivery = new(feeds.Name, reader, upTo, cancellationToken);
-                if (actor.Post(delivery) != PostResult.Accepted)
+                if (Actor.Post(delivery) != PostResult.Accepted)
                     break;
-                await delivery.Done.Task.ConfigureAwait(true);
+                posted = delivery.Done.Task;
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
-            // The actor or the node is stopping. The topic offers the rest again.
+            // The actor, the topic or the node is stopping. The rest is offered again.
         }
 
-        return reader.Progress;
+        lock (reader)
+            return reader.Progress;
     }
 
-    /// <summary>Handles messages for as long as nothing else waits in the mailbox.</summary>
-    private sealed class Delivery(string name, TopicReader<T> reader, TopicPosition upTo, CancellationToken cancelled)
+    private sealed class Delivery(string name, TopicReader<T> reader, TopicPosition upTo, CancellationToken withdrawn)
         : HandlerMessage
     {
-        public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Done { get; } = new();
 
         public override bool IsLimited => false;
 
@@ -70,32 +103,39 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
 
         protected override async ValueTask Handle(ProcessCell cell)
         {
-            try
+            HandlerToken token = cell.BeginToken(out long use);
+            long begun = cell.Time.GetTimestamp();
+            while (cell is { Phase: ProcessPhase.Running, ClusterName.IsHeld: true } && Take() is { } message)
             {
-                while (!cancelled.IsCancellationRequested && reader.TryRead(out PaxtorTopicMessage<T>? message))
-                {
-                    await HandleAsync(cell, message).ConfigureAwait(OwnContext.IsCurrent);
-                    if (
-                        !(reader.Progress.Handled < upTo)
-                        || cell is not { Waiting: 0, Phase: ProcessPhase.Running, ClusterName.IsHeld: true }
-                    )
-                        break;
-                }
+                await HandleAsync(cell, message, token.Token).ConfigureAwait(OwnContext.IsCurrent);
+                // Each message of a reentrant class needs a call chain of its own.
+                if (cell.Kind.IsReentrant || (cell.Waiting > 0 && cell.Time.GetElapsedTime(begun) > Slice))
+                    break;
             }
-            finally
-            {
-                Done.SetResult();
-            }
+
+            cell.EndToken(token, use);
+            Done.SetResult();
         }
 
-        private async ValueTask HandleAsync(ProcessCell cell, PaxtorTopicMessage<T> message)
+        private PaxtorTopicMessage<T>? Take()
+        {
+            lock (reader)
+                return
+                    !withdrawn.IsCancellationRequested
+                    && reader.Progress.Handled < upTo
+                    && reader.TryRead(out PaxtorTopicMessage<T>? next)
+                    ? next
+                    : null;
+        }
+
+        private async ValueTask HandleAsync(ProcessCell cell, PaxtorTopicMessage<T> message, CancellationToken token)
         {
             MessageTrace? trace = message.Trace == default ? null : new(message.Trace);
             trace?.Begin(name, ActivityKind.Consumer);
             try
             {
                 await ((IPaxtorTopicHandler<T>)cell.Target!)
-                    .OnTopicMessageAsync(message)
+                    .OnTopicMessageAsync(message, token)
                     .ConfigureAwait(OwnContext.IsCurrent);
             }
 #pragma warning disable CA1031 // The actor exits with it, before it can be given the next message.
@@ -103,7 +143,10 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
 #pragma warning restore CA1031
             {
                 trace?.End(e);
-                cell.Fault(e);
+                if (cell.Phase < ProcessPhase.Exiting)
+                    cell.Fault(e);
+                else
+                    ProcessLogMessages.EndThrew(cell.Runtime.Log, e, cell.Pid, cell.Kind.Name);
             }
 
             trace?.End();

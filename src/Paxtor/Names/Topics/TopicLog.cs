@@ -30,6 +30,7 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
 
     /// <summary>The index of the oldest entry that is not dropped.</summary>
     private int first;
+    private TopicPosition head = head;
     private long bytes;
     private bool isClosed;
 

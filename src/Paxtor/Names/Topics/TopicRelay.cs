@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Paxtor.Processes;
 
 namespace Paxtor.Names;
@@ -9,6 +8,7 @@ internal interface ITopicRelay
 {
     /// <summary>Lets an actor of this node handle the messages of a topic, up to a position. Idempotent.</summary>
     /// <returns>Its progress. Null if it has exited, and was given nothing.</returns>
+    [AlwaysInterleave]
     [CallTimeout("infinite")]
     ValueTask<byte[]?> DeliverAsync(
         byte[] topic,
@@ -17,17 +17,37 @@ internal interface ITopicRelay
         byte[] upTo,
         CancellationToken cancellationToken
     );
+
+    /// <summary>Ends the deliveries of a topic, so that they reply.</summary>
+    [AlwaysInterleave]
+    ValueTask WithdrawAsync(byte[] topic);
 }
 
 /// <summary>
 /// Delivers to the subscribed actors of this node. It takes the messages from the node's feeds, so topics send it only
 /// positions.
 /// </summary>
-[Process(DeclaredTopic.Relay, FullyInterleaved = true)]
-internal sealed class TopicRelay(ProcessContext context) : ITopicRelay
+[Process(DeclaredTopic.Relay)]
+internal sealed class TopicRelay(ProcessContext context) : ITopicRelay, IProcessStart
 {
+    /// <summary>How long it remembers the progress of an actor at least, in case the reply is lost.</summary>
+    public static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
+
     private readonly NameService service = (NameService)((ProcessCell)context).Runtime.ClusterNames!;
-    private readonly ConditionalWeakTable<ProcessCell, Dictionary<LockKey, TopicInbox>> inboxes = [];
+    private readonly Dictionary<LockKey, Dictionary<Pid, TopicInbox>> inboxes = [];
+
+    public ValueTask OnStartAsync(CancellationToken cancellationToken)
+    {
+        context.StartTimer(ForgetAsync, Memory / 10, Memory / 10);
+        return default;
+    }
+
+    public ValueTask WithdrawAsync(byte[] topic)
+    {
+        foreach (TopicInbox inbox in (inboxes.GetValueOrDefault(new(topic)) ?? []).Values)
+            inbox.Withdraw();
+        return default;
+    }
 
     public async ValueTask<byte[]?> DeliverAsync(
         byte[] topic,
@@ -37,21 +57,34 @@ internal sealed class TopicRelay(ProcessContext context) : ITopicRelay
         CancellationToken cancellationToken
     )
     {
-        if (service.Runtime.Find(actor) is not { } cell)
-            return null;
         LockKey name = new(topic);
-        Dictionary<LockKey, TopicInbox> all = inboxes.GetOrAdd(cell, static _ => []);
-        if (!all.TryGetValue(name, out TopicInbox? inbox))
-            all.Add(name, inbox = FeedsOf(name.Parts[0].As<string>()).CreateInbox(cell, name.Parts[2]));
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
-            cancellationToken,
-            cell.Stopping
-        );
+        if (!inboxes.TryGetValue(name, out Dictionary<Pid, TopicInbox>? all))
+            inboxes.Add(name, all = []);
+        if (!all.TryGetValue(actor, out TopicInbox? inbox))
+        {
+            if (service.Runtime.Find(actor) is not { } cell)
+                return null;
+            all.Add(actor, inbox = FeedsOf(name.Parts[0].As<string>()).CreateInbox(cell, name.Parts[2]));
+        }
+
         TopicProgress known = TopicProgress.Read(progress);
         TopicProgress reached = await inbox
-            .DeliverAsync(known, TopicPosition.Read(upTo), either.Token)
+            .DeliverAsync(known, TopicPosition.Read(upTo), cancellationToken)
             .ConfigureAwait(true);
-        return reached == known && cell.Phase >= ProcessPhase.Exiting ? null : reached.Encode();
+        return reached == known && inbox.Actor.Phase >= ProcessPhase.Exiting ? null : reached.Encode();
+    }
+
+    private ValueTask ForgetAsync()
+    {
+        foreach ((LockKey topic, Dictionary<Pid, TopicInbox> all) in inboxes)
+        {
+            foreach ((Pid actor, _) in all.Where(static i => i.Value.IsStale))
+                all.Remove(actor);
+            if (all.Count == 0)
+                inboxes.Remove(topic);
+        }
+
+        return default;
     }
 
     private ITopicFeeds FeedsOf(string name) =>

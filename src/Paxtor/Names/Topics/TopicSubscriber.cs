@@ -14,12 +14,15 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     private readonly CancellationTokenSource cancelled = new();
     private readonly NamedProcessSpec spec = SpecOf(topic.Runtime, actor);
 
+    /// <summary>The only activation that may have got the uncertain messages, and when it was first offered them.</summary>
+    private (Pid Pid, long At) offered;
+
     public TopicProgress Progress { get; set; }
 
     public Task Delivery { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Whether an offer to the topic's own node has no reply yet.</summary>
-    public bool IsLocal { get; private set; }
+    /// <summary>The node from which the reply to an offer is awaited. Null for none.</summary>
+    public string? OffersOn { get; private set; }
 
     public void Wake()
     {
@@ -28,6 +31,22 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     }
 
     public void Cancel() => cancelled.Cancel();
+
+    /// <summary>Makes the node of its offer answer all offers of the topic at once.</summary>
+    public async Task WithdrawAsync()
+    {
+        try
+        {
+            await Relay.WithdrawAsync(topic.ClusterName!.Key.Encoded.ToArray()).ConfigureAwait(true);
+        }
+        catch (Exception e) when (TopicRetries.IsExpected(e))
+        {
+            // A relay that stops answers by itself. Otherwise the offers stay uncertain, and become gaps.
+        }
+    }
+
+    private ITopicRelay Relay =>
+        topic.Runtime.Processes.Get<ITopicRelay>(ProcessRef.Named(DeclaredTopic.Relay, OffersOn!));
 
     private static NamedProcessSpec SpecOf(ProcessRuntime runtime, LockKey actor)
     {
@@ -72,30 +91,39 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             {
                 Offered = TopicPosition.Min(log.SkipGap(before.Handled) + TopicLimits.Offer, log.Head),
             };
-        IsLocal = topic.Runtime.IsOfThisNode(pid);
+        offered =
+            !before.IsUncertain ? (pid, topic.Time.GetTimestamp())
+            : offered.Pid == pid && topic.Time.GetElapsedTime(offered.At) < TopicRelay.Memory / 2 ? offered
+            : default;
+        // If its relay remembers no earlier offer, none has arrived.
+        TopicProgress known = offered.Pid == pid ? new(before.Handled, before.Handled) : before;
+        OffersOn = pid.Node;
         try
         {
-            byte[] reply = await topic
-                .Runtime.Processes.Get<ITopicRelay>(ProcessRef.Named(DeclaredTopic.Relay, pid.Node))
+            byte[] reply = await Relay
                 .DeliverAsync(
                     topic.ClusterName!.Key.Encoded.ToArray(),
                     pid,
-                    before.Encode(),
+                    known.Encode(),
                     Progress.Offered.Encode(),
                     cancelled.Token
                 )
                 .ConfigureAwait(true)
                 ?? throw DeliveryErrors.NotFound(pid);
             Progress = TopicProgress.Read(reply);
+            offered = default;
         }
         catch (Exception e) when (WasNotDelivered(e))
         {
             Progress = before;
+            // The exit must not wait for a search for the actor.
+            if (topic.Phase >= ProcessPhase.Exiting)
+                return false;
             throw;
         }
         finally
         {
-            IsLocal = false;
+            OffersOn = null;
         }
 
         // As in TopicActor.ReadAsync.

@@ -19,6 +19,12 @@ internal static partial class TopicTelemetry
         "Gaps reported to subscribers on this node."
     );
 
+    public static void AddZeros()
+    {
+        Published.Add(0);
+        Gaps.Add(0);
+    }
+
     [LoggerMessage(
         EventId = 390,
         Level = LogLevel.Warning,

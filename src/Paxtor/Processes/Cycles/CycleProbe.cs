@@ -30,6 +30,9 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
     /// <summary>Whether it began at code that <see cref="CallOrigin.DelaysExit">delays an exit</see>.</summary>
     public bool Admits { get; init; }
 
+    /// <summary>Whether the lookup that it follows would accept a process that finishes its methods.</summary>
+    public bool TakesLeaving { get; init; }
+
     /// <summary>Writes the whole frame.</summary>
     /// <param name="writer">The writer.</param>
     /// <param name="id">The id of this request.</param>
@@ -43,6 +46,7 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
         {
             Guesses = Guesses,
             Admits = Admits,
+            TakesLeaving = TakesLeaving,
         }.Write(writer);
         WritePath(writer, Path);
     }
@@ -59,6 +63,7 @@ internal sealed record CycleProbe(string Node, long Wait, IReadOnlyList<CycleSte
         {
             Guesses = read.Guesses,
             Admits = read.Admits,
+            TakesLeaving = read.TakesLeaving,
         };
     }
 

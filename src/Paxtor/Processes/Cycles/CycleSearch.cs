@@ -30,6 +30,7 @@ internal sealed class CycleSearch(ProcessRuntime runtime, AwaitedCalls calls)
                         is not { } pid
                     )
                         return [];
+                    probe = probe with { TakesLeaving = call.Target.NotPid is { } refused && refused != pid };
                     return await (
                         runtime.IsOfThisNode(pid)
                             ? VisitAsync(runtime.Find(pid), null, probe)
@@ -120,9 +121,9 @@ internal sealed class CycleSearch(ProcessRuntime runtime, AwaitedCalls calls)
         CycleProbe probe
     )
     {
-        CallOrigin[] all = [cell.Origin, .. cell.Interleaver?.Blocking() ?? []];
+        CallOrigin[] all = [cell.Origin, .. cell.Interleaver?.Blocking(probe.Guesses) ?? []];
         if (isCall is null)
-            return cell.Phase == ProcessPhase.Running ? null : (all, true);
+            return cell.Phase == ProcessPhase.Running || (probe.TakesLeaving && cell.IsFinishing) ? null : (all, true);
         if (cell.Interleaver?.Find(isCall) is { } call && cell.Phase != ProcessPhase.Starting)
         {
             if (probe.Admits)
@@ -130,6 +131,9 @@ internal sealed class CycleSearch(ProcessRuntime runtime, AwaitedCalls calls)
             return call.HasBegun ? ([call.Origin], false) : null;
         }
 
+        // Processes that read each other's streams in the background.
+        if (cell.IsIdle && probe.Path.Any(s => s.Pid == cell.Pid))
+            return null;
         // Otherwise a stream runs between messages, or a handler blocks its thread.
         return cell.Current is { } current ? (all, !isCall(current))
             : probe.Guesses ? (all, !cell.IsIdle)

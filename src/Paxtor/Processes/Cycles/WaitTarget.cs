@@ -20,4 +20,7 @@ internal sealed record WaitTarget
 
     /// <summary>The name whose activation is awaited.</summary>
     public LockKey? Key { get; init; }
+
+    /// <summary>The only exiting process of that name that would not end the wait. Null if none would.</summary>
+    public Pid? NotPid { get; init; }
 }

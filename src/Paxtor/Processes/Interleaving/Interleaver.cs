@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Boundary;
+
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -15,6 +17,10 @@ internal sealed class Interleaver(ProcessCell cell)
     public const int MaxRunning = 16_384;
 
     private const int MaxRunningBytes = 64 << 20;
+    private const int LeastBytes = MaxRunningBytes / MaxRunning;
+
+    /// <summary>How long an exit waits for its handlers before it is overdue.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<InterleavedCall> calls = [];
     private HashSet<InterleavedCall>? deferred;
@@ -22,6 +28,7 @@ internal sealed class Interleaver(ProcessCell cell)
     /// <summary>The chain ids of the handlers of a fully interleaved process.</summary>
     private readonly HashSet<ulong>? chains = cell.Kind.FullyInterleaved ? [] : null;
     private long runningBytes;
+    private bool isOverdue;
 
     /// <summary>Completed when the mailbox of a fully interleaved process may go on.</summary>
     private TaskCompletionSource? room;
@@ -61,19 +68,15 @@ internal sealed class Interleaver(ProcessCell cell)
         {
             bool isCallBack =
                 chain != 0 && trace?.Context is { } context && context.IsIn(chain) && !context.IsIn(~chain);
-            bool passesMailbox =
-                cell.Phase >= ProcessPhase.Exiting
-                    ? cell.IsFinishing && (method.Interleaves || chains is not null)
-                    : method.Interleaves || (room is not null && Descends(trace));
-            if (!isCallBack && !passesMailbox)
+            if (!isCallBack && !PassesMailbox(method, trace))
                 return null;
-            if (calls.Count + (deferred?.Count ?? 0) >= cell.Kind.MaxMailbox)
+            if (calls.Count - (chains?.Count ?? 0) >= cell.Kind.MaxMailbox)
             {
                 cell.Runtime.Metrics.Refused();
                 return PostResult.Full;
             }
 
-            if (!cell.Runtime.Budget.TryAdd(cell, message, calls.Count, isSent: false))
+            if (!cell.Runtime.Budget.TryAdd(cell, message, calls.Count + (deferred?.Count ?? 0), isSent: false))
                 return PostResult.Full;
             // A call back that arrives after the handler has returned is the last of its line. Otherwise a method that
             // keeps calling itself without awaiting would block the mailbox forever.
@@ -166,6 +169,9 @@ internal sealed class Interleaver(ProcessCell cell)
     {
         lock (cell)
         {
+            // Admitted calls could otherwise admit further ones for ever.
+            if (isOverdue && calls.All(static c => c.Bytes == 0))
+                return;
             if (!cell.IsFinishing || deferred?.Remove(call) != true)
                 return;
             call.IsAdmitted = true;
@@ -183,19 +189,19 @@ internal sealed class Interleaver(ProcessCell cell)
     }
 
     /// <summary>Returns the handlers for which the mailbox or the exit waits. Thread-safe.</summary>
-    public CallOrigin[] Blocking()
+    /// <param name="orAny">Whether to include those of which only one must return.</param>
+    public CallOrigin[] Blocking(bool orAny)
     {
         lock (cell)
-            return drained is null && calledBack is null
-                ? []
-                : [.. calls.Where(c => drained is not null || c.IsReentrant).Select(static c => c.Origin)];
+        {
+            bool all = drained is not null || (orAny && room is not null);
+            return all || calledBack is not null
+                ? [.. calls.Where(c => all || c.IsReentrant).Select(static c => c.Origin)]
+                : [];
+        }
     }
 
-    public void CancelHandlers()
-    {
-        foreach (HandlerToken token in calls.Select(static c => c.Token).OfType<HandlerToken>())
-            token.Cancel(token.Use);
-    }
+    public IEnumerable<HandlerToken?> Tokens => calls.Select(static c => c.Token);
 
     /// <summary>Waits until the calls of an exiting process have returned.</summary>
     public async Task DrainAsync()
@@ -219,13 +225,40 @@ internal sealed class Interleaver(ProcessCell cell)
             }
         }
 
-        await rest.ConfigureAwait(true);
+        using (
+            rest.IsCompleted
+                ? null
+                : Detached.CreateTimer(cell.Time, static s => ((Interleaver)s!).OnOverdue(), this, Patience)
+        )
+            await rest.ConfigureAwait(true);
         lock (cell)
         {
             foreach (InterleavedCall call in deferred ?? [])
                 (call.Message.Next, cell.Extras.Unserved) = (cell.Extras.Unserved, call.Message);
             (deferred, cell.Origin.DelaysExit) = (null, false);
         }
+    }
+
+    private bool PassesMailbox(ContractMethod method, MessageTrace? trace)
+    {
+        if (cell.Phase >= ProcessPhase.Exiting)
+            return cell.IsFinishing
+                && (
+                    Descends(trace)
+                    || ((method.Interleaves || chains is not null) && !(deferred?.Count >= cell.Kind.MaxMailbox))
+                );
+        // A call back keeps its order, unless the messages before it could reach the limit and wait for it.
+        return method.Interleaves
+            || (
+                Descends(trace) && runningBytes + cell.Bytes + ((long)cell.Waiting * LeastBytes) >= MaxRunningBytes / 2
+            );
+    }
+
+    private void OnOverdue()
+    {
+        lock (cell)
+            isOverdue = true;
+        ProcessLogMessages.ExitWaits(cell.Runtime.Log, CallErrors.Whom(cell), Patience);
     }
 
     private ulong NextChain() =>
@@ -235,10 +268,7 @@ internal sealed class Interleaver(ProcessCell cell)
 
     private bool RunBeside(ProcessMessage message)
     {
-        InterleavedCall call = new(cell, message, isReentrant: false)
-        {
-            Bytes = Math.Max(message.Size, MaxRunningBytes / MaxRunning),
-        };
+        InterleavedCall call = new(cell, message, isReentrant: false) { Bytes = Math.Max(message.Size, LeastBytes) };
         lock (cell)
         {
             chains!.Add(call.Mark = NextChain());

@@ -90,7 +90,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
                     pending = default;
                     if (cell.Kind.HasStart)
                         cell.Origin.Enter();
-                    if (cell.Kind.HasStart && Chain is not null)
+                    if (cell.Kind is { HasStart: true, IsBody: false } && Chain is not null)
                         CallContext.Current = Chain;
                     cell.SetTarget(cell.Kind.Factory!.Create(cell, spec.Arguments));
                     if (cell.Target is IProcessStart start && !Wait(start.OnStartAsync(cell.Stopping)))

@@ -154,7 +154,11 @@ internal sealed partial class ProcessCell
             token = Interleaver?.Running is { } call ? call.Token = new(runtime) : Extras.Handler ??= new(runtime);
         use = token.Begin();
         // Code that makes the process exit sets the phase first and then looks for the token.
-        if (phase >= ProcessPhase.Exiting && !MayFinishHandler(extras!.Reason!))
+        if (
+            phase >= ProcessPhase.Exiting
+            && !MayFinishHandler(extras!.Reason!)
+            && (Interleaver?.Running is null || extras.Reason!.Kind != ExitKind.Normal)
+        )
             token.Cancel(use);
         return token;
     }
@@ -166,8 +170,8 @@ internal sealed partial class ProcessCell
         {
             if (phase < ProcessPhase.Exiting)
                 return;
-            extras!.Handler?.Cancel(extras.Handler.Use);
-            extras.Interleaver?.CancelHandlers();
+            foreach (HandlerToken token in extras!.Tokens)
+                token.Cancel(token.Use);
         }
     }
 

@@ -30,6 +30,12 @@ internal sealed class ProcessExtras
     /// <summary>The token of the running handler, if it takes one.</summary>
     public HandlerToken? Handler;
 
+    /// <summary>The tokens of all handlers.</summary>
+    public HandlerToken[] Tokens =>
+        Handler is null && Interleaver is null
+            ? []
+            : [.. (Interleaver?.Tokens ?? []).Prepend(Handler).OfType<HandlerToken>()];
+
     public bool TrapsExits;
 
     public Dictionary<Pid, LinkState>? Links;

@@ -69,6 +69,14 @@ internal static partial class ProcessLogMessages
     )]
     public static partial void CycleGuessed(ILogger log, string cycle);
 
+    [LoggerMessage(
+        EventId = 383,
+        Level = LogLevel.Warning,
+        Message = "The exit of {Whom} has waited {Time} for its methods. It takes no more messages or timers, so a "
+            + "method that waits for one must observe ProcessContext.Stopping."
+    )]
+    public static partial void ExitWaits(ILogger log, string whom, TimeSpan time);
+
     [LoggerMessage(EventId = 381, Level = LogLevel.Debug, Message = "A slow call could not be checked for a cycle.")]
     public static partial void ProbeFailed(ILogger log, Exception error);
 

@@ -52,7 +52,12 @@ internal sealed class ActivationState(
                 + "state is unchanged. Store less in it, or raise NameOptions.MaxStateBytes."
         );
 
-    public void SetSaving(bool isSaving) => activation.IsSaving = isSaving || !activation.IsHeld;
+    /// <summary>Completes when a save with reminders has stored both, in a class with an external store.</summary>
+    public Task Stepping { get; private set; } = Task.CompletedTask;
+
+    // Beside the save of a fully interleaved actor, other methods may do what no claim fences.
+    public void SetSaving(bool isSaving) =>
+        activation.IsSaving = !declaration.Info.FullyInterleaved && (isSaving || !activation.IsHeld);
 
     public async ValueTask SaveAsync(ReadOnlyMemory<byte>? value, Reminder? handled)
     {
@@ -89,7 +94,7 @@ internal sealed class ActivationState(
                 $"{declaration.Name} cannot receive reminders: implement IReminderHandler."
             );
         return external is not null
-            ? SaveInStepsAsync(value, changes)
+            ? new(Stepping = SaveInStepsAsync(value, changes))
             : ChangeAsync(record =>
                 WithChanges(
                     changes.Aggregate(WithValue(record, value), (r, c) => WithHandled(r, c.HandledReminder)),
@@ -102,7 +107,7 @@ internal sealed class ActivationState(
     /// Sets reminders, saves to the state store, and then removes reminders. In this order a crash can leave a reminder
     /// that the state does not expect, but never a new state without its reminder.
     /// </summary>
-    private async ValueTask SaveInStepsAsync(ReadOnlyMemory<byte> value, ReminderChange[] changes)
+    private async Task SaveInStepsAsync(ReadOnlyMemory<byte> value, ReminderChange[] changes)
     {
         (ReminderChange[] sets, ReminderChange[] removals) = ReminderEdits.Split(changes);
         Dictionary<string, ReminderRecord?> before = [];

@@ -132,6 +132,20 @@ public sealed class TopicTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task ASubscription_KeepsItsMessagesUntilALoopBegins_AndTheNextLoopContinues()
+    {
+        IPaxtorTopic<string> topic = (await StartAsync("a")).Names.GetTopic<string>(1);
+        var messages = await topic.SubscribeAsync();
+        var other = await topic.SubscribeAsync();
+        await topic.PublishAsync("one");
+        Assert.Equal("one", (await other.FirstAsync()).Value);
+        for (int i = 0; i < 4; i++)
+            await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await topic.PublishAsync("two");
+        Assert.Equal("one two", $"{await messages.FirstAsync()} {await messages.FirstAsync()}");
+    }
+
+    [Fact]
     public async Task AHandler_RunsInThePublishersTrace()
     {
         IPaxtorTopic<string> topic = (await StartAsync("a")).Names.GetTopic<string>(1);
@@ -216,15 +230,18 @@ public sealed class TopicTests : IAsyncDisposable
             IPaxtorTopicHandler<string>,
             IPaxtorTopicHandler<Note>
     {
-        public async ValueTask OnTopicMessageAsync(PaxtorTopicMessage<string> message)
+        public async ValueTask OnTopicMessageAsync(
+            PaxtorTopicMessage<string> message,
+            CancellationToken cancellationToken
+        )
         {
             string text = $"{message}".TrimEnd();
             Of(test, number).Writer.TryWrite(text == "trace" ? $"{Activity.Current?.TraceId}" : text);
             if (text == "hang")
-                await Of(test, -1).Reader.ReadAsync();
+                await Of(test, -1).Reader.ReadAsync(cancellationToken);
         }
 
-        public ValueTask OnTopicMessageAsync(PaxtorTopicMessage<Note> message) =>
-            Of(test, number).Writer.WriteAsync($"{message.Value!.GetHashCode()}");
+        public ValueTask OnTopicMessageAsync(PaxtorTopicMessage<Note> message, CancellationToken cancellationToken) =>
+            Of(test, number).Writer.WriteAsync($"{message.Value!.GetHashCode()}", cancellationToken);
     }
 }

@@ -55,6 +55,8 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
     /// <returns>Whether there is such a timer.</returns>
     public static bool TryRest(ProcessCell cell, TimeSpan pause)
     {
+        if (cell.Interleaver?.Find(static m => m is not ProcessTimer) is not null)
+            return false;
         bool any = false;
         lock (cell)
         {

@@ -20,6 +20,15 @@ internal sealed class ReminderMessage(
 
     protected override async ValueTask Handle(ProcessCell cell)
     {
+        // The handler must see the state that was saved with its reminder. The saver gets any error.
+        if (cell.Kind.FullyInterleaved && cell.ClusterName!.State!.Stepping is { IsCompleted: false } saving)
+        {
+            await saving.ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+            );
+            await Task.Yield();
+        }
+
         if (!tryBegin())
             return;
         try

@@ -52,6 +52,27 @@ public sealed class FullInterleavingTests
     }
 
     [Fact]
+    public async Task ABurstBeyondTheLimit_WhoseMethodsCallBack_Completes()
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: false);
+        IHall hall = shop.Node.Names.Get<IHall>(1);
+        int answer = shop.Answer("x");
+        int callsBack = shop.Step(_ => hall.RunAsync(answer));
+        await hall.RunAsync(answer);
+        Task<string>[] burst = [];
+        await hall.RunAsync(
+            shop.Step(_ =>
+            {
+                // They queue up during this turn, and are no calls back themselves.
+                CallContext.Current = null;
+                burst = [.. Enumerable.Range(0, Interleaver.MaxRunning + 10).Select(_ => hall.RunTaskAsync(callsBack))];
+                return new("");
+            })
+        );
+        Assert.Equal("x", Assert.Single((await Task.WhenAll(burst)).Distinct()));
+    }
+
+    [Fact]
     public async Task AnUnrelatedCall_ToAnExitingActor_GoesToTheNextOne()
     {
         await using Shop shop = await Shop.StartAsync(isSpread: false);

@@ -83,11 +83,11 @@ public sealed class TopicSeedsTests
             Array.ForEach(Clients, c => Begin(cluster[c]));
             foreach (string client in Clients)
             {
-                Pass(3, isCalm: true);
+                simulation.RunFor(TimeSpan.FromMilliseconds(client == Clients[0] ? 3_000 : 1 << random.Next(12)));
                 faults.Leave(cluster[client]);
             }
 
-            Pass(10, isCalm: true);
+            Pass(15, isCalm: true);
             cluster.Network = new NetworkConditions { SlowProbability = 0.05, BreakProbability = 0.0005 };
             for (int i = 0; i < 8; i++)
             {

@@ -86,11 +86,14 @@ internal sealed class TopicWorld(Random random, RunCounts counts)
 internal interface IListener;
 
 [Process("listener")]
-internal sealed class Listener([StartArgument] int seed, [StartArgument] int number, ProcessContext context)
-    : IListener,
-        IPaxtorTopicHandler<Line>
+internal sealed class Listener(
+    [StartArgument] int seed,
+    [StartArgument] int number,
+    ProcessContext context,
+    INames names
+) : IListener, IPaxtorTopicHandler<Line>
 {
-    public async ValueTask OnTopicMessageAsync(PaxtorTopicMessage<Line> message)
+    public async ValueTask OnTopicMessageAsync(PaxtorTopicMessage<Line> message, CancellationToken cancellationToken)
     {
         TopicWorld world = TopicWorld.All[(seed, message.Key.As<int>())];
         world.OnMessage($"actor {number}", message);
@@ -101,8 +104,14 @@ internal sealed class Listener([StartArgument] int seed, [StartArgument] int num
                 break;
             case 1:
                 throw new InvalidOperationException("A handler fails.");
+            case 2 or 3:
+                // It waits for its own topic, which may be moving.
+                await names
+                    .GetTopic<Line>(message.Key)
+                    .AddSubscriberAsync<IListener>((seed, number), cancellationToken);
+                break;
             case < 10:
-                await Task.Delay(TimeSpan.FromMilliseconds(world.Random.Next(300)), context.Time);
+                await Task.Delay(TimeSpan.FromMilliseconds(world.Random.Next(300)), context.Time, cancellationToken);
                 break;
         }
     }

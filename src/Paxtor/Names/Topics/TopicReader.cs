@@ -1,0 +1,79 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+
+namespace Paxtor.Names;
+
+/// <summary>Reads a topic for one subscriber, from the feeds of its node.</summary>
+internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProgress progress) : IDisposable
+{
+    private TopicFeed<T>? feed;
+    private TopicProgress progress = progress;
+    private bool isRead;
+
+    public TopicProgress Progress => progress;
+
+    /// <summary>Its position when it last waited. Under the lock of the feeds.</summary>
+    public TopicPosition Needed { get; private set; }
+
+    public WeakReference<TopicReader<T>> Weak => field ??= new(this);
+
+    /// <summary>Makes a feed keep the messages from its position on.</summary>
+    public TopicFeed<T> Join()
+    {
+        lock (feeds.Gate)
+        {
+            Needed = progress.Offered;
+            feed?.Leave(this);
+            return feed = feeds.Join(key, this);
+        }
+    }
+
+    /// <summary>Waits until <see cref="TryRead"/> has something.</summary>
+    public ValueTask WaitAsync(CancellationToken cancellationToken) =>
+        Join() is var joined && progress.IsUncertain
+            ? default
+            : joined.Log.WaitAsync(progress.Offered, cancellationToken);
+
+    public async IAsyncEnumerable<PaxtorTopicMessage<T>> ReadAllAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        if (Interlocked.Exchange(ref isRead, true))
+            throw new InvalidOperationException("Another loop reads this subscription. Call SubscribeAsync for each.");
+        try
+        {
+            Join();
+            while (true)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (TryRead(out PaxtorTopicMessage<T>? message))
+                    yield return message;
+                else
+                    await WaitAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+            }
+        }
+        finally
+        {
+            Dispose();
+            Volatile.Write(ref isRead, false);
+        }
+    }
+
+    public bool TryRead([NotNullWhen(true)] out PaxtorTopicMessage<T>? message)
+    {
+        message = null;
+        TopicPosition position = progress.Offered;
+        if (feed is null || !(progress.IsUncertain || feed.Log.TryRead(ref position, out message)))
+            return false;
+        progress = new(position, position);
+        if (message is not { IsGap: false })
+            message = feed.ReportGap();
+        return true;
+    }
+
+    public void Dispose()
+    {
+        lock (feeds.Gate)
+            feed?.Leave(this);
+    }
+}
