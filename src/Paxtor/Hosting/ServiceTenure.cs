@@ -212,6 +212,7 @@ internal sealed class ServiceTenure(
     /// <summary>Also cancels the token of a service whose own <c>StopAsync</c> does not.</summary>
     private void Interrupt()
     {
+        hurry = tenure.Interrupted;
         stopRequested.TrySetResult();
         CancelStart();
     }

@@ -30,7 +30,7 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
                 failing.Add($"{singleton} {Describe(status)}.");
             if (status.Run?.Problem is { } problem)
                 failing.Add(problem);
-            if (status.Failure is { } run && (run.RetriesExhausted || status.Faults == 0))
+            if (status.Failure is { } run && (run.RetriesExhausted || status.Faults == 0 || status.Run is not null))
             {
                 error ??= status.Faults > 0 ? status.Error : null;
                 failing.Add(

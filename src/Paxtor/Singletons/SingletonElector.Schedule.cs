@@ -256,6 +256,7 @@ internal sealed partial class SingletonElector
             (following < now ? last.Schedule.Next(now) : following) - now,
             log
         );
+        Publish(status with { Failure = JobRules.Failure(journal.Record, last) });
         SingletonMetrics.Delayed(registration, now - attempt.Due);
         TenureEnd? end = monitor.Judge(await RunWorkAsync(hold, writer, monitor).ConfigureAwait(false));
         TimeSpan took = monitor.Age;

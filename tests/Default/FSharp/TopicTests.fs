@@ -10,7 +10,7 @@ open Xunit
 
 type Cheer =
     | Clap of times: int
-    | Total of sum: int
+    | Applause of sum: int
 
 [<ProcessContract("fsharp.tests.crowd")>]
 type ICrowd =
@@ -27,14 +27,14 @@ type Crowd(state: DurableState<int list>, context: ProcessContext, names: INames
 
     interface IPaxtorTopicHandler<Cheer> with
         member _.OnTopicMessageAsync(message, _) =
-            let report (sum: int) () = (names |> Paxtor.topic<Cheer> "totals").PublishAsync(Total sum)
+            let report (sum: int) () = (names |> Paxtor.topic<Cheer> "totals").PublishAsync(Applause sum)
 
             task {
                 match message.Value with
                 | Clap times ->
                     let! sum = context.SelfAs<ICrowd>().Add times
                     context.StartTimer(report sum, TimeSpan.Zero, Nullable(), keepAlive = false) |> ignore
-                | Total _ -> ()
+                | Applause _ -> ()
             }
             |> ValueTask
 
@@ -67,5 +67,5 @@ type TopicTests() =
 
             let loop = messages |> Paxtor.receive onMessage (fun () -> failwith "a gap")
             let! _ = Assert.ThrowsAnyAsync<OperationCanceledException>(fun () -> loop)
-            Assert.Equal(Total 103, Assert.Single totals)
+            Assert.Equal(Applause 103, Assert.Single totals)
         }

@@ -117,9 +117,10 @@ internal static class JobRecordFormat
             Due = StoredTime.Read(read.Due),
             Started = StoredTime.Read(read.Started),
             Duration = read.DurationTicks is >= 0 and long ticks ? new TimeSpan(ticks) : null,
-            Outcome = read.Cancelled
-                ? ScheduledJobOutcome.Cancelled
-                : (ScheduledJobOutcome?)read.Outcome ?? ScheduledJobOutcome.Running,
+            Outcome =
+                read.Cancelled == true
+                    ? ScheduledJobOutcome.Cancelled
+                    : (ScheduledJobOutcome?)read.Outcome ?? ScheduledJobOutcome.Running,
             Trigger = (ScheduledJobTrigger)(read.Trigger ?? 0),
             Attempt = read.Attempt == 0 ? 1 : read.Attempt,
             Node = read.Node,

@@ -136,7 +136,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             {
                 Duration = took,
                 Outcome = outcome,
-                Error = error is null ? null : Describe(error),
+                Error = error is null || outcome == ScheduledJobOutcome.Cancelled ? null : Describe(error),
                 RetriesExhausted = outcome == ScheduledJobOutcome.Failed && IsExhausted(after!),
             };
         job = job.WithRun(attempt, Ended);

@@ -138,10 +138,11 @@ internal sealed class RunMonitor(
 
     private void Report(TimeSpan age)
     {
-        reportAt = age * 2;
+        reportAt = age < LongRun && age * 2 > LongRun ? LongRun : age * 2;
         age = TimeSpan.FromSeconds((long)age.TotalSeconds);
         if (stop == RunStop.None)
         {
+            problem = age < LongRun ? null : $"The run of {job} for {attempt.Due:u} has lasted for over a day.";
             JobLogMessages.RunsLong(log, job.Key, job.Service.Name, attempt.Due, age);
             return;
         }

@@ -419,7 +419,9 @@ public sealed class JobControlTests
     public void RunTimeout_FailsEachAttempt_UpToMaxRetries()
     {
         FakeWork a = Hanging(new() { RunTimeout = TimeSpan.FromSeconds(90), MaxRetries = 1 });
-        world.Run(5 * Minute);
+        world.Run(2.75 * Minute);
+        Assert.Equal((true, 1), (a.IsRunning, a.Elector.Status.Failure?.Attempt));
+        world.Run(2.25 * Minute);
         Assert.Equal([true, false], Info().Runs.Select(static r => r.RetriesExhausted));
         Assert.All(Info().Runs, static r =>
             Assert.Equal(
@@ -519,6 +521,9 @@ public sealed class JobControlTests
         Assert.False(log.Has("is still in its run"));
         world.Run(25 * Minute);
         Assert.Equal((2, true), (log.CountOf("is still in its run"), a.IsRunning));
+        Assert.Null(a.Elector.Status.Run!.Problem);
+        world.Run(24 * 60 * Minute);
+        Assert.Contains("over a day", a.Elector.Status.Run.Problem, StringComparison.Ordinal);
     }
 
     private FakeWork Hanging(ClusterSingletonOptions options, bool isRequested = false)

@@ -90,6 +90,9 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
             foreach (Type type in method.PayloadTypes.Where(static t => !PayloadTypes.IsNative(t)))
                 Walk(type, $"{path}.{method.Name}: {WireTypeNames.Of(type)}");
         }
+
+        if (contract.IsGenericType)
+            seen.Remove(contract.GetGenericTypeDefinition());
     }
 
     private void WalkInner(Type? inner, Type outer, string path)
