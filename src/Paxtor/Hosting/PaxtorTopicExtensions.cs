@@ -9,8 +9,8 @@ namespace Paxtor;
 public static class PaxtorTopicExtensions
 {
     /// <summary>
-    /// Declares the topics for one type of messages, which <see cref="INames.GetTopic"/> returns by key. Call it on each
-    /// node that publishes, subscribes, or hosts a subscribed actor.
+    /// Declares the topics for one type of messages, which <see cref="INames.GetTopic"/> returns by key. Call it on
+    /// each node that publishes, subscribes, or hosts a subscribed actor.
     /// </summary>
     /// <typeparam name="T">The type of the messages.</typeparam>
     /// <param name="services">The services.</param>

@@ -18,7 +18,7 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     /// <summary>The method that the process must have; null for none.</summary>
     public ContractMethod? Method { get; init; }
 
-    /// <summary>See <see cref="ClassStart.Chain"/>. A message that nothing awaits has no origin, and no chain.</summary>
+    /// <summary>See <see cref="ClassStart.Chain"/>. A message that nothing awaits has no origin or chain.</summary>
     public CallContext? Chain { get; } = CallOrigin.Current is null ? null : CallContext.CaptureChain();
 
     /// <summary>The start arguments, as nodes send them.</summary>

@@ -54,7 +54,7 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
         TopicRetries retries = new(service, Name, service.Node);
         while (true)
         {
-            ObjectDisposedException.ThrowIf(service.Runtime.IsAborted, typeof(PaxtorNode));
+            ObjectDisposedException.ThrowIf(service.Runtime.IsAborted, typeof(INames));
             try
             {
                 TopicPosition head = TopicPosition.Read(

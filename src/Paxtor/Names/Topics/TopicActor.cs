@@ -176,7 +176,7 @@ internal sealed class TopicActor(ProcessContext context)
 
     public ValueTask OnReminderAsync(Reminder reminder) => default;
 
-    /// <summary>Hands the topic over. Unlike <c>OnStopAsync</c>, it also runs if the node stops during the start.</summary>
+    /// <summary>Hands the topic over. Unlike <c>OnStopAsync</c>, it also runs after an interrupted start.</summary>
     public async ValueTask DisposeAsync()
     {
         TopicSubscriber[] offering = [.. subscribers.Values.Where(static s => s.OffersOn is not null)];
@@ -185,9 +185,9 @@ internal sealed class TopicActor(ProcessContext context)
             .. offering.DistinctBy(static s => s.OffersOn).Select(static s => s.WithdrawAsync()),
             .. offering.Select(static s => s.Delivery),
         ];
+        TimeSpan limit = StopTimeout + Name.Host.Loop.StallAllowance;
         if (replies is not [])
-            await Task.WhenAny(Task.WhenAll(replies), Task.Delay(StopTimeout, cell.Time, Name.Lost))
-                .ConfigureAwait(true);
+            await Task.WhenAny(Task.WhenAll(replies), Task.Delay(limit, cell.Time, Name.Lost)).ConfigureAwait(true);
         foreach (TopicSubscriber subscriber in subscribers.Values)
             subscriber.Cancel();
         if (ReferenceEquals(cell.ExitReason, IdleDeactivation.IdleReason))

@@ -14,7 +14,7 @@ namespace Paxtor.Names;
 /// <param name="floor">The earliest position from which it can serve a new reader.</param>
 internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPosition floor) : IThreadPoolWorkItem
 {
-    /// <summary>How long a feed, and a message in it, stay without a reader. Actors leave after each delivery.</summary>
+    /// <summary>How long a feed and its messages stay without a reader. Actors leave after each delivery.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource closed = new();

@@ -46,7 +46,7 @@ internal sealed class TopicFeeds<T>(NameService service, string name) : ITopicFe
     /// <summary>Adds a reader to the oldest feed that can serve it. Under the lock.</summary>
     public TopicFeed<T> Join(LockKey key, TopicReader<T> reader)
     {
-        ObjectDisposedException.ThrowIf(isClosed, typeof(PaxtorNode));
+        ObjectDisposedException.ThrowIf(isClosed, typeof(INames));
         if (!open.TryGetValue(key, out List<TopicFeed<T>>? all))
             open.Add(key, all = []);
         for (int i = 0; ; i++)

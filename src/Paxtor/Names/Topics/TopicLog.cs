@@ -131,7 +131,7 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
             {
                 if (position < head)
                     return;
-                ObjectDisposedException.ThrowIf(isClosed, typeof(PaxtorNode));
+                ObjectDisposedException.ThrowIf(isClosed, typeof(INames));
                 woken = waiter.Begin(runtime, cancellationToken);
                 waiters.Add(waiter);
             }

@@ -14,7 +14,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     private readonly CancellationTokenSource cancelled = new();
     private readonly NamedProcessSpec spec = SpecOf(topic.Runtime, actor);
 
-    /// <summary>The only activation that may have got the uncertain messages, and when it was first offered them.</summary>
+    /// <summary>The only activation that may have got the uncertain messages, and since when.</summary>
     private (Pid Pid, long At) offered;
 
     public TopicProgress Progress { get; set; }

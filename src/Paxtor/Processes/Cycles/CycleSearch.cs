@@ -1,6 +1,6 @@
 namespace Paxtor.Processes;
 
-/// <summary>Takes a <see cref="CycleProbe"/> along the slow calls of this node, and on to others. Thread-safe.</summary>
+/// <summary>Takes a <see cref="CycleProbe"/> along the slow calls of this node and others. Thread-safe.</summary>
 /// <remarks>
 /// It reports no cycle that did not exist: each call is checked before the probe follows it and after the probe has
 /// returned, and the probe's reply cannot overtake the call's, since both use one connection. So all were pending at

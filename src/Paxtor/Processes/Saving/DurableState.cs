@@ -124,7 +124,7 @@ public sealed class DurableState<T>
     /// Waits for earlier saves, computes the next state from the saved one, and saves it. So methods that interleave
     /// can change the state without losing each other's changes. <see cref="SaveAsync(T)"/> describes the exceptions.
     /// </summary>
-    /// <param name="update">Gets <see cref="Value"/>, and returns the next state. If it throws, nothing is saved.</param>
+    /// <param name="update">Makes the next state from the saved one. If it throws, nothing is saved.</param>
     /// <param name="changes">Changes of reminders, as for <see cref="SaveWithRemindersAsync"/>.</param>
     /// <returns>The state that it has saved.</returns>
     public async ValueTask<T> UpdateAsync(Func<T?, T> update, params ReminderChange[] changes)

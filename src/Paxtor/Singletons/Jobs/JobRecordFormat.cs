@@ -31,7 +31,11 @@ internal static class JobRecordFormat
             new JobRunProto(StoredTime.Write(run.Due), StoredTime.Write(run.Started), run.Duration?.Ticks ?? -1)
             {
                 Outcome = (int)(isCancelled ? ScheduledJobOutcome.Interrupted : run.Outcome),
-                Cancelled = isCancelled,
+                // A run that can be cancelled has the field already, so that its end does not grow the record.
+                Cancelled =
+                    isCancelled || (run.Outcome == ScheduledJobOutcome.Running && job.Stop != RunStop.Unwatched)
+                        ? isCancelled
+                        : null,
                 Trigger = (int)run.Trigger,
                 Attempt = run.Attempt,
                 Node = run.Node,

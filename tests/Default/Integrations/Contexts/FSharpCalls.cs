@@ -25,6 +25,14 @@ internal static class FSharpCalls
         caller.Call("Paxtor.whereIs", () => Functions.whereIs(node.Names.Name("f", spec), node.Processes));
         caller.Call("Paxtor.lookup", () => Functions.lookup("f", node.Names));
         caller.Call("Paxtor.removeName", () => Functions.removeName("none", node.Names));
+        caller.Call("Paxtor.update", () => Functions.update(0, FuncConvert.FromFunc<int, int>(static n => n), new()));
+        caller.Call("Paxtor.receive", () =>
+            Functions.receive(
+                FuncConvert.FromFunc<int, Task<Unit>>(static _ => Task.Run(static () => default(Unit)!)),
+                FuncConvert.FromFunc(static () => Task.Run(static () => default(Unit)!)),
+                new PaxtorTopicMessage<int>[] { new("k", 1), new("k") }.ToAsyncEnumerable()
+            )
+        );
         PaxtorNode other = caller.Call("Paxtor.node", () => Functions.node(
                 FuncConvert.FromAction<PaxtorOptions>(static options =>
                 {

@@ -75,6 +75,13 @@ internal static class ProcessCalls
         caller.Read("INames.ListAsync", () => names.ListAsync());
         caller.Call("INames.ListKeysAsync", () => names.ListKeysAsync<IAccount>());
         caller.Call("INames.GetRemindersAsync", () => names.GetRemindersAsync<IAccount>(key));
+        IPaxtorTopic<int> topic = names.GetTopic<int>(key);
+        caller.Call("IPaxtorTopic.AddSubscriberAsync", () => topic.AddSubscriberAsync<IAccount>(key));
+        caller.Call("IPaxtorTopic.RemoveSubscriberAsync", () => topic.RemoveSubscriberAsync<IAccount>(key));
+        var messages = caller.Call("IPaxtorTopic.SubscribeAsync", () => topic.SubscribeAsync());
+        caller.Call("IPaxtorTopic.PublishAsync", () =>
+            Task.WhenAll(messages.GetAsyncEnumerator().MoveNextAsync().AsTask(), topic.PublishAsync(1).AsTask())
+        );
         caller.Call("NameRegistry.LookupAsync", () => names.Temporary.LookupAsync(key));
         caller.Call("NameRegistry.IsAliveAsync", () => names.Temporary.IsAliveAsync(key));
         caller.Call("IProcessRegistry.WhereIsAsync", () => names.Temporary.WhereIsAsync((object)from.Name));
@@ -157,13 +164,22 @@ public interface IAccount
 
 /// <summary>Makes the calls that only a named process can make.</summary>
 [Process("contexts.account")]
-public sealed class Account(DurableState<int> state, ProcessContext context) : IAccount, IReminderHandler
+public sealed class Account(DurableState<int> state, ProcessContext context)
+    : IAccount,
+        IReminderHandler,
+        IPaxtorTopicHandler<int>
 {
     internal static BlockedCaller Caller { get; set; } = null!;
+
+    public ValueTask OnTopicMessageAsync(PaxtorTopicMessage<int> message, CancellationToken cancellationToken) =>
+        default;
 
     public Task SaveAsync()
     {
         Caller.Call("DurableState.SaveAsync", () => state.SaveAsync(1));
+        Caller.Call("DurableState.UpdateAsync", () =>
+            Task.WhenAll(state.UpdateAsync(static n => n + 1).AsTask(), state.UpdateAsync(static n => n + 1).AsTask())
+        );
         Caller.Call("ProcessContext.RemindAsync", () => context.RemindAsync("r", Schedule.In(TimeSpan.FromDays(1))));
         Caller.Call("DurableState.SaveWithRemindersAsync", () =>
             state.SaveWithRemindersAsync(2, ReminderChange.Forget("s"))

@@ -17,6 +17,7 @@ public sealed class PublicCallTests : IDisposable
         ["IProcessBody"] = Callback,
         ["IProcessStart"] = Callback,
         ["IProcessStop"] = Callback,
+        ["IPaxtorTopicHandler"] = Callback,
         ["IReminderHandler"] = Callback,
         ["IIncomingCallFilter"] = Callback,
         ["IOutgoingCallFilter"] = Callback,
@@ -50,10 +51,10 @@ public sealed class PublicCallTests : IDisposable
         PaxtorOptions voter = Options("a", PaxtorOptions.SingleQuorum);
         voter.Listen = $"127.0.0.1:{port}";
         voter.DataDirectory = Directory.CreateDirectory(folder["a"]).FullName;
-        voter.Processes.Add<Counter>().Add<Account>();
+        voter.Processes.Add<Counter>().Add<Account>().AddPaxtorTopic<int>("numbers");
         voter.Processes.CopyLocalMessages = true;
         PaxtorOptions other = Options("b", $"a@127.0.0.1:{port}");
-        other.Processes.AddClient<IAccount>("contexts.account");
+        other.Processes.AddClient<IAccount>("contexts.account").AddPaxtorTopic<int>("numbers", hostsTopics: false);
         PaxtorNode node = caller.Call("PaxtorNode.StartAsync", () => PaxtorNode.StartAsync(voter));
         PaxtorNode client = caller.Call("PaxtorNode.StartAsync", () => PaxtorNode.StartAsync(other));
         try

@@ -3,7 +3,7 @@ namespace Paxtor.Testing.Tests.Runs.Chains;
 [ProcessContract("follower")]
 internal interface IFollower
 {
-    /// <summary>Counts a visit, and calls the actors of a route one through the other. See <see cref="Follower.Of"/>.</summary>
+    /// <summary>Counts a visit, and calls the actors of a route one through the other.</summary>
     ValueTask VisitAsync(int[] route);
 
     ValueTask<int> CountAsync();
@@ -25,7 +25,7 @@ internal abstract class Follower(ProcessContext context, INames names, DurableSt
     public async ValueTask VisitAsync(int[] route)
     {
         await state.UpdateAsync(static n => n + 1);
-        await Task.Delay(TimeSpan.FromMilliseconds(20), context.Time);
+        await context.WorkAsync(20);
         // WhenAny hides that the call is awaited, as runtime async does.
         if (route is [int next, .. var rest])
             await await Task.WhenAny(
@@ -42,7 +42,7 @@ internal abstract class Follower(ProcessContext context, INames names, DurableSt
             async () =>
             {
                 await state.UpdateAsync(static n => n + 1);
-                await Task.Delay(TimeSpan.FromMilliseconds(workMs), context.Time);
+                await context.WorkAsync(workMs);
             },
             TimeSpan.Zero,
             TimeSpan.FromMilliseconds(periodMs),

@@ -26,7 +26,7 @@ internal sealed class TopicWorld(Random random, RunCounts counts)
 
     public void Check(bool holds, string violation) => Violation ??= holds ? null : violation;
 
-    /// <summary>Called when a subscription has begun. The next message of each publisher may have preceded it.</summary>
+    /// <summary>Called when a subscription has begun. The next message of each publisher may precede it.</summary>
     public void OnSubscribed(string name) => Ears[name] = new Ear([.. Published.Select(static n => n + 1)]);
 
     public void OnMessage(string name, PaxtorTopicMessage<Line> message)
@@ -111,7 +111,7 @@ internal sealed class Listener(
                     .AddSubscriberAsync<IListener>((seed, number), cancellationToken);
                 break;
             case < 10:
-                await Task.Delay(TimeSpan.FromMilliseconds(world.Random.Next(300)), context.Time, cancellationToken);
+                await context.WorkAsync(world.Random.Next(300));
                 break;
         }
     }
