@@ -126,23 +126,16 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
 
     private static IEnumerable<(string Relative, string Path)> NativeFiles(string root)
     {
-        foreach (string path in Directory.EnumerateFiles(root))
-        {
-            if (IsNative(path) && !RuntimeFiles.OfThisProcess.HasNative(path))
-                yield return (Path.GetFileName(path), path);
-        }
-
         string platforms = Path.Combine(root, "runtimes");
-        if (!Directory.Exists(platforms))
-            yield break;
-        foreach (string platform in Directory.EnumerateDirectories(platforms))
-        {
-            string native = Path.Combine(platform, "native");
-            if (!Directory.Exists(native))
-                continue;
-            foreach (string path in Directory.EnumerateFiles(native, "*", SearchOption.AllDirectories))
-                yield return (Path.GetRelativePath(root, path), path);
-        }
+        IEnumerable<string> ofPlatforms = (Directory.Exists(platforms) ? Directory.EnumerateDirectories(platforms) : [])
+            .Select(static p => Path.Combine(p, "native"))
+            .Where(Directory.Exists)
+            .SelectMany(static d => Directory.EnumerateFiles(d, "*", SearchOption.AllDirectories));
+        return Directory
+            .EnumerateFiles(root)
+            .Where(static p => IsNative(p) && !RuntimeFiles.OfThisProcess.HasNative(p))
+            .Concat(ofPlatforms)
+            .Select(p => (Path.GetRelativePath(root, p), p));
     }
 
     private static bool IsNative(string path) =>

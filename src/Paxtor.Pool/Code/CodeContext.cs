@@ -45,16 +45,10 @@ internal sealed class CodeContext : AssemblyLoadContext
         return path is null ? null : LoadFromAssemblyPath(path);
     }
 
-    protected override nint LoadUnmanagedDll(string unmanagedDllName)
-    {
-        foreach (string candidate in Variants(unmanagedDllName))
-        {
-            if (natives.TryGetValue(candidate, out string? path))
-                return LoadUnmanagedDllFromPath(path);
-        }
-
-        return 0;
-    }
+    protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
+        Variants(unmanagedDllName).FirstOrDefault(natives.ContainsKey) is { } name
+            ? LoadUnmanagedDllFromPath(natives[name])
+            : 0;
 
     // The names that the runtime itself would try.
     private static string[] Variants(string name)

@@ -24,16 +24,9 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
     public required IReadOnlyList<CodeFile> Files { get; init; }
 
     /// <summary>A hash of all files. Equal for the same files.</summary>
-    public string Hash
-    {
-        get
-        {
-            StringBuilder all = new();
-            foreach (CodeFile file in Files)
-                all.Append(file.Hash).Append(' ').Append(file.Path).Append('\n');
-            return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(all.ToString())));
-        }
-    }
+    public string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Listing)));
+
+    private string Listing => string.Concat(Files.Select(static f => $"{f.Hash} {f.Path}\n"));
 
     void IBuiltInPayload.Write(PayloadWriter writer)
     {

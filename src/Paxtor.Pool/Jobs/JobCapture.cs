@@ -214,7 +214,7 @@ internal static class ExpressionValues
                 return constructor.Invoke(Plain, null, AllOf(made.Arguments), null);
             case MethodCallExpression call when !call.Method.GetParameters().Any(static p => p.ParameterType.IsByRef):
                 return call.Method.Invoke(
-                    call.Object is null ? null : Target(call.Object, call.Method.Name),
+                    Target(call.Object, call.Method.Name),
                     Plain,
                     null,
                     AllOf(call.Arguments),

@@ -80,13 +80,7 @@ internal sealed class JobMethod
     /// <param name="receiverType">The type on which it is called. Null for a static method.</param>
     /// <param name="receiver">How the worker gets the receiver.</param>
     public static JobMethod Of(MethodInfo method, Type? receiverType, ReceiverKind receiver) =>
-        Known.TryGetValue((method, receiverType, receiver), out JobMethod? known)
-            ? known
-            : Known.GetOrAdd((method, receiverType, receiver), static key => new JobMethod(
-                key.Item1,
-                key.Item2,
-                key.Item3
-            ));
+        Known.GetOrAdd((method, receiverType, receiver), static key => new JobMethod(key.Item1, key.Item2, key.Item3));
 
     /// <summary>Checks that the serializer can write all types that are sent. Repeated checks are cheap.</summary>
     /// <param name="serializer">The serializer.</param>

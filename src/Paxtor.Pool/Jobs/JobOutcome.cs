@@ -4,8 +4,11 @@ using Paxtor.Processes;
 namespace Paxtor.Pool.Jobs;
 
 /// <summary>The end of a job, as its member reports it to the node that awaits the result.</summary>
-internal sealed class JobOutcome : IBuiltInPayload<JobOutcome>
+internal sealed class JobOutcome() : IBuiltInPayload<JobOutcome>
 {
+    public JobOutcome(JobRequest request, JobOutcomeKind kind, Pid pid)
+        : this() => (Number, Kind, Pid) = (request.Number, kind, pid);
+
     /// <summary>The job's number on the node that asked for it.</summary>
     public long Number { get; init; }
 

@@ -97,17 +97,9 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
     {
         lock (gate)
         {
-            List<long> unasked = [];
-            foreach (((string name, long incarnation), Ending known) in ending)
-            {
-                if (!known.IsAsked && string.Equals(name, node, StringComparison.Ordinal))
-                {
-                    known.IsAsked = true;
-                    unasked.Add(incarnation);
-                }
-            }
-
-            return unasked;
+            List<Ending> unasked = [.. ending.Values.Where(e => !e.IsAsked && e.Member.Node == node)];
+            unasked.ForEach(static e => e.IsAsked = true);
+            return unasked.ConvertAll(static e => e.Member.Incarnation);
         }
     }
 
@@ -162,15 +154,11 @@ internal sealed class MemberEndTimes(TimeProvider time, TimeSpan grace) : IDispo
         }
     }
 
-    /// <param name="member">The node.</param>
-    /// <param name="timer">Fires when the node has certainly ended.</param>
-    private sealed class Ending(PoolMemberInfo member, ITimer timer)
+    /// <param name="Member">The node.</param>
+    /// <param name="Timer">Fires when the node has certainly ended.</param>
+    private sealed record Ending(PoolMemberInfo Member, ITimer Timer)
     {
-        public PoolMemberInfo Member => member;
-
         public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public ITimer Timer { get; } = timer;
 
         public bool IsAsked { get; set; }
     }

@@ -156,40 +156,30 @@ internal static class MemberListFormat
         );
 
     /// <exception cref="FormatException">The text is malformed.</exception>
-    public static IReadOnlyList<PoolMemberInfo> Read(string text)
-    {
-        string[] lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        PoolMemberInfo[] members = new PoolMemberInfo[lines.Length];
-        for (int i = 0; i < lines.Length; i++)
-        {
-            bool isDraining = lines[i][0] == Draining;
-            string[] parts = lines[i][(isDraining ? 1 : 0)..].Split(' ');
-            ushort port = 0;
-            if (
-                parts.Length is not (3 or 4 or 5)
-                || !int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out int role)
-                || !Enum.IsDefined((PoolRole)role)
-                || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out long incarnation)
-                || (
-                    parts.Length > 3
-                    && !ushort.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out port)
-                )
-                || (parts.Length == 5 && !IsWorkerId(parts[4]))
-            )
-                throw new FormatException($"'{lines[i]}' is not a valid pool member entry.");
-            members[i] = new PoolMemberInfo(
-                parts[2],
-                (PoolRole)role,
-                incarnation,
-                port,
-                parts.Length == 5 ? parts[4] : ""
-            )
-            {
-                IsDraining = isDraining,
-            };
-        }
+    public static IReadOnlyList<PoolMemberInfo> Read(string text) =>
+        Array.ConvertAll(text.Split('\n', StringSplitOptions.RemoveEmptyEntries), ReadLine);
 
-        return members;
+    private static PoolMemberInfo ReadLine(string line)
+    {
+        bool isDraining = line[0] == Draining;
+        string[] parts = line[(isDraining ? 1 : 0)..].Split(' ');
+        ushort port = 0;
+        if (
+            parts.Length is not (3 or 4 or 5)
+            || !int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out int role)
+            || !Enum.IsDefined((PoolRole)role)
+            || !long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out long incarnation)
+            || (
+                parts.Length > 3
+                && !ushort.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out port)
+            )
+            || (parts.Length == 5 && !IsWorkerId(parts[4]))
+        )
+            throw new FormatException($"'{line}' is not a valid pool member entry.");
+        return new PoolMemberInfo(parts[2], (PoolRole)role, incarnation, port, parts.Length == 5 ? parts[4] : "")
+        {
+            IsDraining = isDraining,
+        };
     }
 
     /// <summary>Whether a text can be the id of a worker. It stands in the scripts of shells.</summary>

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Pool.Files;
-using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Workers;
 using Paxtor.Transport;
 

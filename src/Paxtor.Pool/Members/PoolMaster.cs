@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Workers;
 using Paxtor.Pools;
-using Paxtor.Transport;
 
 namespace Paxtor.Pool.Members;
 
@@ -444,19 +443,16 @@ internal sealed partial class PoolMaster
     )
     {
         StartOptions there = new() { Node = node, Timeout = options.StartTimeout };
+        Task StartAsync(ProcessSpec spec) => processes.StartAsync(spec, there, cancellationToken);
         try
         {
             try
             {
-                await processes
-                    .StartAsync(ProcessSpec.For<AttachedMember>(settings), there, cancellationToken)
-                    .ConfigureAwait(false);
+                await StartAsync(ProcessSpec.For<AttachedMember>(settings)).ConfigureAwait(false);
             }
             catch (ContractException)
             {
-                await processes
-                    .StartAsync(ProcessSpec.For<CodeAcceptingMember>(settings), there, cancellationToken)
-                    .ConfigureAwait(false);
+                await StartAsync(ProcessSpec.For<CodeAcceptingMember>(settings)).ConfigureAwait(false);
             }
         }
         catch (ContractException e)

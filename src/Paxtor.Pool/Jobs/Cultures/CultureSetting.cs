@@ -49,7 +49,7 @@ internal sealed record CultureSetting(int Field, Func<CultureInfo, string> Get, 
         Numbers(27, f => Text(f.NumberGroupSizes), (f, v) => f.NumberGroupSizes = Sizes(v)),
         Numbers(28, f => Text(f.CurrencyGroupSizes), (f, v) => f.CurrencyGroupSizes = Sizes(v)),
         Numbers(29, f => Text(f.PercentGroupSizes), (f, v) => f.PercentGroupSizes = Sizes(v)),
-        Texts(30, f => f.ListSeparator, (f, v) => f.ListSeparator = v),
+        new(30, c => c.TextInfo.ListSeparator, (c, v) => c.TextInfo.ListSeparator = v),
         Dates(31, f => f.DateSeparator, (f, v) => f.DateSeparator = v),
         Dates(32, f => f.TimeSeparator, (f, v) => f.TimeSeparator = v),
         Dates(33, f => f.AMDesignator, (f, v) => f.AMDesignator = v),
@@ -102,9 +102,6 @@ internal sealed record CultureSetting(int Field, Func<CultureInfo, string> Get, 
         Func<DateTimeFormatInfo, string> get,
         Action<DateTimeFormatInfo, string> set
     ) => new(field, c => get(c.DateTimeFormat), (c, v) => set(c.DateTimeFormat, v));
-
-    private static CultureSetting Texts(int field, Func<TextInfo, string> get, Action<TextInfo, string> set) =>
-        new(field, c => get(c.TextInfo), (c, v) => set(c.TextInfo, v));
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 

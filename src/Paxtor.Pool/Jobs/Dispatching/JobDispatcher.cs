@@ -294,11 +294,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     }
 
     /// <summary>Records that a job begins, and that no other job runs beside it.</summary>
-    public void BeginsAlone(long number)
-    {
-        if (memberOf.TryGetValue(number, out MemberJobs? memberJobs))
-            memberJobs.BeginsAlone(number);
-    }
+    public void BeginsAlone(long number) => Find(number)?.HasBegunAlone = true;
 
     /// <summary>Records the end of a job that this member asked for.</summary>
     public void Ended(JobOutcome outcome)
@@ -317,9 +313,9 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
 
     /// <summary>Adds a piece of a large result. Returns false if the result is no longer awaited.</summary>
     public bool AddPiece(long number, int length, int offset, ReadOnlySpan<byte> piece) =>
-        memberOf.TryGetValue(number, out MemberJobs? memberJobs)
-        && memberJobs.Find(number) is { } job
-        && job.AddPiece(length, offset, piece);
+        Find(number)?.AddPiece(length, offset, piece) == true;
+
+    private PendingJob? Find(long number) => memberOf.GetValueOrDefault(number)?.Find(number);
 
     private async Task StartForResultAsync(JobPlacement placement, JobRequest request, PendingJob pending)
     {

@@ -1,6 +1,5 @@
 using Paxtor.Pool.Load;
 using Paxtor.Pool.Members;
-using Paxtor.Processes;
 
 namespace Paxtor.Pool.Jobs;
 
@@ -98,21 +97,11 @@ internal sealed class JobPlacer(PoolNode localMember, LoadBalancer balancer)
     public bool IsWorker(string node) => localMember.Find(node) is { Role: PoolRole.Worker };
 
     /// <summary>Returns how many slots of other workers are free.</summary>
-    public int IdleSlotsElsewhere()
-    {
-        int idle = 0;
-        foreach (MemberLoadView member in balancer.Read())
-        {
-            if (
-                member is { Report: { } report, Backlog: { } backlog }
-                && !string.Equals(member.Node, localMember.Name, StringComparison.Ordinal)
-                && IsWorker(member.Node)
-            )
-                idle += Math.Max(0, (int)(report.Cores - backlog));
-        }
-
-        return idle;
-    }
+    public int IdleSlotsElsewhere() =>
+        balancer
+            .Read()
+            .Where(m => m.Node != localMember.Name && IsWorker(m.Node))
+            .Sum(static m => m.Report?.Cores - m.Backlog is { } idle ? Math.Max(0, (int)idle) : 0);
 
     /// <summary>The other members that would refuse a method, as far as this member knows. Null for none.</summary>
     /// <param name="method">The method. Null if it differs from job to job.</param>

@@ -30,16 +30,6 @@ internal sealed class MemberJobs(string node, long incarnation)
             return jobs.Remove(number, out PendingJob? job) ? job : null;
     }
 
-    /// <summary>Records that a job has begun beside which no other runs.</summary>
-    public void BeginsAlone(long number)
-    {
-        lock (jobs)
-        {
-            if (jobs.TryGetValue(number, out PendingJob? job))
-                job.HasBegunAlone = true;
-        }
-    }
-
     public PendingJob? Find(long number)
     {
         lock (jobs)

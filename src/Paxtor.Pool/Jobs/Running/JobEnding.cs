@@ -264,11 +264,8 @@ internal sealed class JobEnding(JobRequest request)
             IsGivenUp = true;
             return isTimedOut
                 ? TimedOut(running.Pid, done)
-                : new JobOutcome
+                : new JobOutcome(Request, JobOutcomeKind.ExitRequested, running.Pid)
                 {
-                    Number = Request.Number,
-                    Kind = JobOutcomeKind.ExitRequested,
-                    Pid = running.Pid,
                     Reason = running.ExitReason,
                     Remark = done,
                     MayRun = true,
@@ -277,12 +274,9 @@ internal sealed class JobEnding(JobRequest request)
     }
 
     private JobOutcome TimedOut(Pid pid, string done) =>
-        new()
+        new(Request, JobOutcomeKind.TimedOut, pid)
         {
-            Number = Request.Number,
-            Kind = JobOutcomeKind.TimedOut,
             Timeout = Request.Timeout ?? default,
-            Pid = pid,
             Fault = FaultInfo.Of(new JobTimeoutException(Request.Timeout ?? default, pid, Method, done)),
             Remark = done,
             MayRun = IsGivenUp,

@@ -58,11 +58,8 @@ internal sealed class JobRun(
     private JobOutcome Ended(JobOutcomeKind kind, ReadOnlyMemory<byte> result, Exception? error)
     {
         FaultInfo? fault = error is null ? null : FaultInfo.Of(error);
-        return new JobOutcome
+        return new JobOutcome(request, kind, process.Self)
         {
-            Number = request.Number,
-            Kind = kind,
-            Pid = process.Self,
             Result = result,
             Fault = fault,
             Exception =

@@ -131,13 +131,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
             return false;
         if (awaited.TryRemove((request.Origin, request.Number), out _))
         {
-            JobOutcome outcome = new()
-            {
-                Number = request.Number,
-                Kind = JobOutcomeKind.GivenBack,
-                Pid = process.Pid,
-                Load = Queue.Report(),
-            };
+            JobOutcome outcome = new(request, JobOutcomeKind.GivenBack, process.Pid) { Load = Queue.Report() };
             _ = ReportAsync(request.Origin, outcome);
         }
 
@@ -304,20 +298,8 @@ internal sealed partial class JobRunner : IAsyncDisposable
 #pragma warning restore CA1031
         {
             return e is OperationCanceledException && IsExitRequested(process)
-                ? new JobOutcome
-                {
-                    Number = request.Number,
-                    Kind = JobOutcomeKind.ExitRequested,
-                    Pid = process.Self,
-                    Reason = ReasonOf(process),
-                }
-                : new JobOutcome
-                {
-                    Number = request.Number,
-                    Kind = JobOutcomeKind.NoCode,
-                    Pid = process.Self,
-                    Fault = FaultInfo.Of(e),
-                };
+                ? new JobOutcome(request, JobOutcomeKind.ExitRequested, process.Self) { Reason = ReasonOf(process) }
+                : new JobOutcome(request, JobOutcomeKind.NoCode, process.Self) { Fault = FaultInfo.Of(e) };
         }
 
         return await run.RunAsync().ConfigureAwait(false);
@@ -339,19 +321,14 @@ internal sealed partial class JobRunner : IAsyncDisposable
     {
         if (request.Number == 0 || !awaited.TryRemove((request.Origin, request.Number), out _))
             return;
-        await ReportAsync(
-                request.Origin,
-                new JobOutcome
-                {
-                    Number = request.Number,
-                    Kind = reason.Fault is null ? JobOutcomeKind.ExitRequested : JobOutcomeKind.Threw,
-                    Pid = pid,
-                    Fault = reason.Fault,
-                    Reason = reason,
-                    Load = Queue.Report(),
-                }
-            )
-            .ConfigureAwait(false);
+        JobOutcomeKind kind = reason.Fault is null ? JobOutcomeKind.ExitRequested : JobOutcomeKind.Threw;
+        JobOutcome outcome = new(request, kind, pid)
+        {
+            Fault = reason.Fault,
+            Reason = reason,
+            Load = Queue.Report(),
+        };
+        await ReportAsync(request.Origin, outcome).ConfigureAwait(false);
     }
 
     public async ValueTask DisposeAsync()

@@ -156,17 +156,7 @@ internal sealed class JobScheduler : TaskScheduler, IOwnPlace, IDisposable
     // rests.
     private bool IsSurplus() => threads.Count > Processors && threads.Count - Blocked() > Processors;
 
-    private int Blocked()
-    {
-        int blocked = 0;
-        foreach (Thread thread in threads)
-        {
-            if (thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin))
-                blocked++;
-        }
-
-        return blocked;
-    }
+    private int Blocked() => threads.Count(static t => t.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
 
     private void Keep()
     {
