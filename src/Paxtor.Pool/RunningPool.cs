@@ -1,3 +1,4 @@
+using Paxtor.Pool.Load;
 using Paxtor.Pools;
 
 namespace Paxtor.Pool;

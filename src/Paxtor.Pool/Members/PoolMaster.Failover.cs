@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Pool.Files;
+using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Workers;
 using Paxtor.Transport;
 

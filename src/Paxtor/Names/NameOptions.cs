@@ -139,24 +139,15 @@ public sealed record NameOptions
     {
         ReminderRetries?.Validate();
         if (MaxStateBytes < 1 || (StateStore is null && MaxStateBytes > 1_000_000))
-            throw new ArgumentOutOfRangeException(
-                null,
+            throw Invalid(
+                nameof(MaxStateBytes),
                 MaxStateBytes,
-                $"{nameof(NameOptions)}.{nameof(MaxStateBytes)} must be between 1 and 1,000,000. Larger states require "
-                    + $"a {nameof(StateStore)}, such as Paxtor.PostgreSql."
+                $"between 1 and 1,000,000. Larger states require a {nameof(StateStore)}, such as Paxtor.PostgreSql"
             );
         if (StartTimeout <= TimeSpan.Zero && StartTimeout != Timeout.InfiniteTimeSpan)
-            throw new ArgumentOutOfRangeException(
-                null,
-                StartTimeout,
-                $"{nameof(NameOptions)}.{nameof(StartTimeout)} must be greater than zero, or infinite."
-            );
+            throw Invalid(nameof(StartTimeout), StartTimeout, "greater than zero, or infinite");
         if (Restart is not (NameRestart.Temporary or NameRestart.Permanent))
-            throw new ArgumentOutOfRangeException(
-                null,
-                Restart,
-                $"{nameof(NameOptions)}.{nameof(Restart)} must be Temporary or Permanent."
-            );
+            throw Invalid(nameof(Restart), Restart, "Temporary or Permanent");
         ValidateIdleTimeout(Restart);
     }
 
@@ -165,11 +156,7 @@ public sealed record NameOptions
         if (IdleTimeout is not { } idle || idle == Timeout.InfiniteTimeSpan)
             return;
         if (idle < ShortestIdleTimeout || idle > LongestIdleTimeout)
-            throw new ArgumentOutOfRangeException(
-                null,
-                idle,
-                $"{nameof(NameOptions)}.{nameof(IdleTimeout)} must be between 1 second and 365 days, or infinite."
-            );
+            throw Invalid(nameof(IdleTimeout), idle, "between 1 second and 365 days, or infinite");
         if (restart == NameRestart.Permanent)
             throw new ArgumentException(
                 $"{nameof(NameOptions)}.{nameof(IdleTimeout)} cannot be set for a permanent actor, which restarts "
@@ -187,6 +174,9 @@ public sealed record NameOptions
         : TimeSpan.FromMilliseconds(
             Math.Clamp(ms, ShortestIdleTimeout.TotalMilliseconds, LongestIdleTimeout.TotalMilliseconds)
         );
+
+    internal static ArgumentOutOfRangeException Invalid(string option, object value, string range) =>
+        new(null, value, $"{nameof(NameOptions)}.{option} must be {range}.");
 }
 
 /// <summary>A node that can start the process of a name.</summary>

@@ -12,8 +12,6 @@ public abstract class NameRegistry : IProcessRegistry
 
     private protected NameRegistry(NodeNames names) => this.names = names;
 
-    private protected NodeNames Names => names;
-
     private protected abstract NameRestart Restart { get; }
 
     /// <summary>

@@ -200,8 +200,4 @@ internal sealed class UnsentCall : ProcessMessage, IMailbox, IDisposable
     }
 
     public void Dispose() => budget.Remove(this, this);
-
-    public override bool Run(ProcessCell cell) => throw new InvalidOperationException("This is no message.");
-
-    public override void Reject(Pid pid) => throw new InvalidOperationException("This is no message.");
 }

@@ -287,12 +287,7 @@ internal sealed class NameService : IClusterNames
         try
         {
             StartNameReply reply = await Moves.StartAsync(request, address.Link.Name).ConfigureAwait(false);
-            ProtoWriter writer = new(128);
-            StartNameReplyCodec.Write(
-                writer,
-                Idle.TimeoutOf(request) is { } idle ? reply with { IdleTimeout = idle } : reply
-            );
-            address.Payload(writer.Written);
+            Reply(address, Idle.TimeoutOf(request) is { } idle ? reply with { IdleTimeout = idle } : reply);
         }
         catch (LimitReachedException e)
         {
@@ -301,25 +296,22 @@ internal sealed class NameService : IClusterNames
         catch (AccessDeniedException e)
         {
             // Another node may have the rights that this one lacks.
-            ProtoWriter writer = new(128);
-            StartNameReplyCodec.Write(
-                writer,
-                new StartNameReply(StartNameOutcome.Leaving, Text: e.Message, Names: Host.Count)
-            );
-            address.Payload(writer.Written);
+            Reply(address, new StartNameReply(StartNameOutcome.Leaving, Text: e.Message, Names: Host.Count));
         }
         catch (PaxtorException e)
         {
+            // Serializing a cause runs code of the application, which must stay off the loop.
             if (e.InnerException is null)
                 address.NotStarted(e);
             else
-                Runtime.Scheduler.Queue(new FailedStart(address, e));
+                Runtime.Scheduler.Queue(address.NotStarted, e);
         }
     }
 
-    /// <summary>Sends an error off the loop, because serializing its cause runs code of the application.</summary>
-    private sealed class FailedStart(ReplyAddress address, PaxtorException error) : IThreadPoolWorkItem
+    private static void Reply(ReplyAddress address, StartNameReply reply)
     {
-        public void Execute() => address.NotStarted(error);
+        ProtoWriter writer = new(128);
+        StartNameReplyCodec.Write(writer, reply);
+        address.Payload(writer.Written);
     }
 }

@@ -66,7 +66,7 @@ internal sealed class NamedEndpoint(
     public override ValueTask CallAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
     {
         if (DirectTarget is not { } resolved || !resolved.Has<TContract>(TRequest.Method))
-            return IgnoreAsync(
+            return Nothing.IgnoreAsync(
                 FindAndCallAsync<TContract, TRequest, Nothing>(request, null, null, 0, cancellationToken)
             );
         if (resolved.Cell is { } cell)
@@ -85,7 +85,7 @@ internal sealed class NamedEndpoint(
                 cancellationToken
             );
         Forget(resolved);
-        return IgnoreAsync(
+        return Nothing.IgnoreAsync(
             FindAndCallAsync<TContract, TRequest, Nothing>(request, resolved, null, 0, cancellationToken)
         );
     }
@@ -125,7 +125,7 @@ internal sealed class NamedEndpoint(
             || !LocalCalls.Send<TContract, TRequest>(runtime, cell, request, byName: true)
         )
         {
-            names.SendQueues.Add(spec, ToQueuedMessage<TContract, TRequest>(request));
+            names.SendQueues.Add(spec, new QueuedMessage<TContract, TRequest>(this, spec, request));
         }
     }
 
@@ -303,18 +303,13 @@ internal sealed class NamedEndpoint(
         }
     }
 
-    /// <summary>Makes the message that waits in the send queue until the process is found.</summary>
-    private QueuedMessage<TContract, TRequest> ToQueuedMessage<TContract, TRequest>(in TRequest request)
-        where TContract : class
-        where TRequest : struct, ISendRequest<TRequest, TContract> => new(this, spec, request);
-
     private ValueTask FindAndSendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
         where TContract : class
         where TRequest : struct, ISendRequest<TRequest, TContract>
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled(cancellationToken);
-        QueuedMessage<TContract, TRequest> message = ToQueuedMessage<TContract, TRequest>(request);
+        QueuedMessage<TContract, TRequest> message = new(this, spec, request);
         ValueTask sent = message.Begin(cancellationToken);
         try
         {
@@ -537,9 +532,6 @@ internal sealed class NamedEndpoint(
 
         return true;
     }
-
-    private static async ValueTask IgnoreAsync(ValueTask<Nothing> answer) =>
-        await answer.ConfigureAwait(OwnContext.IsCurrent);
 }
 
 /// <summary>The process that a name was resolved to, and the endpoint for calls to it.</summary>
@@ -557,7 +549,6 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
     private readonly bool isRemote = !owner.Runtime.IsOfThisNode(pid);
     private bool hasContract;
     private ProcessEndpoint? endpoint;
-    private volatile NameWatch? watch;
 
     public Pid Pid => pid;
 
@@ -573,11 +564,7 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
     public bool HasLostName => isRemote && member is not { HasLeft: false };
 
     /// <summary>The monitor of the process, if it is on another node; null before the first one-way message.</summary>
-    public NameWatch? Watch
-    {
-        get => watch;
-        set => watch = value;
-    }
+    public volatile NameWatch? Watch;
 
     /// <summary>Whether the class of the process has a method of the endpoint's contract, as far as is known.</summary>
     public bool Has<TContract>(ContractMethod method)
@@ -590,7 +577,7 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
         );
 
     /// <summary>Whether the process is on another node and runs, as far as its monitor has reported.</summary>
-    public bool TryUseWatch() => watch?.TryUse() == true;
+    public bool TryUseWatch() => Watch?.TryUse() == true;
 
     /// <inheritdoc/>
     public override void Take<TContract, TRequest, TResult>(
@@ -619,8 +606,7 @@ internal sealed class QueuedMessage<TContract, TRequest>(NamedEndpoint owner, Na
     public ValueTask Begin(CancellationToken cancellationToken)
     {
         isAwaited = true;
-        Begin(owner.Runtime.Sweeper, long.MaxValue, cancellationToken);
-        return new ValueTask(this, Token);
+        return BeginUntimed(owner.Runtime, cancellationToken);
     }
 
     public override async ValueTask<bool> DeliverAsync(long progressAt)
@@ -682,21 +668,12 @@ internal sealed class ResendableCall<TContract, TRequest, TResult>(
     /// <inheritdoc/>
     public override bool TryTake(PendingReply<TResult> call, Exception error)
     {
-        switch (error)
-        {
-            case ProcessNotFoundException:
-                break;
-            case NodeUnreachableException e:
-                unreachable = e;
-                break;
-            case CallInterruptedException:
-                // The process may have handled it, so this call ends. The next call looks the name up again.
-                owner.Forget(resolved);
-                return false;
-            default:
-                return false;
-        }
-
+        // The process may have handled it, so this call ends. The next call looks the name up again.
+        if (error is CallInterruptedException)
+            owner.Forget(resolved);
+        if (error is not (ProcessNotFoundException or NodeUnreachableException))
+            return false;
+        unreachable = error as NodeUnreachableException;
         this.call = call;
         owner.Runtime.Scheduler.Queue(this);
         return true;

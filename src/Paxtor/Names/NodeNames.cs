@@ -58,15 +58,6 @@ internal sealed class NodeNames : INames
             ? Permanent.Via(key, spec, options)
             : Temporary.Via(key, spec, options);
 
-    public Task<Pid?> LookupAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class => LookupAsync(Name<TContract>(key), cancellationToken);
-
-    public Task<bool> IsAliveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class => IsAliveAsync(Name<TContract>(key), cancellationToken);
-
-    public Task<bool> RemoveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class => RemoveAsync(((NamedProcessSpec)Name<TContract>(key).Key!).Key, cancellationToken);
-
     public Task<Pid?> LookupAsync(LockKey key, CancellationToken cancellationToken = default) =>
         LookupAsync(key, null, cancellationToken);
 
@@ -195,13 +186,6 @@ internal sealed class NodeNames : INames
             .ReadAsync(after, cancellationToken)
             .ConfigureAwait(OwnContext.IsCurrent);
     }
-
-    public Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync<TContract>(
-        LockKey key,
-        CancellationToken cancellationToken = default
-    )
-        where TContract : class =>
-        GetRemindersAsync(((NamedProcessSpec)Name<TContract>(key).Key!).Key, cancellationToken);
 
     public async Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync(
         LockKey key,

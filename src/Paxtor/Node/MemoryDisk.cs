@@ -29,23 +29,16 @@ internal sealed class MemoryDisk : IDisk
         return files.TryAdd(name, file) ? file : throw new IOException($"The file '{name}' already exists.");
     }
 
-    public IDiskFile Open(string name) =>
-        files.TryGetValue(name, out MemoryFile? file)
-            ? file
-            : throw new FileNotFoundException($"There is no file '{name}'.", name);
+    public IDiskFile Open(string name) => files.TryGetValue(name, out MemoryFile? file) ? file : throw Missing(name);
 
     public void Delete(string name)
     {
         if (!files.Remove(name))
-            throw new FileNotFoundException($"There is no file '{name}'.", name);
+            throw Missing(name);
     }
 
-    public void Rename(string from, string to)
-    {
-        if (!files.Remove(from, out MemoryFile? file))
-            throw new FileNotFoundException($"There is no file '{from}'.", from);
-        files[to] = file;
-    }
+    public void Rename(string from, string to) =>
+        files[to] = files.Remove(from, out MemoryFile? file) ? file : throw Missing(from);
 
     public void SyncDirectory()
     {
@@ -53,6 +46,8 @@ internal sealed class MemoryDisk : IDisk
     }
 
     public void Dispose() => files.Clear();
+
+    private static FileNotFoundException Missing(string name) => new($"There is no file '{name}'.", name);
 
     /// <summary>
     /// A file that stores only the pages that were written. The others are read as zeros and use no memory, because

@@ -1,5 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Pool.Code;
+using Paxtor.Pool.Members;
 using Paxtor.Pool.Output;
+using Paxtor.Pool.Values;
 using Paxtor.Processes;
 
 namespace Paxtor.Pool.Jobs;

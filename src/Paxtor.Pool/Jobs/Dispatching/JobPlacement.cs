@@ -1,3 +1,4 @@
+using Paxtor.Pool.Code;
 using Paxtor.Pool.Load;
 
 namespace Paxtor.Pool.Jobs;

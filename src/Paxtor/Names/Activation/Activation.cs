@@ -8,9 +8,8 @@ namespace Paxtor.Names;
 /// <summary>
 /// A virtual actor that runs, or is about to start, on this node. On the loop, except for members that say otherwise.
 /// </summary>
-internal class Activation : SessionResource, IProcessTenure
+internal class Activation(NameHost host, StartNameRequest request) : SessionResource, IProcessTenure
 {
-    private readonly NameHost host;
     private TwoStepCancellation? lostSource;
     private ProcessCell? cell;
     private Session? session;
@@ -21,15 +20,8 @@ internal class Activation : SessionResource, IProcessTenure
     private bool needsNoForwarder;
     private long usedAt;
 
-    public Activation(NameHost host, StartNameRequest request)
-    {
-        this.host = host;
-        Request = request;
-        Started = new LoopBroadcast<StartNameReply>(host.Loop);
-    }
-
     /// <summary>The request that started it. A node that takes the name over starts the same process by it.</summary>
-    public StartNameRequest Request { get; set; }
+    public StartNameRequest Request { get; set; } = request;
 
     public LockKey Key => Request.Key;
 
@@ -57,7 +49,7 @@ internal class Activation : SessionResource, IProcessTenure
     /// Gives the reply to all callers that wait for the start: the process runs, did not start, or another process has
     /// the name. Null once the process runs, to save memory: a node may have very many names.
     /// </summary>
-    public LoopBroadcast<StartNameReply>? Started { get; private set; }
+    public LoopBroadcast<StartNameReply>? Started { get; private set; } = new(host.Loop);
 
     /// <summary>Completes when this node has released the name. Null while no code waits for that.</summary>
     public LoopBroadcast<bool>? Released { get; private set; }

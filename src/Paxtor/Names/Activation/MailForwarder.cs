@@ -124,17 +124,8 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
     /// <summary>Gives the messages to the next process, which is on this node and has not begun.</summary>
     public void GiveTo(ProcessCell cell)
     {
-        Queue<ProcessMessage> rest = [];
-        List<ProcessMessage> given = new(queue.Count);
-        foreach (ProcessMessage message in queue)
-        {
-            if (message is OneWayMessage)
-                given.Add(message);
-            else
-                rest.Enqueue(message);
-        }
-
-        queue = rest;
+        List<OneWayMessage> given = [.. queue.OfType<OneWayMessage>()];
+        queue = new(queue.Where(static m => m is not OneWayMessage));
         next = cell.Pid;
         for (int i = 0; i < given.Count; i++)
         {
@@ -347,8 +338,6 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
 
     private sealed class QueueMark(Action action) : ProcessMessage
     {
-        public override bool Run(ProcessCell cell) => throw new InvalidOperationException("A mark is in no mailbox.");
-
         public override void Reject(Pid pid) => action();
     }
 }

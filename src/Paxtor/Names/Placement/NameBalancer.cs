@@ -1,4 +1,3 @@
-using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Loop;
@@ -18,7 +17,7 @@ namespace Paxtor.Names;
 /// message, and calls that arrive later go to the next process, as when a node leaves (<see cref="NameHandover"/>).
 /// </para>
 /// </remarks>
-internal sealed class NameBalancer
+internal sealed class NameBalancer(NameService service, SessionManager sessions)
 {
     /// <summary>The time without moves after a node that hosts names has come or gone.</summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromMinutes(1);
@@ -42,28 +41,18 @@ internal sealed class NameBalancer
     /// <summary>The most nodes that are asked in a round. They are chosen by chance.</summary>
     private const int MaxAsked = 32;
 
-    private readonly NameService service;
-    private readonly SessionManager sessions;
-    private readonly Dictionary<string, ProcessDeclaration> classes;
-    private readonly LoopAutoResetEvent wake;
+    private readonly Dictionary<string, ProcessDeclaration> classes = service
+        .Runtime.Declarations.All.Where(static d =>
+            d is { Info.StateType: not null, Names: { Stays: false, Placement: null } }
+        )
+        .ToDictionary(static d => d.Name, StringComparer.Ordinal);
+    private readonly LoopAutoResetEvent wake = new(service.Loop);
     private Member[] hosts = [];
     private long quietUntil;
 
     /// <summary>The number of names that have moved since the counts were even.</summary>
     private int moved;
     private bool closed;
-
-    public NameBalancer(NameService service, SessionManager sessions)
-    {
-        this.service = service;
-        this.sessions = sessions;
-        wake = new LoopAutoResetEvent(Loop);
-        classes = service
-            .Runtime.Declarations.All.Where(static d =>
-                d is { Info.StateType: not null, Names: { Stays: false, Placement: null } }
-            )
-            .ToDictionary(static d => d.Name, StringComparer.Ordinal);
-    }
 
     private EventLoop Loop => service.Loop;
 
@@ -260,17 +249,13 @@ internal sealed class NameBalancer
     }
 
     /// <summary>A node that can take names.</summary>
-    private sealed class NameTaker(string node, PeerAccess access, NameCount count)
+    private sealed record NameTaker(string Node, PeerAccess Access, NameCount Count)
     {
-        public string Node => node;
-
-        public PeerAccess Access => access;
-
         /// <summary>The number of its names, with those that are on their way to it.</summary>
-        public int Names { get; set; } = count.Names;
+        public int Names { get; set; } = Count.Names;
 
         /// <summary>Whether it can start a class with the states that this node may have saved.</summary>
         public bool Declares(ProcessDeclaration type) =>
-            count.Classes.TryGetValue(ClassId.Of(type.Name), out int version) && version >= type.Info.StateVersion;
+            Count.Classes.TryGetValue(ClassId.Of(type.Name), out int version) && version >= type.Info.StateVersion;
     }
 }

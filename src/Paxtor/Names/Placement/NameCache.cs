@@ -185,7 +185,7 @@ internal sealed class NameWatches : IDisposable
         }
 
         // Not on the sender's context, which may be that of a process that waits for this.
-        runtime.Scheduler.Queue(new WorkItem(() => SettleAsync(key, ended, earlier, done)));
+        runtime.Scheduler.Queue(w => _ = w.SettleAsync(key, ended, earlier, done), this);
     }
 
     /// <summary>
@@ -255,11 +255,6 @@ internal sealed class NameWatches : IDisposable
         cache.Drop(spec, pid);
         watch.Reason = reason;
     }
-
-    private sealed class WorkItem(Func<Task> code) : IThreadPoolWorkItem
-    {
-        public void Execute() => _ = code();
-    }
 }
 
 /// <summary>The monitor of one process. Thread-safe.</summary>
@@ -271,8 +266,6 @@ internal sealed class NameWatch
 
     private readonly CancellationTokenSource dropped = new();
     private int use = Used;
-    private volatile ExitReason? reason;
-    private volatile bool isConfirmed;
     private bool isOver;
 
     /// <summary>
@@ -287,25 +280,17 @@ internal sealed class NameWatch
     public CancellationToken Dropped => dropped.Token;
 
     /// <summary>Whether the process ran when it was already monitored.</summary>
-    public bool IsConfirmed
-    {
-        get => isConfirmed;
-        set => isConfirmed = value;
-    }
+    public volatile bool IsConfirmed;
 
     /// <summary>
     /// The exit reason of the process, or the reason why nothing is known of it any more. Null while it runs.
     /// </summary>
-    public ExitReason? Reason
-    {
-        get => reason;
-        set => reason = value;
-    }
+    public volatile ExitReason? Reason;
 
     /// <summary>Whether a message can be sent to the process. The monitor then stays for a minute at least.</summary>
     public bool TryUse() =>
-        isConfirmed
-        && reason is null
+        IsConfirmed
+        && Reason is null
         && (Volatile.Read(ref use) == Used || Interlocked.CompareExchange(ref use, Used, Unused) != Ended);
 
     /// <summary>Ends the monitor if it was not used since the last call.</summary>

@@ -37,14 +37,7 @@ internal static class RendezvousHash
         IReadOnlySet<string>? lesser = null
     )
     {
-        Member? own = null;
-        foreach (Member member in members)
-        {
-            if (member.Name == node && member.Declares(className))
-                own = member;
-        }
-
-        if (own is null)
+        if (members.LastOrDefault(m => m.Name == node && m.Declares(className)) is not { } own)
             return null;
         int before = 0;
         bool isOpen = false;

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Time;
+using static Paxtor.NameOptions;
 
 namespace Paxtor.Names;
 
@@ -38,7 +39,4 @@ internal readonly record struct ReminderRetries(int? MaxRetries, TimeSpan BackOf
                 $"between {nameof(NameOptions.ReminderBackOff)} ({BackOff}) and 365 days"
             );
     }
-
-    private static ArgumentOutOfRangeException Invalid(string option, object value, string range) =>
-        new(null, value, $"{nameof(NameOptions)}.{option} must be {range}.");
 }

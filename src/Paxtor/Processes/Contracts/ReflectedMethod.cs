@@ -16,26 +16,13 @@ internal abstract class ReflectedMethod
     [RequiresDynamicCode(ContractCatalog.Reflects)]
     public static ReflectedMethod Make(Type contract, ContractMethodInfo info, int number)
     {
-        Type marker = MethodMarkers.Of(number + 1);
+        // A request's type identifies its method, so each method that is known only at run time needs a type of its
+        // own. Marker types spell the method's number, without emitted code.
+        Type marker = typeof(EndMarker);
+        for (int rest = number + 1; rest > 0; rest >>= 1)
+            marker = ((rest & 1) == 0 ? typeof(ZeroMarker<>) : typeof(OneMarker<>)).MakeGenericType(marker);
         Type made = typeof(ReflectedMethod<,,>).MakeGenericType(contract, marker, info.Result);
         return (ReflectedMethod)Activator.CreateInstance(made, info)!;
-    }
-}
-
-/// <summary>
-/// Marker types that stand for the numbers of methods. A request's type identifies its method, so each method that is
-/// known only at run time needs a type of its own. It is made of these types, without emitted code.
-/// </summary>
-internal static class MethodMarkers
-{
-    [RequiresUnreferencedCode(ContractCatalog.Reflects)]
-    [RequiresDynamicCode(ContractCatalog.Reflects)]
-    public static Type Of(int number)
-    {
-        Type tag = typeof(EndMarker);
-        for (int rest = number; rest > 0; rest >>= 1)
-            tag = ((rest & 1) == 0 ? typeof(ZeroMarker<>) : typeof(OneMarker<>)).MakeGenericType(tag);
-        return tag;
     }
 
     /// <summary>The end of the digits.</summary>

@@ -27,12 +27,12 @@ internal sealed class FilteredEndpoint(
     public override ValueTask CallAsync<TContract, TRequest>(
         in TRequest request,
         CancellationToken cancellationToken
-    ) => IgnoreAsync(CallAsync<TContract, TRequest, Nothing>(request, cancellationToken));
+    ) => Nothing.IgnoreAsync(CallAsync<TContract, TRequest, Nothing>(request, cancellationToken));
 
     public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
     {
         TRequest copy = request;
-        return IgnoreAsync(
+        return Nothing.IgnoreAsync(
             FilterAsync<TContract, TRequest, Nothing>(
                 TRequest.Method,
                 copy,
@@ -75,9 +75,6 @@ internal sealed class FilteredEndpoint(
             CancellationToken.None
         );
     }
-
-    private static async ValueTask IgnoreAsync(ValueTask<Nothing> task) =>
-        await task.ConfigureAwait(OwnContext.IsCurrent);
 
     private ValueTask<TResult> FilterAsync<TContract, TRequest, TResult>(
         ContractMethod method,

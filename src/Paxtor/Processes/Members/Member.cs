@@ -51,17 +51,7 @@ internal sealed record Member(ClusterMember Public, IReadOnlyList<ulong> Classes
     public void SetLeft() => left.Cancel();
 
     /// <summary>Returns whether the node takes names of a process class.</summary>
-    public bool Declares(string className)
-    {
-        ulong id = ClassId.Of(className);
-        for (int i = 0; i < Classes.Count; i++)
-        {
-            if (Classes[i] == id)
-                return true;
-        }
-
-        return false;
-    }
+    public bool Declares(string className) => Classes.Contains(ClassId.Of(className));
 
     /// <summary>Returns the node's version of a class; null when it advertises none. Thread-safe.</summary>
     public ClassVersion? VersionOf(string className)

@@ -52,10 +52,8 @@ internal sealed class FrameBuffer
     {
         Length = 0;
         Frames = 0;
-        if (bytes.Length <= KeptBytes)
-            return;
-        ArrayPool<byte>.Shared.Return(bytes);
-        bytes = [];
+        if (bytes.Length > KeptBytes)
+            Release();
     }
 
     /// <summary>Returns the memory.</summary>

@@ -5,14 +5,11 @@ namespace Paxtor.Processes;
 /// come on any thread. Then the loop releases the slot.
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
-internal abstract class OutgoingRequest<T> : PendingResult<T>, IOutgoingRequest
+internal abstract class OutgoingRequest<T>(Remoting remoting) : PendingResult<T>, IOutgoingRequest
 {
-    private readonly Remoting remoting;
     private RequestId id;
     private long epoch;
     private bool placed;
-
-    protected OutgoingRequest(Remoting remoting) => this.remoting = remoting;
 
     public RequestId Id => id;
 

@@ -7,12 +7,11 @@ namespace Paxtor.Processes;
 /// request table.
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
-internal sealed class RemoteCall<T> : OutgoingRequest<T>
+internal sealed class RemoteCall<T>(Remoting remoting, RequestPools pool) : OutgoingRequest<T>(remoting)
 {
     private const int KeptBytes = 1024;
     private static readonly bool IsPlain = LoopDecodableTypes.Is(typeof(T));
 
-    private readonly RequestPools pool;
     private RemoteTarget target = null!;
     private ContractMethod method = null!;
     private byte[]? payload;
@@ -24,9 +23,6 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
 
     /// <summary>The timestamp of the start, if a collector measures calls. Otherwise 0.</summary>
     private long begun;
-
-    public RemoteCall(Remoting remoting, RequestPools pool)
-        : base(remoting) => this.pool = pool;
 
     protected override Pid Target => target.PidOrNode;
 
@@ -48,7 +44,6 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
         RemoteTarget to,
         ContractMethod called,
         in TRequest request,
-        long timeoutStamps,
         CancellationToken cancellationToken,
         RemoteCallRedirect<T>? otherwise = null
     )
@@ -71,7 +66,7 @@ internal sealed class RemoteCall<T> : OutgoingRequest<T>
             throw;
         }
 
-        return Send(to.Link, writer.Written, to.Incarnation, timeoutStamps, cancellationToken);
+        return Send(to.Link, writer.Written, to.Incarnation, to.TimeoutStamps, cancellationToken);
     }
 
     protected override void OnAnswered()

@@ -37,10 +37,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
         try
         {
             RemoteCall<TResult> call = remoting.Rent<TResult>();
-            return new ValueTask<TResult>(
-                call,
-                call.Start(target, TRequest.Method, request, target.TimeoutStamps, cancellationToken, otherwise)
-            );
+            return new(call, call.Start(target, TRequest.Method, request, cancellationToken, otherwise));
         }
         catch (Exception e) when (IsCallers(e))
         {
@@ -62,10 +59,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
         try
         {
             RemoteCall<Nothing> call = remoting.Rent<Nothing>();
-            return new ValueTask(
-                call,
-                call.Start(target, TRequest.Method, request, target.TimeoutStamps, cancellationToken, otherwise)
-            );
+            return new(call, call.Start(target, TRequest.Method, request, cancellationToken, otherwise));
         }
         catch (Exception e) when (IsCallers(e))
         {
@@ -196,7 +190,7 @@ internal sealed class RemoteEndpoint(Remoting remoting, RemoteTarget target) : P
     private static bool IsCallers(Exception e) => e is not (OutOfMemoryException or InvalidProgramException);
 
     /// <summary>Adds the name of the method to an exception of the application's serializer.</summary>
-    private static Exception Described(Exception e, ContractMethod method) =>
+    public static Exception Described(Exception e, ContractMethod method) =>
         e is PaxtorException
             ? e
             : new ContractException($"The arguments of {method} cannot be serialized: {FaultInfo.MessageOf(e)}", e);

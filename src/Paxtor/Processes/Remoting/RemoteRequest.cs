@@ -18,7 +18,7 @@ internal delegate void RequestPayloadWriter(ProtoWriter writer, RequestId id);
 /// <typeparam name="T">The type of the result.</typeparam>
 /// <param name="remoting">Sends the frames.</param>
 /// <param name="what">What is requested, for error messages. Its text is needed only for them.</param>
-/// <param name="target">The process or node that exceptions name.</param>
+/// <param name="target">The process or node that is asked. Incarnation 0 means any.</param>
 /// <param name="read">Reads the result from the reply.</param>
 internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid target, ReplyReader<T> read)
     : OutgoingRequest<T>(remoting)
@@ -50,19 +50,12 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
             };
 
     /// <summary>Sends the request.</summary>
-    /// <param name="link">The link to the other node.</param>
-    /// <param name="incarnation">The incarnation of the node that the request is for. 0 for any.</param>
     /// <param name="write">Writes the request. May throw.</param>
     /// <param name="timeout">The longest time until the reply.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public ValueTask<T> SendAsync(
-        NodeLink link,
-        long incarnation,
-        RequestPayloadWriter write,
-        TimeSpan timeout,
-        CancellationToken cancellationToken
-    )
+    public ValueTask<T> SendAsync(RequestPayloadWriter write, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        NodeLink link = Remoting.LinkTo(target.Node);
         ProtoWriter writer = new(128) { LimitBytes = link.MaxFrameBytes };
         try
         {
@@ -77,8 +70,8 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
             throw;
         }
 
-        short token = Send(link, writer.Written, incarnation, Remoting.Sweeper.ToStamps(timeout), cancellationToken);
-        return new ValueTask<T>(this, token);
+        long stamps = Remoting.Sweeper.ToStamps(timeout);
+        return new ValueTask<T>(this, Send(link, writer.Written, target.Incarnation, stamps, cancellationToken));
     }
 
     protected override void OnOk(in ReplyFrame reply) => TrySetResult(read(reply, Link));

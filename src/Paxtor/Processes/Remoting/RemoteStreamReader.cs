@@ -98,11 +98,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            End(
-                e is PaxtorException
-                    ? e
-                    : new ContractException($"The arguments of {method} cannot be serialized: {e.Message}", e)
-            );
+            End(RemoteEndpoint.Described(e, method));
             return;
         }
 

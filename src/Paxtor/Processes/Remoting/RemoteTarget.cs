@@ -26,8 +26,7 @@ internal sealed class RemoteTarget(Remoting remoting, NodeLink link, Pid pid, st
     public long TimeoutStamps { get; } = remoting.Sweeper.ToStamps(options.Timeout);
 
     /// <summary>The value of <see cref="Timeout"/> in milliseconds, for the wire. 0 for no limit.</summary>
-    public ulong TimeoutMs { get; } =
-        options.Timeout < TimeSpan.Zero ? 0 : (ulong)Math.Max(1, options.Timeout.TotalMilliseconds);
+    public ulong TimeoutMs { get; } = WireTimeout.Write(options.Timeout);
 
     /// <summary>Identifies the mailbox in flow control, as the messages do.</summary>
     public FlowControlFrame Mailbox => new(Pid.Number, Name);

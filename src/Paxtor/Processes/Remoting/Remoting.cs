@@ -177,8 +177,6 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             StartsOn = target,
         }
             .SendAsync(
-                target.Link,
-                incarnation: 0,
                 (writer, id) =>
                 {
                     StartFrame frame = new()
@@ -207,32 +205,22 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         ReplyReader<T> read,
         TimeSpan timeout,
         CancellationToken cancellationToken
-    ) => RequestAsync(node, what, write, read, timeout, cancellationToken, Loop);
-
-    private ValueTask<T> RequestAsync<T>(
-        string node,
-        object what,
-        RequestPayloadWriter write,
-        ReplyReader<T> read,
-        TimeSpan timeout,
-        CancellationToken cancellationToken,
-        EventLoop? awaiter = null
     ) =>
-        new RemoteRequest<T>(this, what, new Pid(node, 0, 0), read) { Loop = awaiter }.SendAsync(
-            LinkTo(node),
-            0,
+        new RemoteRequest<T>(this, what, new Pid(node, 0, 0), read) { Loop = Loop }.SendAsync(
             write,
             timeout,
             cancellationToken
         );
 
     public ValueTask<Pid?> WhereIsAsync(string node, string name, CancellationToken cancellationToken) =>
-        RequestAsync<Pid?>(
-            node,
+        new RemoteRequest<Pid?>(
+            this,
             $"The lookup of {name}",
-            (writer, id) => new WhereIsFrame(id.Index, id.Version, name).Write(writer),
+            new Pid(node, 0, 0),
             static (in ReplyFrame reply, NodeLink from) =>
-                reply.Number == 0 ? null : new Pid(from.Name, from.Incarnation, reply.Number),
+                reply.Number == 0 ? null : new Pid(from.Name, from.Incarnation, reply.Number)
+        ).SendAsync(
+            (writer, id) => new WhereIsFrame(id.Index, id.Version, name).Write(writer),
             CallOptions.Default.Timeout + Loop.StallAllowance,
             cancellationToken
         );
@@ -246,8 +234,6 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         {
             return await outgoing
                 .SendAsync(
-                    LinkTo(pid.Node),
-                    pid.Incarnation,
                     (writer, id) => new IsAliveFrame(id.Index, id.Version, pid.Number, takesLeaving).Write(writer),
                     CallOptions.Default.Timeout + Loop.StallAllowance,
                     cancellationToken
@@ -274,7 +260,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             "The search for a cycle",
             pid,
             static (in ReplyFrame reply, NodeLink _) => CycleProbe.ReadPath(reply.Payload)
-        ).SendAsync(LinkTo(pid.Node), pid.Incarnation, write, timeout + Loop.StallAllowance, CancellationToken.None);
+        ).SendAsync(write, timeout + Loop.StallAllowance, CancellationToken.None);
 
     public bool IsConnected(Pid pid) =>
         LinkOf(pid.Node) is { Epoch: not 0 } link && link.Incarnation == pid.Incarnation;
@@ -298,9 +284,6 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
 
     /// <summary>The number of links, for checks.</summary>
     public int LinkCount => links.Count;
-
-    /// <summary>Reads which process to start. Thread-safe.</summary>
-    public ProcessSpec ReadSpec(string className, byte[] arguments) => declarations.ReadSpec(className, arguments);
 
     /// <summary>Takes an unused call object.</summary>
     public RemoteCall<T> Rent<T>() => pools.Rent<T>();
@@ -477,10 +460,12 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         switch (kind)
         {
             case ProcessFrameKind.Reply:
-                OnReply(link, ReplyFrame.Read(message));
+                ReplyFrame reply = ReplyFrame.Read(message);
+                Find(link, reply.Id)?.OnReply(reply);
                 break;
             case ProcessFrameKind.Item:
-                OnItem(link, ItemFrame.Read(message));
+                ItemFrame item = ItemFrame.Read(message);
+                Find(link, item.Id)?.OnItem(item);
                 break;
             case ProcessFrameKind.Signal:
                 OnSignal(link, message);
@@ -555,18 +540,6 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
 
     private void OnActivity(NodeLink link, PeerId peer, ReadOnlySpan<byte> message) =>
         Activity?.OnFrame(link, ActivityFrame.Read(message), Network.InfoOf(peer).Access.Role == AccessRole.Viewer);
-
-    private void OnReply(NodeLink link, ReplyFrame reply)
-    {
-        if (Find(link, reply.Id) is { } request)
-            request.OnReply(reply);
-    }
-
-    private void OnItem(NodeLink link, ItemFrame item)
-    {
-        if (Find(link, item.Id) is { } request)
-            request.OnItem(item);
-    }
 
     /// <summary>Finds the request of a reply. Returns null when its caller no longer waits.</summary>
     private IOutgoingRequest? Find(NodeLink link, RequestId id) =>

@@ -117,10 +117,6 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
         }
     }
 
-    public override bool Run(ProcessCell cell) => throw new InvalidOperationException("A start is not in the mailbox.");
-
-    public override void Reject(Pid pid) => throw new InvalidOperationException("A start is not in the mailbox.");
-
     /// <summary>Called when the process has ended before it had started.</summary>
     public void Fail(ExitReason reason, Exception? error)
     {

@@ -14,19 +14,10 @@ internal static class ContinuationContext
     /// </summary>
     public static object? Capture(ValueTaskSourceOnCompletedFlags flags)
     {
-        object? place = null;
-        if (
-            (flags & ValueTaskSourceOnCompletedFlags.UseSchedulingContext)
-            == ValueTaskSourceOnCompletedFlags.UseSchedulingContext
-        )
-            place = CallerQueue.CapturePlace();
-
-        return
-            (flags & ValueTaskSourceOnCompletedFlags.FlowExecutionContext)
-                == ValueTaskSourceOnCompletedFlags.FlowExecutionContext
-            && ExecutionContext.Capture() is { } flow
-            ? new Flowing(place, flow)
-            : place;
+        bool keepsPlace = (flags & ValueTaskSourceOnCompletedFlags.UseSchedulingContext) != default;
+        bool flows = (flags & ValueTaskSourceOnCompletedFlags.FlowExecutionContext) != default;
+        object? place = keepsPlace ? CallerQueue.CapturePlace() : null;
+        return flows && ExecutionContext.Capture() is { } flow ? new Flowing(place, flow) : place;
     }
 
     /// <summary>Queues the continuation in its context.</summary>

@@ -48,8 +48,7 @@ internal sealed class DeferredProcesses(Func<CancellationToken, Task> start, str
         ArgumentNullException.ThrowIfNull(process);
         if (started is { } runtime)
             return runtime.Processes.Get<TContract>(process, options);
-        ContractDefinition<TContract> contract = ContractCatalog.Get<TContract>();
-        return contract.CreateProxy(new DeferredEndpoint(this, contract, process, options));
+        return DeferredEndpoint.CreateProxy<TContract>(this, process, options);
     }
 
     public async ValueTask<Pid?> WhereIsAsync(ProcessRef process, CancellationToken cancellationToken = default) =>

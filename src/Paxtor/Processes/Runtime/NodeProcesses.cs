@@ -5,6 +5,8 @@ namespace Paxtor.Processes;
 /// <param name="self">The process. Null for code that is not a process.</param>
 internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) : IProcesses
 {
+    private static readonly StartOptions DefaultStart = new();
+
     public ProcessRuntime Runtime => runtime;
 
     public string Node => runtime.Node;
@@ -18,7 +20,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
     )
     {
         ArgumentNullException.ThrowIfNull(spec);
-        StartOptions asked = options ?? Defaults.Start;
+        StartOptions asked = options ?? DefaultStart;
         if (asked.Timeout <= TimeSpan.Zero && asked.Timeout != Timeout.InfiniteTimeSpan)
         {
             throw new ArgumentOutOfRangeException(
@@ -33,13 +35,13 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
             return runtime.StartLocal(spec, asked, starter, null, cancellationToken).AsTask();
         return starter is null
             ? runtime.Remoting.StartAsync(node, spec, asked, null, cancellationToken)
-            : StartLinkedAsync(runtime.Remoting, starter, node, spec, asked, cancellationToken);
+            : StartLinkedAsync(starter, node, spec, asked, cancellationToken);
     }
 
     public Pid Start(Func<ProcessContext, CancellationToken, Task> body, StartOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(body);
-        StartOptions asked = options ?? Defaults.Start;
+        StartOptions asked = options ?? DefaultStart;
         if (asked.Node is { } node && !string.Equals(node, runtime.Node, StringComparison.Ordinal))
             throw new ArgumentException(
                 $"A delegate can only run on this node, {runtime.Node}, and not on {node}: use an actor class.",
@@ -111,8 +113,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
     }
 
     // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.
-    private static async Task<Pid> StartLinkedAsync(
-        IRemoting remoting,
+    private async Task<Pid> StartLinkedAsync(
         ProcessCell starter,
         string node,
         ProcessSpec spec,
@@ -124,8 +125,8 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         starter.BeginLinkedStart();
         try
         {
-            started = await remoting
-                .StartAsync(node, spec, options, starter.Pid, cancellationToken)
+            started = await runtime
+                .Remoting.StartAsync(node, spec, options, starter.Pid, cancellationToken)
                 .ConfigureAwait(OwnContext.IsCurrent);
             return started.Value;
         }
@@ -149,16 +150,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
 
     // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.
     private async Task<ExitReason> WaitForKeyAsync(ProcessRef process, CancellationToken cancellationToken) =>
-        await ReceivedNameRegistry
-            .Of(process, runtime)
-            .WhereIsAsync(process.Key!, cancellationToken)
-            .ConfigureAwait(OwnContext.IsCurrent)
-            is { } pid
+        await WhereIsAsync(process, cancellationToken).ConfigureAwait(OwnContext.IsCurrent) is { } pid
             ? await runtime.Signals.WaitForExitAsync(pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
             : ExitReason.NoProcess;
-
-    private static class Defaults
-    {
-        public static readonly StartOptions Start = new();
-    }
 }

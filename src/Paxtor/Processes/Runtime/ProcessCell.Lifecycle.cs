@@ -418,6 +418,6 @@ internal sealed partial class ProcessCell
     private void BeginCancel(TwoStepCancellation source)
     {
         source.Mark();
-        runtime.Scheduler.Queue(new CancelItem(runtime, source));
+        runtime.Scheduler.Queue(runtime.Cancel, source);
     }
 }

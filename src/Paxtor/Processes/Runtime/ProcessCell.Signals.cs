@@ -366,14 +366,8 @@ internal sealed partial class ProcessCell
                 );
         }
 
-        if (
-            node is null
-            && (
-                watched is null
-                || !watched.TryAddMonitor(new IncomingMonitorKey(Pid, reference), new IncomingMonitor.Local(this))
-            )
-        )
-            OnDown(reference, Paxtor.ExitReason.NoProcess);
+        if (node is null)
+            TryMonitorLocal(watched, reference);
         return new MonitorRef(reference);
     }
 
@@ -387,10 +381,7 @@ internal sealed partial class ProcessCell
         try
         {
             // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.
-            found = await ReceivedNameRegistry
-                .Of(monitor.Target, runtime)
-                .WhereIsAsync(monitor.Target.Key!)
-                .ConfigureAwait(OwnContext.IsCurrent);
+            found = await runtime.Processes.WhereIsAsync(monitor.Target).ConfigureAwait(OwnContext.IsCurrent);
         }
 #pragma warning disable CA1031 // A registry may throw anything. It is reported as the exit reason.
         catch (Exception e)
@@ -418,14 +409,8 @@ internal sealed partial class ProcessCell
             }
         }
 
-        if (
-            watched is null
-            || !watched.TryAddMonitor(new IncomingMonitorKey(Pid, reference), new IncomingMonitor.Local(this))
-        )
-        {
-            OnDown(reference, Paxtor.ExitReason.NoProcess);
+        if (!TryMonitorLocal(watched, reference))
             return;
-        }
 
         // The monitor may have been removed here before it was added to the monitored process. Then only this code
         // removes it there.
@@ -435,7 +420,16 @@ internal sealed partial class ProcessCell
                 return;
         }
 
-        watched.RemoveMonitor(new IncomingMonitorKey(Pid, reference));
+        watched!.RemoveMonitor(new IncomingMonitorKey(Pid, reference));
+    }
+
+    /// <summary>Monitors a process of this node, or fires the monitor if there is none.</summary>
+    private bool TryMonitorLocal(ProcessCell? watched, long reference)
+    {
+        if (watched?.TryAddMonitor(new IncomingMonitorKey(Pid, reference), new IncomingMonitor.Local(this)) == true)
+            return true;
+        OnDown(reference, Paxtor.ExitReason.NoProcess);
+        return false;
     }
 
     public override void Demonitor(MonitorRef monitor)
@@ -470,11 +464,7 @@ internal sealed partial class ProcessCell
     {
         lock (this)
         {
-            if (
-                extras?.OutgoingMonitors is not { } monitors
-                || !monitors.TryGetValue(reference, out OutgoingMonitor? monitor)
-                || monitor.HasFired
-            )
+            if (extras?.OutgoingMonitors?.GetValueOrDefault(reference) is not { HasFired: false } monitor)
                 return;
             monitor.HasFired = true;
             Post(new DownMessage(reference, reason));
@@ -496,19 +486,14 @@ internal sealed partial class ProcessCell
     /// <summary>Handles the loss of a node. Links and monitors with its processes end.</summary>
     public void OnNodeLost(string node, long incarnation)
     {
-        List<Pid> linked = [];
+        List<Pid> linked;
         List<long> monitored = [];
         IncomingMonitorKey[] over;
         lock (this)
         {
             if (extras is null || phase == ProcessPhase.Dead)
                 return;
-            foreach ((Pid other, LinkState state) in extras.Links ?? [])
-            {
-                if (other.Node == node && other.Incarnation == incarnation)
-                    linked.Add(other);
-            }
-
+            linked = [.. extras.Links?.Keys.Where(IsLost) ?? []];
             foreach (Pid other in linked.ToArray())
             {
                 if (extras.Links![other].IsActive)
@@ -523,9 +508,7 @@ internal sealed partial class ProcessCell
                     monitored.Add(reference);
             }
 
-            IEnumerable<IncomingMonitorKey> keys = extras.IncomingMonitors?.Keys
-                ?? Enumerable.Empty<IncomingMonitorKey>();
-            over = [.. keys.Where(k => k.Watcher.Node == node && k.Watcher.Incarnation == incarnation)];
+            over = [.. extras.IncomingMonitors?.Keys.Where(k => IsLost(k.Watcher)) ?? []];
             foreach (IncomingMonitorKey key in over)
                 extras.IncomingMonitors!.Remove(key);
         }
@@ -537,6 +520,8 @@ internal sealed partial class ProcessCell
         foreach (long reference in monitored)
             OnDown(reference, Paxtor.ExitReason.NoConnection);
         ForgetNodeUnlessTied(node);
+
+        bool IsLost(Pid pid) => pid.Node == node && pid.Incarnation == incarnation;
     }
 
     /// <summary>
@@ -670,11 +655,8 @@ internal sealed partial class ProcessCell
     public bool HasLinkOrItsExit(Pid pid)
     {
         lock (this)
-            return extras is not null
-                && (
-                    (extras.Links?.GetValueOrDefault(pid).IsActive ?? false)
-                    || (extras.PendingExits?.ContainsKey(pid) ?? false)
-                );
+            return extras?.Links?.GetValueOrDefault(pid).IsActive == true
+                || extras?.PendingExits?.ContainsKey(pid) == true;
     }
 
     private bool IsLinkedCrossCluster(Pid pid)

@@ -13,8 +13,7 @@ internal sealed class ProcessDrain(ProcessRuntime runtime, TimeSpan timeout) : P
 
     public ValueTask Begin()
     {
-        Begin(runtime.Sweeper, long.MaxValue, CancellationToken.None);
-        ValueTask ended = new(this, Token);
+        ValueTask ended = BeginUntimed(runtime);
         TimeProvider time = runtime.Scheduler.Time;
         stopTimer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).StopRest(), runtime, timeout / 4);
         killer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).KillRest(), runtime, timeout / 2);

@@ -161,13 +161,7 @@ internal sealed partial class ProcessRuntime
     }
 
     public ProcessKind KindOf(ProcessSpec spec) =>
-        kinds.TryGetValue(spec.Type, out ProcessKind? known)
-            ? known
-            : kinds.GetOrAdd(
-                spec.Type,
-                static (t, d) => new ProcessKind(d.Find(t) ?? throw NotDeclared(t)),
-                Declarations
-            );
+        kinds.GetOrAdd(spec.Type, static (t, d) => new ProcessKind(d.Find(t) ?? throw NotDeclared(t)), Declarations);
 
     /// <summary>Gives a process a local name.</summary>
     /// <param name="name">The name.</param>
@@ -267,7 +261,7 @@ internal sealed partial class ProcessRuntime
         if (error is not null)
             ProcessLogMessages.EndedByError(Log, error, cell.Pid, cell.Kind.Name);
         Table.Remove(cell);
-        OnCellEnded();
+        stop?.Check();
     }
 
     /// <summary>Ends the node, because an invariant is broken.</summary>
@@ -333,8 +327,7 @@ internal sealed partial class ProcessRuntime
         cell.SetParent(starter?.Pid ?? remoteStarter);
         if (remoteStarter is { } far)
             cell.OnLink(far);
-        if (starter is not null)
-            starter.TryLink(cell);
+        starter?.TryLink(cell);
         made?.Invoke(cell);
         return start.Launch(cell, options.Timeout, cancellationToken);
     }
@@ -369,8 +362,7 @@ internal sealed partial class ProcessRuntime
         ProcessCell? starter
     )
     {
-        ThrowIfStopping();
-        ProcessCell cell = new(this, ProcessKind.Delegate, new DelegateStart(body));
+        ProcessCell cell = Make(ProcessKind.Delegate, new DelegateStart(body));
         if (options.Name is { } name && !cell.TryTakeName(name, out ProcessCell? holder))
         {
             Table.Remove(cell);
@@ -473,8 +465,6 @@ internal sealed partial class ProcessRuntime
         );
         return Declarations.ReadSpec(kind.Name, bytes.Written);
     }
-
-    private void OnCellEnded() => stop?.Check();
 
     private void ThrowIfStopping() => ObjectDisposedException.ThrowIf(stopping, typeof(PaxtorNode));
 

@@ -18,6 +18,14 @@ internal abstract class ProcessScheduler
 
     /// <summary>Runs an item soon, after the items that are queued, and never inside this call. Thread-safe.</summary>
     public abstract void Queue(IThreadPoolWorkItem item);
+
+    /// <summary>Queues code as an item.</summary>
+    public void Queue<TState>(Action<TState> code, TState state) => Queue(new Item<TState>(code, state));
+
+    private sealed class Item<TState>(Action<TState> code, TState state) : IThreadPoolWorkItem
+    {
+        public void Execute() => code(state);
+    }
 }
 
 /// <summary>

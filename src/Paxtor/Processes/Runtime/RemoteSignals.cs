@@ -115,18 +115,9 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
     /// <param name="incarnation">The incarnation of the node.</param>
     public void OnNodeLost(string node, long incarnation)
     {
-        List<ExitWaiter> waiting = [];
+        ExitWaiter[] waiting;
         lock (gate)
-        {
-            foreach ((long reference, ExitWaiter waiter) in waiters)
-            {
-                if (
-                    waiter.Node == node
-                    && (waiter.TakeBack!.To.Node.Length == 0 || waiter.TakeBack.To.Incarnation == incarnation)
-                )
-                    waiting.Add(waiter);
-            }
-        }
+            waiting = [.. waiters.Values.Where(w => w.Node == node && IsLost(w.TakeBack!.To))];
 
         foreach (ProcessCell cell in RemoteLinks.Of(node))
             cell.OnNodeLost(node, incarnation);
@@ -137,6 +128,8 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
             TakeWaiter(waiter.Key.Reference);
             waiter.TrySetResult(ExitReason.NoConnection);
         }
+
+        bool IsLost(Pid pid) => pid.Node.Length == 0 || pid.Incarnation == incarnation;
     }
 
     /// <summary>Waits until a process has ended. See <see cref="IProcesses.WaitForExitAsync"/>.</summary>
@@ -210,8 +203,7 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
                 remotelyMonitored[key] = cell;
             if (cell.TryAddMonitor(key, new IncomingMonitor.Remote(runtime, signal.From)))
                 return;
-            lock (gate)
-                remotelyMonitored.Remove(key);
+            ForgetMonitor(key);
         }
 
         SendRemote(

@@ -40,12 +40,6 @@ internal abstract class WorkStart : ProcessMessage
         return true;
     }
 
-    public sealed override bool Run(ProcessCell cell) =>
-        throw new InvalidOperationException("A start is not in the mailbox.");
-
-    public sealed override void Reject(Pid pid) =>
-        throw new InvalidOperationException("A start is not in the mailbox.");
-
     /// <summary>Starts the work, in the process's turn.</summary>
     protected abstract Task Begin(ProcessCell cell);
 

@@ -26,6 +26,9 @@ public readonly struct Nothing
         return From(new ValueTask(task));
     }
 
+    internal static async ValueTask IgnoreAsync(ValueTask<Nothing> task) =>
+        await task.ConfigureAwait(OwnContext.IsCurrent);
+
     // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.
     private static async ValueTask<Nothing> AwaitAsync(ValueTask task)
     {

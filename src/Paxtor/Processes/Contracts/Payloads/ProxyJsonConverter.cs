@@ -54,7 +54,7 @@ internal sealed class ProxyJsonConverter(IPayloadSerializer serializer) : JsonCo
                 throw Malformed(text, e);
             }
 
-            return node?.Processes.Get<T>(process) ?? ContractCatalog.Get<T>().CreateProxy(new Detached(process));
+            return node?.Processes.Get<T>(process) ?? DeferredEndpoint.CreateProxy<T>(null, process, null);
         }
 
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
@@ -88,39 +88,5 @@ internal sealed class ProxyJsonConverter(IPayloadSerializer serializer) : JsonCo
                 );
             return address.Format(node?.Serializer ?? serializer);
         }
-    }
-
-    /// <summary>The endpoint of a reference that the application has deserialized itself.</summary>
-    private sealed class Detached(ProcessRef process) : ProcessEndpoint
-    {
-        internal override ProxyAddress? Address => default(ProxyAddress).At(process, null);
-
-        private InvalidOperationException NoNode =>
-            new(
-                $"The reference to {Address} was not deserialized by a node, so it cannot call. Attach it to one with "
-                    + "processes.Get<TContract>(ProcessRef.From(reference))."
-            );
-
-        public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
-            in TRequest request,
-            CancellationToken cancellationToken
-        ) => throw NoNode;
-
-        public override ValueTask CallAsync<TContract, TRequest>(
-            in TRequest request,
-            CancellationToken cancellationToken
-        ) => throw NoNode;
-
-        public override ValueTask SendAsync<TContract, TRequest>(
-            in TRequest request,
-            CancellationToken cancellationToken
-        ) => throw NoNode;
-
-        public override void Send<TContract, TRequest>(in TRequest request) => throw NoNode;
-
-        public override IAsyncEnumerable<TItem> StreamAsync<TContract, TRequest, TItem>(
-            in TRequest request,
-            CancellationToken cancellationToken
-        ) => throw NoNode;
     }
 }

@@ -26,16 +26,11 @@ internal sealed class IncomingStart(
 
     public void OnCancelled() => address.Remoting.Runtime.Cancel(given);
 
-    public void OnCredit(uint count)
-    {
-        // A start has one reply and needs no credit for it.
-    }
-
     private async Task RunAsync()
     {
         try
         {
-            ProcessSpec spec = address.Remoting.ReadSpec(className, arguments);
+            ProcessSpec spec = address.Remoting.Runtime.Declarations.ReadSpec(className, arguments);
             if (Chain is not null)
                 CallContext.Current = Chain;
             Pid pid = await address

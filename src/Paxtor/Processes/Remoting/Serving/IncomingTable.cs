@@ -9,7 +9,8 @@ internal interface IIncomingRequest
     void OnCancelled();
 
     /// <summary>Called on the loop when the stream may send more items.</summary>
-    void OnCredit(uint count);
+    /// <remarks>Only a stream needs credit: other requests have one reply.</remarks>
+    void OnCredit(uint count) { }
 }
 
 /// <summary>
@@ -30,11 +31,14 @@ internal sealed class IncomingTable
         }
     }
 
-    /// <returns>False when the other node uses the id twice.</returns>
-    public bool TryAdd(RequestId id, IIncomingRequest request)
+    /// <summary>Adds a request. Throws when the other node uses the id twice.</summary>
+    public void Add(RequestId id, IIncomingRequest request)
     {
         lock (gate)
-            return requests.TryAdd(id, request);
+        {
+            if (!requests.TryAdd(id, request))
+                throw new Foundation.Wire.WireFormatException("a request reuses the number of a pending request");
+        }
     }
 
     public void Remove(RequestId id)

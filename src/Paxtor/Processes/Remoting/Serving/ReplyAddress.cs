@@ -62,30 +62,17 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
     public void Faulted(Exception error, Pid pid) =>
         Send(
             error is CallInterruptedException interrupted && interrupted.Pid == pid
-                ? new ReplyFrame
-                {
-                    Id = Id,
-                    Status = ReplyStatus.Interrupted,
-                    Reason = interrupted.Reason,
-                    Number = pid.Number,
-                }
-                : new ReplyFrame
-                {
-                    Id = Id,
-                    Status = ReplyStatus.Faulted,
-                    Fault = Remoting.Runtime.FaultOf(error),
-                    Thrown = Remoting.Runtime.Exceptions.Write(error),
-                    Number = pid.Number,
-                }
+                ? ReplyOf(interrupted)
+                : ReplyOf(Remoting.Runtime.FaultOf(error), error, pid)
         );
 
-    public void NotFound(string message) => Send(ReplyStatus.NotFound, message);
+    public void NotFound(string message) => Send(ReplyOf(ReplyStatus.NotFound, message));
 
-    public void Cycle(string path) => Send(ReplyStatus.Cycle, path);
+    public void Cycle(string path) => Send(ReplyOf(ReplyStatus.Cycle, path));
 
-    public void Contract(string message) => Send(ReplyStatus.Contract, message);
+    public void Contract(string message) => Send(ReplyOf(ReplyStatus.Contract, message));
 
-    public void Limit(string message) => Send(ReplyStatus.Limit, message);
+    public void Limit(string message) => Send(ReplyOf(ReplyStatus.Limit, message));
 
     /// <summary>Sends the error of a start with its cause. Runs code of the application, so not on the loop.</summary>
     public void NotStarted(PaxtorException error)
@@ -124,40 +111,18 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
     }
 
     /// <summary>Ends a stream.</summary>
-    public void Ended(Exception? error)
-    {
-        ReplyFrame reply = error switch
-        {
-            null => new ReplyFrame { Id = Id },
-            CallFaultedException e => new ReplyFrame
+    public void Ended(Exception? error) =>
+        Send(
+            error switch
             {
-                Id = Id,
-                Status = ReplyStatus.Faulted,
-                Fault = e.Fault,
-                Thrown = Remoting.Runtime.Exceptions.Write(e.InnerException),
-                Number = e.Pid.Number,
-            },
-            CallInterruptedException e => new ReplyFrame
-            {
-                Id = Id,
-                Status = ReplyStatus.Interrupted,
-                Reason = e.Reason,
-                Number = e.Pid.Number,
-            },
-            _ => new ReplyFrame
-            {
-                Id = Id,
-                Status = error switch
-                {
-                    ProcessNotFoundException => ReplyStatus.NotFound,
-                    LimitReachedException => ReplyStatus.Limit,
-                    _ => ReplyStatus.Contract,
-                },
-                Message = error.Message,
-            },
-        };
-        Send(reply);
-    }
+                null => new ReplyFrame { Id = Id },
+                CallFaultedException e => ReplyOf(e.Fault, e.InnerException, e.Pid),
+                CallInterruptedException e => ReplyOf(e),
+                ProcessNotFoundException => ReplyOf(ReplyStatus.NotFound, error.Message),
+                LimitReachedException => ReplyOf(ReplyStatus.Limit, error.Message),
+                _ => ReplyOf(ReplyStatus.Contract, error.Message),
+            }
+        );
 
     private void Send(in ReplyFrame reply)
     {
@@ -193,13 +158,30 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
             fault.Message.Length > 200 ? fault.Message[..200] : fault.Message
         );
 
-    private void Send(ReplyStatus status, string message) =>
-        Send(
-            new ReplyFrame
-            {
-                Id = Id,
-                Status = status,
-                Message = message,
-            }
-        );
+    private ReplyFrame ReplyOf(ReplyStatus status, string message) =>
+        new()
+        {
+            Id = Id,
+            Status = status,
+            Message = message,
+        };
+
+    private ReplyFrame ReplyOf(CallInterruptedException error) =>
+        new()
+        {
+            Id = Id,
+            Status = ReplyStatus.Interrupted,
+            Reason = error.Reason,
+            Number = error.Pid.Number,
+        };
+
+    private ReplyFrame ReplyOf(FaultInfo fault, Exception? thrown, Pid pid) =>
+        new()
+        {
+            Id = Id,
+            Status = ReplyStatus.Faulted,
+            Fault = fault,
+            Thrown = Remoting.Runtime.Exceptions.Write(thrown),
+            Number = pid.Number,
+        };
 }

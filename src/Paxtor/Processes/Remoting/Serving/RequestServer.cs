@@ -162,8 +162,7 @@ internal sealed class RequestServer(
         {
             Chain = frame.Chain.IsEmpty ? null : CallContext.Read(frame.Chain),
         };
-        if (!link.Incoming.TryAdd(frame.Id, start))
-            throw new WireFormatException("a request reuses the number of a pending request");
+        link.Incoming.Add(frame.Id, start);
         runtime.Scheduler.Queue(start);
     }
 

@@ -25,8 +25,8 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
             call.SetRequest(Read<TRequest>(frame.Payload));
         else
             call.SetBytes(frame.Payload);
-        if (Method.TakesToken && !link.Incoming.TryAdd(frame.Id, call))
-            throw new Foundation.Wire.WireFormatException("a request reuses the number of a pending request");
+        if (Method.TakesToken)
+            link.Incoming.Add(frame.Id, call);
         return call;
     }
 }
@@ -51,7 +51,6 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
     private TRequest request;
     private RequestBytes bytes;
     private bool isRead;
-    private MessageTrace? trace;
     private ValueTask<TResult> pending;
     private HandlerToken? handler;
     private long handlerUse;
@@ -61,18 +60,18 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
 
     public ContractMethod Method => TRequest.Method;
 
-    public MessageTrace? Trace => trace;
+    public MessageTrace? Trace { get; private set; }
 
     public ReplyAddress Address => address;
 
     public override int Size =>
-        MessageTrace.SizeWith(MessageSize.OfReceived<TRequest>(isRead ? null : bytes.Capacity), trace);
+        MessageTrace.SizeWith(MessageSize.OfReceived<TRequest>(isRead ? null : bytes.Capacity), Trace);
 
     public void Begin(ServedCall<TContract, TRequest, TResult> by, in ReplyAddress to, MessageTrace? parent)
     {
         served = by;
         address = to;
-        trace = parent;
+        Trace = parent;
     }
 
     public void SetRequest(in TRequest read)
@@ -107,7 +106,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
             return true;
         try
         {
-            trace?.Begin(Method, ActivityKind.Server);
+            Trace?.Begin(Method, ActivityKind.Server);
             ValueTask<TResult> task = cell.Runtime.Filters is { } filters
                 ? filters.CallAsync<TContract, TRequest, TResult>(cell, target, request, Token(cell))
                 : request.InvokeAsync(target, Token(cell));
@@ -164,11 +163,6 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
             running.Cancel(handlerUse);
     }
 
-    public void OnCredit(uint count)
-    {
-        // A call has one reply and needs no credit for it.
-    }
-
     private CancellationToken Token(ProcessCell cell)
     {
         if (!Method.TakesToken)
@@ -201,13 +195,13 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
 
     private void Answer(ProcessCell cell, TResult result)
     {
-        trace?.End();
+        Trace?.End();
         End(cell).Ok(result, Method, cell.Pid);
     }
 
     private void Fault(ProcessCell cell, Exception error)
     {
-        trace?.End(error);
+        Trace?.End(error);
         bool exits = cell.Kind.ExitsOn(error, cancelled);
         End(cell).Faulted(error, cell.Pid);
         if (exits)
@@ -230,7 +224,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
         bytes.Clear();
         request = default;
         isRead = false;
-        trace = null;
+        Trace = null;
         if (!served!.PoolsCalls)
             return address;
         ReplyAddress to = address;

@@ -23,8 +23,7 @@ internal sealed class ServedStream<TContract, TRequest, TItem>(Remoting remoting
         {
             Trace = MessageTrace.Of(frame),
         };
-        if (!link.Incoming.TryAdd(frame.Id, stream))
-            throw new WireFormatException("a request reuses the number of a pending request");
+        link.Incoming.Add(frame.Id, stream);
         return stream;
     }
 }

@@ -4,10 +4,11 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// The endpoint of a process, made on a node that has not started yet. Calls, awaited messages and streams wait for the
-/// start. Messages that cannot be awaited throw until then.
+/// start. Messages that cannot be awaited throw until then. A reference that the application has deserialized itself
+/// has no node, so every use throws.
 /// </summary>
 internal sealed class DeferredEndpoint(
-    DeferredProcesses processes,
+    DeferredProcesses? processes,
     ContractDefinition contract,
     ProcessRef process,
     CallOptions? options
@@ -17,9 +18,23 @@ internal sealed class DeferredEndpoint(
 
     private ProcessEndpoint? Known =>
         known
-        ?? (processes.Started is { } runtime ? known = ProxyEndpoints.Of(runtime, contract, process, options) : null);
+        ?? (Processes.Started is { } runtime ? known = ProxyEndpoints.Of(runtime, contract, process, options) : null);
 
-    internal override ProxyAddress? Address => processes.AddressOf(process);
+    private DeferredProcesses Processes =>
+        processes
+        ?? throw new InvalidOperationException(
+            $"The reference to {Address} was not deserialized by a node, so it cannot call. Attach it to one with "
+                + "processes.Get<TContract>(ProcessRef.From(reference))."
+        );
+
+    internal override ProxyAddress? Address => processes?.AddressOf(process) ?? default(ProxyAddress).At(process, null);
+
+    public static T CreateProxy<T>(DeferredProcesses? processes, ProcessRef process, CallOptions? options)
+        where T : class
+    {
+        ContractDefinition<T> contract = ContractCatalog.Get<T>();
+        return contract.CreateProxy(new DeferredEndpoint(processes, contract, process, options));
+    }
 
     public override ValueTask<TResult> CallAsync<TContract, TRequest, TResult>(
         in TRequest request,
@@ -63,7 +78,7 @@ internal sealed class DeferredEndpoint(
 
     private async ValueTask<ProcessEndpoint> StartedAsync(CancellationToken cancellationToken)
     {
-        await processes.StartedAsync(cancellationToken).ConfigureAwait(false);
+        await Processes.StartedAsync(cancellationToken).ConfigureAwait(false);
         return Known!;
     }
 

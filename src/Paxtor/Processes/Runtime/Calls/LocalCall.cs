@@ -158,7 +158,8 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             return false;
         isRedirected = true;
         WaitForEver();
-        cell!.Runtime.Scheduler.Queue(new OnRedirect(next, this));
+        // Neither in the turn of the process that has ended, nor in the caller's code.
+        cell!.Runtime.Scheduler.Queue(static s => s.Next.Take(s.Call, s.Call.request), (Next: next, Call: this));
         return true;
     }
 
@@ -218,15 +219,6 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         );
         if (exits)
             cell.Fault(error);
-    }
-
-    /// <summary>
-    /// Runs the redirect on the scheduler: neither in the turn of the process that has ended, nor in the caller's code.
-    /// </summary>
-    private sealed class OnRedirect(CallRedirect next, LocalCall<TContract, TRequest, TResult> call)
-        : IThreadPoolWorkItem
-    {
-        public void Execute() => next.Take(call, call.request);
     }
 }
 

@@ -7,19 +7,8 @@ namespace Paxtor.Processes;
 /// of the application, or code that awaits calls to processes.
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
-internal sealed class OffLoopCall<T> : IThreadPoolWorkItem
+internal static class OffLoopCall<T>
 {
-    private readonly EventLoop loop;
-    private readonly LoopCompletion<T> done;
-    private readonly Func<ValueTask<T>> code;
-
-    private OffLoopCall(EventLoop loop, Func<ValueTask<T>> code)
-    {
-        this.loop = loop;
-        this.code = code;
-        done = new LoopCompletion<T>(loop);
-    }
-
     /// <summary>Runs code on the scheduler of the processes.</summary>
     /// <param name="loop">The loop of the caller.</param>
     /// <param name="scheduler">The scheduler of the processes.</param>
@@ -27,37 +16,23 @@ internal sealed class OffLoopCall<T> : IThreadPoolWorkItem
     /// <returns>The result. Await it on the loop.</returns>
     public static ValueTask<T> RunAsync(EventLoop loop, ProcessScheduler scheduler, Func<ValueTask<T>> code)
     {
-        OffLoopCall<T> call = new(loop, code);
-        scheduler.Queue(call);
-        return call.done.Task;
+        LoopCompletion<T> done = new(loop);
+        scheduler.Queue(static s => _ = FollowAsync(s.loop, s.code, s.done), (loop, code, done));
+        return done.Task;
     }
 
-    public void Execute() => _ = FollowAsync();
-
-    private async Task FollowAsync()
+    private static async Task FollowAsync(EventLoop loop, Func<ValueTask<T>> code, LoopCompletion<T> done)
     {
-        T result = default!;
-        Exception? error = null;
         try
         {
-            result = await code().ConfigureAwait(true);
+            T result = await code().ConfigureAwait(true);
+            loop.Post(static s => s.done.TrySetResult(s.result), (done, result));
         }
 #pragma warning disable CA1031 // The awaiter on the loop gets it.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            error = e;
+            loop.Post(static s => s.done.TrySetException(s.e), (done, e));
         }
-
-        loop.Post(
-            static s =>
-            {
-                if (s.Error is { } thrown)
-                    s.Done.TrySetException(thrown);
-                else
-                    s.Done.TrySetResult(s.Result);
-            },
-            (Done: done, Result: result, Error: error)
-        );
     }
 }

@@ -213,7 +213,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
         action(state);
     }
 
-    protected ValueTaskSourceStatus GetStatus(short token)
+    public ValueTaskSourceStatus GetStatus(short token)
     {
         long seen = Volatile.Read(ref word);
         Check(seen, token);
@@ -226,12 +226,7 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
         };
     }
 
-    protected void OnCompleted(
-        Action<object?> action,
-        object? state,
-        short token,
-        ValueTaskSourceOnCompletedFlags flags
-    )
+    public void OnCompleted(Action<object?> action, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
     {
         long seen = Volatile.Read(ref word);
         Check(seen, token);
@@ -397,69 +392,39 @@ internal abstract class PendingReply<T> : PendingReply, IValueTaskSource<T>, IVa
     /// </summary>
     protected virtual T TakeResult() => result!;
 
-    ValueTaskSourceStatus IValueTaskSource<T>.GetStatus(short token) => GetStatus(token);
-
-    ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => GetStatus(token);
-
-    void IValueTaskSource<T>.OnCompleted(
-        Action<object?> continuation,
-        object? state,
-        short token,
-        ValueTaskSourceOnCompletedFlags flags
-    ) => OnCompleted(continuation, state, token, flags);
-
-    void IValueTaskSource.OnCompleted(
-        Action<object?> continuation,
-        object? state,
-        short token,
-        ValueTaskSourceOnCompletedFlags flags
-    ) => OnCompleted(continuation, state, token, flags);
-
-    T IValueTaskSource<T>.GetResult(short token) => GetResult(token);
-
     void IValueTaskSource.GetResult(short token) => GetResult(token);
 
-    private T GetResult(short token)
+    public T GetResult(short token)
     {
         bool mine = Finish(token, out Exception? error);
-        if (!mine)
+        try
         {
             if (error is not null)
                 ExceptionDispatchInfo.Throw(error);
             return TakeResult();
         }
-
-        T got = default!;
-        if (error is null)
+        finally
         {
-            try
+            if (mine)
             {
-                got = TakeResult();
-            }
-#pragma warning disable CA1031 // It is thrown after the object is returned.
-            catch (Exception e)
-#pragma warning restore CA1031
-            {
-                error = e;
+                result = default;
+                Clear();
+                Recycle();
             }
         }
-
-        result = default;
-        Clear();
-        Recycle();
-        if (error is not null)
-            ExceptionDispatchInfo.Throw(error);
-        return got;
     }
 }
 
 /// <summary>A pending result that is set directly and never stands in a mailbox.</summary>
 /// <typeparam name="T">The type of the result.</typeparam>
-internal abstract class PendingResult<T> : PendingReply<T>
+internal class PendingResult<T> : PendingReply<T>
 {
-    public sealed override bool Run(ProcessCell cell) => throw new InvalidOperationException("This is no message.");
-
-    public sealed override void Reject(Pid pid) => throw new InvalidOperationException("This is no message.");
+    /// <summary>Begins a wait without a timeout, for a caller that ignores the result.</summary>
+    public ValueTask BeginUntimed(ProcessRuntime runtime, CancellationToken cancellationToken = default)
+    {
+        Begin(runtime.Sweeper, long.MaxValue, cancellationToken);
+        return new ValueTask(this, Token);
+    }
 
     protected override Exception TimedOut() => throw new InvalidOperationException("This waits for ever.");
 }

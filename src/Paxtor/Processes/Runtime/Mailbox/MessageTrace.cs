@@ -11,7 +11,7 @@ namespace Paxtor.Processes;
 /// the span of the handler. It exists only if the sender has a call context, or is in a trace while a listener has
 /// subscribed to Paxtor's source.
 /// </summary>
-internal sealed class MessageTrace
+internal sealed class MessageTrace(ActivityContext parent)
 {
     // The least that W3C Baggage and Trace Context require to be propagated.
     private const int MaxItems = 64;
@@ -23,13 +23,10 @@ internal sealed class MessageTrace
 
     private static readonly AsyncLocal<MessageTrace?> Resumed = new();
 
-    private readonly ActivityContext parent;
     private List<KeyValuePair<string, string?>>? baggage;
     private string? state;
     private int chars;
     private Activity? span;
-
-    public MessageTrace(ActivityContext parent) => this.parent = parent;
 
     public ActivityContext Parent => parent;
 

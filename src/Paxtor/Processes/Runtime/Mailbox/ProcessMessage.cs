@@ -33,7 +33,7 @@ internal abstract class ProcessMessage
     /// <see cref="ProcessCell.Park"/> was called last, and neither the message nor the cell may be used until
     /// <see cref="Resume"/>.
     /// </returns>
-    public abstract bool Run(ProcessCell cell);
+    public virtual bool Run(ProcessCell cell) => throw new InvalidOperationException($"{GetType().Name} never runs.");
 
     /// <summary>Continues when the task of the handler has completed. In the process's turn.</summary>
     /// <param name="cell">The process.</param>
@@ -43,7 +43,7 @@ internal abstract class ProcessMessage
 
     /// <summary>Called when the process has ended without running this message.</summary>
     /// <param name="pid">The process.</param>
-    public abstract void Reject(Pid pid);
+    public virtual void Reject(Pid pid) => throw new InvalidOperationException($"{GetType().Name} is never rejected.");
 }
 
 /// <summary>A message that is a call with a reply.</summary>
@@ -84,8 +84,4 @@ internal sealed class MailboxSentinel : ProcessMessage
     public static readonly MailboxSentinel Unsupported = new(-1);
 
     private MailboxSentinel(int depth) => Depth = depth;
-
-    public override bool Run(ProcessCell cell) => throw new InvalidOperationException("The mark of a mailbox was run.");
-
-    public override void Reject(Pid pid) => throw new InvalidOperationException("The mark of a mailbox was rejected.");
 }

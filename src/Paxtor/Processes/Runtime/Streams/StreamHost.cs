@@ -7,7 +7,7 @@ internal sealed class StreamHost(ProcessCell cell)
 {
     private readonly HashSet<StreamProducer> open = [];
     private readonly Queue<ContinuationMessage> late = new();
-    private Ending? ending;
+    private PendingResult<bool>? ending;
     private bool lateRuns;
 
     public TurnContext Context { get; } = new(cell);
@@ -33,8 +33,8 @@ internal sealed class StreamHost(ProcessCell cell)
     public ValueTask BeginEnd(List<ContinuationMessage> left, out StreamProducer[] streams)
     {
         streams = [.. open];
-        ending = new Ending();
-        ValueTask ended = ending.Begin(cell.Runtime);
+        ending = new();
+        ValueTask ended = ending.BeginUntimed(cell.Runtime);
         if (open.Count == 0)
             ending.TrySetResult(true);
         left.ForEach(AddLate);
@@ -48,38 +48,26 @@ internal sealed class StreamHost(ProcessCell cell)
         if (ending is null || lateRuns)
             return;
         lateRuns = true;
-        cell.Runtime.Scheduler.Queue(new LateTurn(cell, this));
+        cell.Runtime.Scheduler.Queue(static h => h.RunLate(), this);
     }
 
-    private sealed class Ending : PendingResult<bool>
+    private void RunLate()
     {
-        public ValueTask Begin(ProcessRuntime runtime)
+        AmbientState ambient = new();
+        while (true)
         {
-            Begin(runtime.Sweeper, long.MaxValue, CancellationToken.None);
-            return new ValueTask(this, Token);
-        }
-    }
-
-    private sealed class LateTurn(ProcessCell cell, StreamHost host) : IThreadPoolWorkItem
-    {
-        public void Execute()
-        {
-            AmbientState ambient = new();
-            while (true)
+            ContinuationMessage? message;
+            lock (cell)
             {
-                ContinuationMessage? message;
-                lock (cell)
+                if (!late.TryDequeue(out message))
                 {
-                    if (!host.late.TryDequeue(out message))
-                    {
-                        host.lateRuns = false;
-                        return;
-                    }
+                    lateRuns = false;
+                    return;
                 }
-
-                message.Run(cell);
-                ambient.Restore();
             }
+
+            message.Run(cell);
+            ambient.Restore();
         }
     }
 }

@@ -52,7 +52,7 @@ internal abstract class StreamProducer : ProcessMessage
         Interlocked.MemoryBarrier();
         if (Source is { } source && Cell is { } cell)
         {
-            cell.Runtime.Scheduler.Queue(new CancelItem(cell.Runtime, source));
+            cell.Runtime.Scheduler.Queue(cell.Runtime.Cancel, source);
             Wake();
         }
     }
@@ -113,7 +113,6 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     private ValueTask disposing;
     private bool isMoving;
     private bool isDisposing;
-    private bool ended;
     private Exception? error;
 
     public override int Size => MessageTrace.SizeWith(MessageSize.Of(request), Trace);
@@ -146,7 +145,7 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
     public sealed override void End()
     {
         Cell!.Runtime.Cancel(Source!);
-        if (isMoving || isDisposing || ended)
+        if (isMoving || isDisposing)
             return;
         Finish(null);
     }
@@ -167,15 +166,13 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
 
     protected sealed override void Pump()
     {
-        if (isMoving || isDisposing || ended)
+        if (isMoving || isDisposing)
             return;
         Trace?.Enter();
         try
         {
-            while (true)
+            while (!IsCancelled && Cell!.Phase < ProcessPhase.Exiting)
             {
-                if (IsCancelled || Cell!.Phase >= ProcessPhase.Exiting)
-                    break;
                 if (!TryTakeCredit())
                 {
                     // A cancellation before this moment may have found nothing to wake.
@@ -291,7 +288,6 @@ internal abstract class StreamProducer<TContract, TRequest, TItem>(TRequest requ
             error ??= e;
         }
 
-        ended = true;
         ProcessCell cell = Cell!;
         Trace?.End(IsCancelled ? null : error);
         if (cell.ExitReason is { } reason)
