@@ -26,7 +26,7 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
 {
     private readonly Lock gate = new();
     private readonly List<(TopicPosition At, TItem Item, int Bytes)> entries = [];
-    private readonly HashSet<Waiter> waiters = [];
+    private readonly HashSet<PendingResult<bool>> waiters = [];
 
     /// <summary>The index of the oldest entry that is not dropped.</summary>
     private int first;
@@ -125,14 +125,14 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Waiter waiter = new();
+            PendingResult<bool> waiter = new();
             ValueTask woken;
             lock (gate)
             {
                 if (position < head)
                     return;
                 ObjectDisposedException.ThrowIf(isClosed, typeof(INames));
-                woken = waiter.Begin(runtime, cancellationToken);
+                woken = waiter.BeginUntimed(runtime, cancellationToken);
                 waiters.Add(waiter);
             }
 
@@ -160,17 +160,8 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
 
     private void Wake()
     {
-        foreach (Waiter waiter in waiters)
+        foreach (PendingResult<bool> waiter in waiters)
             waiter.TrySetResult(true);
         waiters.Clear();
-    }
-
-    private sealed class Waiter : PendingResult<bool>
-    {
-        public ValueTask Begin(ProcessRuntime runtime, CancellationToken cancellationToken)
-        {
-            Begin(runtime.Sweeper, long.MaxValue, cancellationToken);
-            return new ValueTask(this, Token);
-        }
     }
 }

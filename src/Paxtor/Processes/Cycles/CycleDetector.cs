@@ -75,7 +75,7 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         ProcessCell? cell = number != 0 ? runtime.Find(number) : runtime.Find(name);
         ReplyAddress? call = id is { } known ? address with { Id = known } : null;
         cell ??= (address.Link.Incoming.Find(id ?? default) as IncomingStart)?.Cell;
-        runtime.Scheduler.Queue(new Served(this, () => ServeAsync(address, cell, call, probe)));
+        runtime.Scheduler.Queue(p => _ = GuardAsync(() => ServeAsync(address, cell, call, p)), probe);
     }
 
     private AwaitedCall? Add(SlowCall slow)
@@ -174,10 +174,5 @@ internal sealed class CycleDetector(ProcessRuntime runtime) : IThreadPoolWorkIte
         {
             ProcessLogMessages.ProbeFailed(runtime.Log, e);
         }
-    }
-
-    private sealed class Served(CycleDetector detector, Func<Task> run) : IThreadPoolWorkItem
-    {
-        public void Execute() => _ = detector.GuardAsync(run);
     }
 }
