@@ -6,6 +6,7 @@
 #   ./test.sh --full                       also more faults, browser, ssh, shells, packing, samples, analyzers and lint
 #   ./test.sh --long                       also deliberate bugs, Kubernetes, platforms, other servers, upgrades, seeds
 #   ./test.sh --long Release               only the last release's tests, against today's build
+#   ./test.sh --long Net11                 only the core tests on the .NET 11 runtime
 #   ./test.sh --rest                       only what --full adds to the default tier
 #   ./test.sh Pool Raft                    programs of tests/Default and tests/Full, or folders in them
 #   ./test.sh Quorum -class '*LeaseTests'  some tests, of any tier: what follows the names goes to the test program
@@ -41,12 +42,12 @@ done
 by_name=
 [[ ! " ${options[*]} " =~ \ -(class|method|namespace|trait|filter)\  ]] || by_name=yes
 
-# The programs, in the order of the budget. Bugs, Format and Lint are scripts, and have no project.
+# The programs, in the order of the budget. Bugs, Format, Lint and Net11 are scripts, and have no project.
 names=()
-declare -A project=([Bugs]='' [Format]='' [Lint]='' [Release]=tests/Release/Release.csproj) budget=()
+declare -A project=([Bugs]='' [Format]='' [Lint]='' [Net11]='' [Release]=tests/Release/Release.csproj) budget=()
 while read -r name default rest; do
     [[ $name == [A-Z]* ]] || continue
-    [[ $name != Release || $tier == long || ${#wanted[@]} -gt 0 ]] || continue
+    [[ ! $name =~ ^(Net11|Release)$ || $tier == long || ${#wanted[@]} -gt 0 ]] || continue
     names+=("$name")
     case $tier in
         default) budget[$name]=$default ;;
@@ -132,9 +133,10 @@ trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work" {/dev/shm,"${TMPDIR:-/tm
 
 # build: the chosen projects and what they need, or the whole solution.
 build() {
-    local solution=Paxtor.slnx files
+    local solution=Paxtor.slnx files built=("${chosen[@]}")
+    [[ " ${chosen[*]} " != *" Net11 "* ]] || built+=(Core Paxtor)
     if [ ${#chosen[@]} -lt ${#names[@]} ]; then
-        files=$(for name in "${chosen[@]}"; do [ -z "${project[$name]}" ] || echo "\"${project[$name]}\""; done)
+        files=$(for name in "${built[@]}"; do [ -z "${project[$name]}" ] || echo "\"${project[$name]}\""; done)
         [ -n "$files" ] || return 0
         solution=$work/chosen.slnf
         echo "{ \"solution\": { \"path\": \"$PWD/Paxtor.slnx\", \"projects\": [ ${files//$'\n'/,} ] } }" >"$solution"
@@ -194,6 +196,7 @@ start() {
         Bugs) command=(tests/mutants/run.sh); [ "$tier" = long ] || command+=(--apply-only) ;;
         Lint) command=(tests/lint/run.sh) ;;
         Format) command=(format) ;;
+        Net11) command=(tests/Net11/run.sh "${options[@]}") ;;
         Release) command=(tests/Release/run.sh "${options[@]}") ;;
         *)
             file=${file%/*}/bin/Release/net10.0/$(basename "${file%.*}")

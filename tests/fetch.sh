@@ -5,10 +5,11 @@
 #
 #   fetch.sh debian SUITE ARCHITECTURE PACKAGE...   unpacks exactly these packages, without their dependencies
 #   fetch.sh conda PACKAGE...                       an environment of conda-forge, with its programs in bin/
+#   fetch.sh nuget PACKAGE/VERSION...               unpacks exactly these, each into package/version in lower case
 set -euo pipefail
 case ${1:-}:$# in
-    debian:[123] | conda:1) false ;;
-    debian:* | conda:*) ;;
+    debian:[123] | conda:1 | nuget:1) false ;;
+    debian:* | conda:* | nuget:*) ;;
     *) false ;;
 esac || { sed -n '2,/^set /s/^# \?//p' "$0" >&2; exit 64; }
 
@@ -46,12 +47,21 @@ conda_forge() {
     "$manager" create --yes --quiet --prefix "$folder" --override-channels --channel conda-forge "$@"
 }
 
+# nuget PACKAGE/VERSION...
+nuget() {
+    local package items=
+    for package in "$@"; do items+="<PackageDownload Include='${package%/*}' Version='[${package#*/}]' />"; done
+    mkdir -p "$folder"
+    echo "<Project Sdk='Microsoft.NET.Sdk'><ItemGroup>$items</ItemGroup></Project>" >"$folder/fetch.csproj"
+    dotnet restore "$folder/fetch.csproj" -v q --packages "$folder" -p:TargetFramework=net10.0 --disable-build-servers
+}
+
 # Several tests may ask for the same folder at once.
 exec 9>"$folder.lock"
 flock 9
 if [ ! -e "$folder/.complete" ]; then
     rm -rf "$folder"
-    if [ "$1" = debian ]; then debian "${@:2}" >&2; else conda_forge "${@:2}" >&2; fi
+    if [ "$1" = conda ]; then conda_forge "${@:2}" >&2; else "$@" >&2; fi
     touch "$folder/.complete"
 fi
 echo "$folder"

@@ -89,6 +89,19 @@ public sealed class TestScriptTests : IDisposable
         Assert.Equal(calls, File.ReadLines(tree["calls"]).Where(static call => call.Split(' ')[0] == "Release"));
     }
 
+    [Theory]
+    [InlineData("--full", false)]
+    [InlineData("--long", true)]
+    public async Task TestsOnNet11_RunOnlyInTheLongTier(string arguments, bool run)
+    {
+        File.AppendAllText(tree["tests/budget.txt"], "Net11 0 0\n");
+        Fake("tests/Net11/run.sh", $"echo Net11 >>calls; {Passes}");
+
+        await TypeAsync($"./test.sh {arguments}");
+
+        Assert.Equal(run, File.ReadLines(tree["calls"]).Contains("Net11"));
+    }
+
     [Fact]
     public async Task ProgramOverItsBudget_Warns_AndPasses()
     {

@@ -22,6 +22,7 @@ public sealed class CycleTests
     [MemberData(nameof(Awaits))]
     public async Task AnAwaitedCallBack_FailsWithTheCycle_AndIsNotHandled(bool isSpread, string how)
     {
+        Assert.SkipWhen(how == "each" && Environment.Version.Major > 10, "Parallel.ForEachAsync is runtime-async.");
         await using Shop shop = await Shop.StartAsync(isSpread);
         int handled = 0;
         int back = shop.Step(_ => new($"{++handled}"));
