@@ -29,7 +29,7 @@ internal sealed partial class Sample : IDisposable
     /// <summary>
     /// As <c>dotnet run --launch-profile</c> does, but for the ports of this machine, each of which becomes a free one.
     /// </summary>
-    public ChildProcess StartProfile(string name, string profile)
+    public ChildProcess StartProfile(string name, string profile, params string[] arguments)
     {
         string project = Path.Combine(Tree.Root, "samples", name);
         using JsonDocument settings = JsonDocument.Parse(
@@ -39,7 +39,7 @@ internal sealed partial class Sample : IDisposable
         string file = Path.Combine(Folder, "appsettings.json");
         if (!File.Exists(file))
             File.WriteAllText(file, FreePorts(File.ReadAllText(Path.Combine(project, "appsettings.json"))));
-        return Start(name, [], info =>
+        return Start(name, arguments, info =>
         {
             foreach (
                 JsonProperty variable in settings
