@@ -20,6 +20,17 @@ early=(
     -method- '*.AReadOnlyCall_BlocksNoOther_ButKeepsItsActorFromEnding'
 )
 
+# Runtime async resumes from a task with RunContinuationsAsynchronously by way of the thread pool, even if it has a
+# synchronization context. These await such a task in the simulator, which allows no other thread.
+simulated=(
+    -method- '*.ActorWithWork_StaysActive_UntilItsTimeoutAfterThat'
+    -method- '*.CallThatTakesLongerThanAConnectionMayBeIdle_IsAnswered'
+    -method- '*.Costs_With150Clients_AreWithinTheFixedBounds'
+    -method- '*.ProcessWithATie_Moves_AndARunningHandlerReplies'
+    -method- '*.ProcessWithATieToItsNode_OrWithWork_Stays'
+    -method- '*.TimeOutOfACall_CountsOnce_WhenTheProcessEndsMeanwhile'
+)
+
 # An installation with no other runtime, which the programs that tests start inherit.
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
@@ -42,7 +53,7 @@ run() {
 }
 run Core/bin/Release/net10.0/Paxtor.Core.Tests "$@"
 run Paxtor/bin/Release/net10.0/Paxtor.Tests "$@"
-run Paxtor/bin/RuntimeAsync/Release/net10.0/Paxtor.Tests "${early[@]}" "$@" \
+run Paxtor/bin/RuntimeAsync/Release/net10.0/Paxtor.Tests "${early[@]}" "${simulated[@]}" "$@" \
     -namespace 'Paxtor.Tests.Processes*' -namespace 'Paxtor.Tests.Names*' -namespace 'Paxtor.Tests.State*'
 awk -F '[:,]' '{ for (i = 2; i <= 10; i += 2) n[i] += $i }
     END { printf "Total: %d, Errors: %d, Failed: %d, Skipped: %d, Not Run: %d\n", n[2], n[4], n[6], n[8], n[10] }' \
