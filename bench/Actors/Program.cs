@@ -3,6 +3,10 @@ using Paxtor.Bench.Actors;
 using Paxtor.Bench.Headline;
 using Paxtor.Bench.Processes;
 
+// A silo for the suite "topics" of Paxtor.Bench.
+if (args is ["streams", ..])
+    return await OrleansStreams.RunAsync(args);
+
 // An actor framework for the suite "headline" of Paxtor.Bench, which starts this program: FRAMEWORK ROLE PORT PORT.
 // CallLoop has the roles. A host and its caller get the same ports. All end when their standard input closes.
 // Apart from logging, each framework has its default settings, and the same garbage collector as Paxtor's nodes.

@@ -20,13 +20,14 @@ using Paxtor.Bench.Processes;
 using Paxtor.Bench.Reporting;
 using Paxtor.Bench.Soak;
 using Paxtor.Bench.State;
+using Paxtor.Bench.Topics;
 using Paxtor.Bench.Voters;
 using Paxtor.Bench.Waiters;
 
 // Runs the suites that the command line names (without any: locks). Prints tables, and writes all results as JSON.
 // dotnet run -c Release --project bench/Paxtor.Bench -- [locks] [clients] [distributed] [joins] [failover] [held] [etcd] [processes]
 // [names] [state] [pool] [commands] [soak] [voters] [dashboard] [limits] [keys] [postgres]
-// [headline] [--peers] [--tls] [--json file] …
+// [topics] [headline] [--peers] [--tls] [--json file] …
 // BenchOptions has the options. docs/benchmarks.md describes the suites.
 switch (args)
 {
@@ -54,6 +55,8 @@ switch (args)
         return await LimitedNode.RunAsync(args);
     case [KeysNode.Verb, ..]:
         return await KeysNode.RunAsync(args);
+    case [TopicNode.Verb, ..]:
+        return await TopicNode.RunAsync(args);
     case [SoakNode.Verb, ..]:
         return await SoakNode.RunAsync(args);
 }
@@ -75,6 +78,7 @@ ISuite[] suites =
     new NamesSuite(),
     new KeysSuite(),
     new StateSuite(),
+    new TopicsSuite(),
     new PoolSuite(),
     new CommandsSuite(),
     new SoakSuite(),

@@ -22,7 +22,14 @@ internal static class NameNode
     /// The directory for the log of a voter. <c>memory</c> for none. Null for a node that does not vote.
     /// </param>
     /// <param name="hosts">Whether it declares the measured classes.</param>
-    public static Task<PaxtorNode> StartAsync(string name, string voters, string? directory, bool hosts)
+    /// <param name="configure">Further settings.</param>
+    public static Task<PaxtorNode> StartAsync(
+        string name,
+        string voters,
+        string? directory,
+        bool hosts,
+        Action<PaxtorOptions>? configure = null
+    )
     {
         PaxtorOptions options = new()
         {
@@ -37,6 +44,7 @@ internal static class NameNode
             options.DataDirectory = directory;
         if (hosts)
             options.Processes.Add<Counter>().Add<Phoenix>().Add<Keeper>().Add<Saved>();
+        configure?.Invoke(options);
         return PaxtorNode.StartAsync(options, Log);
     }
 }
