@@ -138,6 +138,7 @@ build() {
     if [ ${#chosen[@]} -lt ${#names[@]} ]; then
         files=$(for name in "${built[@]}"; do [ -z "${project[$name]}" ] || echo "\"${project[$name]}\""; done)
         [ -n "$files" ] || return 0
+        files=$(sort -u <<<"$files")
         solution=$work/chosen.slnf
         echo "{ \"solution\": { \"path\": \"$PWD/Paxtor.slnx\", \"projects\": [ ${files//$'\n'/,} ] } }" >"$solution"
     fi
