@@ -57,6 +57,12 @@ internal sealed class TopicActor(ProcessContext context)
     /// <summary>How long an exit waits to learn how far the subscribed actors have come.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>
+    /// The pause between rounds of offers, per actor. Without it, the offers for one message would hold up the next
+    /// publisher, and no batch would ever form.
+    /// </summary>
+    private static readonly TimeSpan OfferPause = TimeSpan.FromMicroseconds(30);
+
     private readonly ProcessCell cell = (ProcessCell)context;
     private readonly Dictionary<LockKey, TopicSubscriber> subscribers = [];
     private readonly TopicLog<byte[]> log = new(((ProcessCell)context).Runtime, default);
@@ -253,15 +259,20 @@ internal sealed class TopicActor(ProcessContext context)
         if (isWaking || subscribers.Count == 0)
             return;
         isWaking = true;
-        cell.Interleaver!.Context.Post(
-            _ =>
-            {
-                isWaking = false;
-                foreach (TopicSubscriber subscriber in subscribers.Values)
-                    subscriber.Wake();
-            },
-            null
-        );
+        cell.Interleaver!.Context.Post(static topic => _ = ((TopicActor)topic!).OfferAsync(), this);
+    }
+
+    private async Task OfferAsync()
+    {
+        for (TopicPosition offered = default; offered < log.Head; )
+        {
+            offered = log.Head;
+            foreach (TopicSubscriber subscriber in subscribers.Values)
+                subscriber.Wake(offered);
+            await Task.Delay(OfferPause * subscribers.Count, cell.Time, CancellationToken.None).ConfigureAwait(true);
+        }
+
+        isWaking = false;
     }
 
     private ValueTask OnTickAsync()

@@ -16,6 +16,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
 
     /// <summary>The only activation that may have got the uncertain messages, and since when.</summary>
     private (Pid Pid, long At) offered;
+    private TopicPosition goal;
 
     public TopicProgress Progress { get; set; }
 
@@ -24,8 +25,9 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     /// <summary>The node from which the reply to an offer is awaited. Null for none.</summary>
     public string? OffersOn { get; private set; }
 
-    public void Wake()
+    public void Wake(TopicPosition upTo)
     {
+        goal = upTo;
         if (Delivery.IsCompleted)
             Delivery = DeliverAsync();
     }
@@ -62,7 +64,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     {
         NameService service = (NameService)topic.Runtime.ClusterNames!;
         TopicRetries retries = new(service, topic.ClusterName!.Key, actor);
-        while (Progress.Handled < log.Head && topic.Phase < ProcessPhase.Exiting && !cancelled.IsCancellationRequested)
+        while (Progress.Handled < goal && topic.Phase < ProcessPhase.Exiting && !cancelled.IsCancellationRequested)
         {
             // The connection to a dead node may seem open, and what is offered through it counts as lost.
             if (service.Cache.Find(spec) is { } last && service.Members.OwnerOf(last) is not { HasLeft: false })
