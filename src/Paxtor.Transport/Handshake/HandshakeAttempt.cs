@@ -9,10 +9,14 @@ namespace Paxtor.Transport;
 /// <summary>The socket of a connection during its handshake. Dispose closes it, unless the loop has taken it.</summary>
 internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDisposable
 {
+    /// <summary>More than a listener sends before it has agreed on a version, and less than its certificate.</summary>
+    private const int AlertBytes = 256;
+
     private SwitchingStream? raw;
     private Stream? stream;
     private byte[]? binding;
     private bool taken;
+    private bool isListener;
 
     /// <summary>Whether the TLS handshake is between the ClientHello and the check of the peer's certificate.</summary>
     private bool isNegotiating;
@@ -90,6 +94,7 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
 
     private SslServerAuthenticationOptions ServerOptions(TlsIdentity identity)
     {
+        isListener = true;
         SslServerAuthenticationOptions options = identity.ServerOptions(
             proven => Proof = proven,
             why => CertificateProblem = why,
@@ -145,7 +150,8 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
             TlsPolicy.Check(tls);
             stream = tls;
         }
-        catch (AuthenticationException e) when (isNegotiating)
+        // From .NET 11 on, a dialer rejects the listener's certificate before it shows its own.
+        catch (AuthenticationException e) when (isNegotiating && !(isListener && raw.HandshakeBytesSent > AlertBytes))
         {
             throw policy.Explain(e);
         }

@@ -42,12 +42,15 @@ internal sealed class SwitchingStream(Socket socket) : NetworkStream(socket, own
         return read.IsCompleted ? read : SwitchAsync(read);
     }
 
+    public long HandshakeBytesSent { get; private set; }
+
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (writes is not null)
             return writes.SendAsync(buffer);
         if (captured is not null)
             return captured.WriteAsync(buffer, cancellationToken);
+        HandshakeBytesSent += buffer.Length;
         ValueTask write = base.WriteAsync(buffer, cancellationToken);
         return write.IsCompleted ? write : SwitchAsync(write);
     }
