@@ -27,7 +27,7 @@ internal sealed class CallOrigin
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Makes it current. Only before a message has set any async-local value.</summary>
+    /// <summary>Makes it current. The async-local values become those that its first use found.</summary>
     public void Enter()
     {
         if (flow is not null)

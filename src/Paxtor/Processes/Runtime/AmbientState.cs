@@ -27,6 +27,12 @@ internal readonly struct AmbientState()
         // Null if a test runs the simulator while the flow is suppressed.
         if (flow is not null)
             ExecutionContext.Restore(flow);
+        RestorePlace();
+    }
+
+    /// <summary>Enough between two messages, since <see cref="CallOrigin.Enter"/> replaces the rest.</summary>
+    public void RestorePlace()
+    {
         if (SynchronizationContext.Current != place)
             SynchronizationContext.SetSynchronizationContext(place);
     }

@@ -240,6 +240,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         ProcessMetrics metrics = runtime.Metrics;
         int handled = 0;
         bool goesOn = RunMessages(ambient, ref handled);
+        ambient.Restore();
         if (handled > 0)
             metrics.Turn(handled);
         if (goesOn)
@@ -267,6 +268,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             if (phase >= ProcessPhase.Exiting)
             {
                 batch = ReferenceEquals(message, MailboxSentinel.Closed) ? null : message;
+                ambient.Restore();
                 End();
                 return false;
             }
@@ -280,7 +282,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             MarkUsed(message);
             Origin.Enter();
             bool isDone = Interleaver?.Run(message) ?? message.Run(this);
-            ambient.Restore();
+            ambient.RestorePlace();
             if (!isDone)
                 return false;
         }
