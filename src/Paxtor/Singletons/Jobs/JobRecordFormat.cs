@@ -31,11 +31,7 @@ internal static class JobRecordFormat
             new JobRunProto(StoredTime.Write(run.Due), StoredTime.Write(run.Started), run.Duration?.Ticks ?? -1)
             {
                 Outcome = (int)(isCancelled ? ScheduledJobOutcome.Interrupted : run.Outcome),
-                // A run that can be cancelled has the field already, so that its end does not grow the record.
-                Cancelled =
-                    isCancelled || (run.Outcome == ScheduledJobOutcome.Running && job.Stop != RunStop.Unwatched)
-                        ? isCancelled
-                        : null,
+                Cancelled = isCancelled,
                 Trigger = (int)run.Trigger,
                 Attempt = run.Attempt,
                 Node = run.Node,
@@ -121,10 +117,9 @@ internal static class JobRecordFormat
             Due = StoredTime.Read(read.Due),
             Started = StoredTime.Read(read.Started),
             Duration = read.DurationTicks is >= 0 and long ticks ? new TimeSpan(ticks) : null,
-            Outcome =
-                read.Cancelled == true
-                    ? ScheduledJobOutcome.Cancelled
-                    : (ScheduledJobOutcome?)read.Outcome ?? ScheduledJobOutcome.Running,
+            Outcome = read.Cancelled
+                ? ScheduledJobOutcome.Cancelled
+                : (ScheduledJobOutcome?)read.Outcome ?? ScheduledJobOutcome.Running,
             Trigger = (ScheduledJobTrigger)(read.Trigger ?? 0),
             Attempt = read.Attempt == 0 ? 1 : read.Attempt,
             Node = read.Node,
