@@ -260,7 +260,7 @@ public abstract class NameConformance : IAsyncLifetime
         await JoinAsync("d", Hosts);
         IPaxtorTopic<string> topic = nodes["a"].Names.GetTopic<string>(1);
         await topic.AddSubscriberAsync<IDiary>("d");
-        await using var loop = (await nodes["b"].Names.GetTopic<string>(1).SubscribeAsync()).GetAsyncEnumerator();
+        var loop = (await nodes["b"].Names.GetTopic<string>(1).SubscribeAsync()).GetAsyncEnumerator();
         await topic.PublishAsync("one");
         await JoinAsync("e", Hosts + new Action<PaxtorOptions>(Deadlines.Expiring));
         await LeaveAsync("d");

@@ -198,7 +198,7 @@ internal sealed class TopicActor(ProcessContext context)
             subscriber.Cancel();
         if (ReferenceEquals(cell.ExitReason, IdleDeactivation.IdleReason))
             unread = null;
-        if (!isLoaded || !Name.IsHeld || (subscribers.Count == 0 && unread is null))
+        if (!isLoaded || !Name.IsHeld || cell.Runtime.IsAborted || (subscribers.Count == 0 && unread is null))
             return;
         log.Trim(Oldest(unread ?? log.Head), TopicLimits.StateBytes - subscriberBytes - SubscriberOverhead);
         TopicPosition from = new(log.Head.Epoch, 0);
