@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation;
 using Paxtor.Foundation.Boundary;
@@ -7,13 +8,15 @@ namespace Paxtor.Names;
 /// <summary>The metrics and log messages of topics, with event ids from 390.</summary>
 internal static partial class TopicTelemetry
 {
-    public static readonly Metric Published = PaxtorTelemetry.Meter.Counter(
+    private static readonly Meter Meter = PaxtorTelemetry.Meter;
+
+    public static readonly Metric Published = Meter.Counter(
         "paxtor.topic.published",
         "{message}",
         "Messages that this node has published."
     );
 
-    public static readonly Metric Gaps = PaxtorTelemetry.Meter.Counter(
+    public static readonly Metric Gaps = Meter.Counter(
         "paxtor.topic.gaps",
         "{gap}",
         "Gaps reported to subscribers on this node."
