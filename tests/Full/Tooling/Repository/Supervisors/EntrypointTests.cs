@@ -32,7 +32,8 @@ public sealed class EntrypointTests
     public async Task Program_GetsInputAndSigterm_AndItsExitCodeIsKept(params string[] shell)
     {
         Installed.Require(shell[0]);
-        const string program = """trap 'exit 7' TERM; read -r line; echo "$line $0"; read -r line""";
+        // It must not block in read: bash defers the trap of a signal that comes just before the system call.
+        const string program = """trap 'exit 7' TERM; read -r line; echo "$line $0"; while :; do sleep 0.05; done""";
         await using ChildProcess entry = ChildProcess.Start("env", [.. shell, Script, "bash", "-c", program, "b  c"]);
         await entry.Input.WriteLineAsync("a");
         Assert.Equal("a b  c", await entry.LineAsync());
