@@ -30,13 +30,12 @@ internal sealed class CallOrigin
     /// <summary>Makes it current. The async-local values become those that its first use found.</summary>
     public void Enter()
     {
-        if (flow is not null)
+        if (flow is null)
         {
-            ExecutionContext.Restore(flow);
-            return;
+            Current = this;
+            flow = ExecutionContext.Capture();
         }
-
-        Current = this;
-        flow = ExecutionContext.Capture();
+        else if (ExecutionContext.Capture() != flow)
+            ExecutionContext.Restore(flow);
     }
 }

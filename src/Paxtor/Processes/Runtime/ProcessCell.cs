@@ -11,8 +11,7 @@ namespace Paxtor.Processes;
 /// </summary>
 /// <remarks>
 /// <para>The field <c>head</c> is both the mailbox and the run state. It is null when the process is idle. Otherwise it
-/// is the newest message, and each message refers to the one before it. The last reference is
-/// <see cref="MailboxSentinel.Running"/> while a thread runs the process or its handler is pending, and null otherwise.
+/// is the newest message, and each message refers to the one before it, down to <see cref="MailboxSentinel.Running"/>.
 /// The thread that replaces null queues the process, and no other thread does, so there is only one turn at a time. The
 /// turn takes the whole list and reverses it, so that messages are handled in their order.</para>
 /// <para>The lock of this object guards phase and extras. It is not held while code of the application runs. It is not
@@ -123,31 +122,29 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     {
         while (true)
         {
-            int depth = 0;
-            if (seen is not null)
+            seen ??= Interlocked.CompareExchange(ref head, MailboxSentinel.Running, null);
+            if (seen is null)
             {
-                depth = seen.Depth;
-                if (depth < 0)
-                    return ReferenceEquals(seen, MailboxSentinel.Unsupported)
-                        ? PostResult.Unsupported
-                        : PostResult.NotFound;
-                if (depth + batchLeft >= kind.MaxMailbox && message.IsLimited)
-                {
-                    runtime.Metrics.Refused();
-                    return PostResult.Full;
-                }
+                // This thread owns the turn until it is queued. That saves the turn an interlocked operation.
+                (message.Next, batch, batchLeft) = (null, message, 1);
+                QueueTurn();
+                return PostResult.Accepted;
+            }
+
+            int depth = seen.Depth;
+            if (depth < 0)
+                return seen == MailboxSentinel.Unsupported ? PostResult.Unsupported : PostResult.NotFound;
+            if (depth + batchLeft >= kind.MaxMailbox && message.IsLimited)
+            {
+                runtime.Metrics.Refused();
+                return PostResult.Full;
             }
 
             message.Next = seen;
             message.Depth = depth + 1;
             ProcessMessage? found = Interlocked.CompareExchange(ref head, message, seen);
             if (ReferenceEquals(found, seen))
-            {
-                if (seen is null)
-                    QueueTurn();
                 return PostResult.Accepted;
-            }
-
             seen = found;
         }
     }
@@ -237,12 +234,11 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
                 return;
         }
 
-        ProcessMetrics metrics = runtime.Metrics;
         int handled = 0;
         bool goesOn = RunMessages(ambient, ref handled);
         ambient.Restore();
         if (handled > 0)
-            metrics.Turn(handled);
+            runtime.Metrics.Turn(handled);
         if (goesOn)
             QueueTurn();
     }

@@ -10,13 +10,13 @@ public sealed class ObjectPoolTests
         int reused = 0;
         Parallel.For(0, 400_000, _ =>
         {
-            Thing? thing = ObjectPool<Thing>.RentShared();
+            Thing? thing = (Thing?)SharedPool<int>.Rent();
             if (thing is not null)
                 Interlocked.Increment(ref reused);
             thing ??= new Thing();
             Assert.Equal(1, Interlocked.Increment(ref thing.Users));
             Interlocked.Decrement(ref thing.Users);
-            ObjectPool<Thing>.ReturnShared(thing);
+            SharedPool<int>.Return(thing);
         });
         Assert.NotEqual(0, reused);
     }

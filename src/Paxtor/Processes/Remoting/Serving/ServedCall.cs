@@ -18,7 +18,7 @@ internal sealed class ServedCall<TContract, TRequest, TResult>(Remoting remoting
     {
         MessageTrace? trace = MessageTrace.Of(frame);
         IncomingCall<TContract, TRequest, TResult> call = PoolsCalls
-            ? ObjectPool<IncomingCall<TContract, TRequest, TResult>>.RentShared() ?? new()
+            ? SharedPool<(TRequest, RequestId)>.Rent() as IncomingCall<TContract, TRequest, TResult> ?? new()
             : new();
         call.Begin(this, new ReplyAddress(Remoting, link, link.Epoch, frame.Id), trace);
         if (IsPlain && frame.Payload.Length <= LoopDecodableTypes.MostBytes)
@@ -229,7 +229,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
             return address;
         ReplyAddress to = address;
         (served, address, Next) = (null, default, null);
-        ObjectPool<IncomingCall<TContract, TRequest, TResult>>.ReturnShared(this);
+        SharedPool<(TRequest, RequestId)>.Return(this);
         return to;
     }
 }

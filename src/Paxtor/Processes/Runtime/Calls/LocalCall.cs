@@ -55,7 +55,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
     )
     {
         LocalCall<TContract, TRequest, TResult> call = runtime.PoolsCalls
-            ? ObjectPool<LocalCall<TContract, TRequest, TResult>>.RentShared() ?? new()
+            ? SharedPool<TRequest>.Rent() as LocalCall<TContract, TRequest, TResult> ?? new()
             : new();
         call.request = request;
         PaxtorException? unsendable = runtime.CopiesMessages ? call.CopyRequest(runtime) : null;
@@ -180,7 +180,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             redirect = null;
             isRedirected = false;
             Trace = null;
-            ObjectPool<LocalCall<TContract, TRequest, TResult>>.ReturnShared(this);
+            SharedPool<TRequest>.Return(this);
         }
     }
 

@@ -119,7 +119,8 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
         Error = null;
         TimeoutStamps = timeoutStamps;
         seenAt = 0;
-        Origin = CallOrigin.Current;
+        if (CallOrigin.Current is var origin && origin != Origin)
+            Origin = origin;
         if (!ReferenceEquals(sweeper, owner))
         {
             isSwept = false;
@@ -230,7 +231,10 @@ internal abstract class PendingReply : ProcessMessage, IThreadPoolWorkItem
     {
         long seen = Volatile.Read(ref word);
         Check(seen, token);
-        continuationContext = flags == default ? null : ContinuationContext.Capture(flags);
+        // Storing a constant needs no write barrier.
+        continuationContext = null;
+        if (flags != default && ContinuationContext.Capture(flags) is { } context)
+            continuationContext = context;
         continuation = action;
         continuationState = state;
         if (StatusOf(seen) == PendingReplyStatus.Awaited)
