@@ -85,13 +85,17 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
 
     [Fact]
     [Trait("Run", "Full")]
-    public async Task ATry_RightAfterEnsureCreated_WaitsUntilTheNodeHasNoticed()
+    public async Task ATry_RightAfterTheDatabaseIsCreated_WaitsUntilTheNodeHasNoticed()
     {
+        // Prepared under another name, since creating it can take longer than a try waits.
+        string prepared = $"{database}_prepared";
+        await server.ExecuteAsync($"CREATE DATABASE {prepared}");
+        await server.ExecuteAsync(prepared, PostgreSqlEngineScript.Create("paxtor"));
         Build();
         await host.StartAsync();
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => Node.Locks.TryAcquireAsync("k"));
         Task<LockHandle?> second = Node.Locks.TryAcquireAsync("k");
-        await ResetAsync(deletes: true);
+        await server.ExecuteAsync($"ALTER DATABASE {prepared} RENAME TO {database}");
         Assert.NotNull(await second);
     }
 
