@@ -90,7 +90,7 @@ internal sealed class TopicActor(ProcessContext context)
             OnLost.Fence
         );
 
-    public ValueTask OnStartAsync(CancellationToken cancellationToken)
+    public async ValueTask OnStartAsync(CancellationToken cancellationToken)
     {
         TopicStateProto saved = TopicStateProto.Read(State.TakeValue().GetValueOrDefault().Span);
         TopicBatchProto last = TopicBatchProto.Read(saved.Last);
@@ -103,13 +103,8 @@ internal sealed class TopicActor(ProcessContext context)
             );
         isLoaded = true;
         cell.StartTimer(OnTickAsync, Tick, Tick, keepAlive: false);
-        return BeginAsync();
-
-        async ValueTask BeginAsync()
-        {
-            await SaveAsync().ConfigureAwait(true);
-            WakeSubscribers();
-        }
+        await SaveAsync().ConfigureAwait(true);
+        WakeSubscribers();
     }
 
     public ValueTask PublishAsync(byte[] item, CancellationToken cancellationToken)

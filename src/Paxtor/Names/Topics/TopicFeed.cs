@@ -12,7 +12,7 @@ namespace Paxtor.Names;
 /// <param name="feeds">The feeds of this node.</param>
 /// <param name="topic">The topic.</param>
 /// <param name="floor">The earliest position from which it can serve a new reader.</param>
-internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPosition floor) : IThreadPoolWorkItem
+internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPosition floor)
 {
     /// <summary>How long a feed and its messages stay without a reader. Actors leave after each delivery.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5);
@@ -51,8 +51,6 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
         return new(Key);
     }
 
-    public void Execute() => _ = RunAsync();
-
     /// <summary>Thread-safe.</summary>
     public void Close()
     {
@@ -60,7 +58,7 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
         closed.Cancel();
     }
 
-    private async Task RunAsync()
+    public async Task RunAsync()
     {
         ITimer timer = Detached.CreateTimer(Runtime.Scheduler.Time, static s => ((TopicFeed<T>)s!).OnTick(), this);
         await using (timer.ConfigureAwait(true))

@@ -54,7 +54,7 @@ internal sealed class TopicFeeds<T>(NameService service, string name) : ITopicFe
             if (i == all.Count)
             {
                 all.Add(new TopicFeed<T>(this, (Topic<T>)service.Public.GetTopic<T>(key), reader.Needed));
-                service.Runtime.Scheduler.Queue(all[i]);
+                service.Runtime.Scheduler.Queue(static f => _ = f.RunAsync(), all[i]);
             }
 
             if (all[i].TryJoin(reader))

@@ -88,8 +88,9 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
             // The actor, the topic or the node is stopping. The rest is offered again.
         }
 
+        // As after a crash, a handler that has lost its name may not have finished: the offer becomes a gap.
         lock (reader)
-            return reader.Progress;
+            return Actor.ClusterName!.IsHeld ? reader.Progress : reader.Progress with { Handled = from.Handled };
     }
 
     private sealed class Delivery(string name, TopicReader<T> reader, TopicPosition upTo, CancellationToken withdrawn)

@@ -12,7 +12,7 @@ namespace Paxtor.Names;
 internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, LockKey actor)
 {
     private readonly CancellationTokenSource cancelled = new();
-    private readonly NamedProcessSpec spec = SpecOf(topic.Runtime, actor);
+    private readonly NamedProcessSpec spec = SpecOf(topic.Runtime, actor.Parts[0].As<string>(), actor.Parts[1]);
 
     /// <summary>The only activation that may have got the uncertain messages, and since when.</summary>
     private (Pid Pid, long At) offered;
@@ -44,21 +44,15 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
         catch (Exception e) when (TopicRetries.IsExpected(e))
         {
             // A relay that stops answers by itself. Otherwise the offers stay uncertain, and become gaps.
+            TopicTelemetry.NotWithdrawn(topic.Runtime.Log, e, topic.ClusterName!.Key);
         }
     }
 
     private ITopicRelay Relay =>
         topic.Runtime.Processes.Get<ITopicRelay>(ProcessRef.Named(DeclaredTopic.Relay, OffersOn!));
 
-    private static NamedProcessSpec SpecOf(ProcessRuntime runtime, LockKey actor)
-    {
-        string type = actor.Parts[0].As<string>();
-        return NamedProcessSpec.OfClass(
-            type,
-            actor.Parts[1],
-            runtime.Declarations.Find(type)?.Names ?? NameOptions.Default
-        );
-    }
+    private static NamedProcessSpec SpecOf(ProcessRuntime runtime, string type, LockKey key) =>
+        NamedProcessSpec.OfClass(type, key, runtime.Declarations.Find(type)?.Names);
 
     private async Task DeliverAsync()
     {

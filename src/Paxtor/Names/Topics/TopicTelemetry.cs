@@ -31,7 +31,8 @@ internal static partial class TopicTelemetry
     [LoggerMessage(
         EventId = 390,
         Level = LogLevel.Warning,
-        Message = "The topic {Topic} has not reached {Subscriber} in {Attempts} attempts, which continue: {Reason}"
+        Message = "The topic {Topic} has not reached {Subscriber} in {Attempts} attempts, which continue: {Reason} "
+            + "The subscriber's node must also call AddPaxtorTopic."
     )]
     public static partial void Retries(ILogger log, LockKey topic, object subscriber, int attempts, string reason);
 
@@ -49,4 +50,7 @@ internal static partial class TopicTelemetry
             + "compatible types on all nodes."
     )]
     public static partial void Unreadable(ILogger log, Exception error, LockKey topic, Type type);
+
+    [LoggerMessage(EventId = 393, Level = LogLevel.Debug, Message = "The topic {Topic} could not withdraw its offers.")]
+    public static partial void NotWithdrawn(ILogger log, Exception error, LockKey topic);
 }

@@ -89,6 +89,33 @@ public sealed class AccessTests
         Assert.False(cluster.Log.Has("resumes the job"));
     }
 
+    [Fact]
+    public async Task A_topic_needs_a_prefix_for_its_name_and_one_for_a_subscribed_class()
+    {
+        await using LoopbackCluster cluster = await StartAsync();
+        IPaxtorTopic<string> host = await JoinAsync(true, "texts", "ear");
+        IPaxtorTopic<string> guest = await JoinAsync(false, "texts");
+        IPaxtorTopic<string> stranger = await JoinAsync(false, "invoices");
+
+        var messages = await guest.SubscribeAsync();
+        await Assert.ThrowsAsync<AccessDeniedException>(() => stranger.SubscribeAsync());
+        await Assert.ThrowsAsync<AccessDeniedException>(() => stranger.PublishAsync("no").AsTask());
+        await guest.PublishAsync("yes");
+        Assert.Equal("yes", (await messages.FirstAsync()).Value);
+        await Assert.ThrowsAsync<AccessDeniedException>(() => guest.AddSubscriberAsync<Names.TopicTests.IEar>(1));
+        await host.AddSubscriberAsync<Names.TopicTests.IEar>(1);
+
+        async Task<IPaxtorTopic<string>> JoinAsync(bool hosts, params string[] prefixes)
+        {
+            PaxtorNode node = await cluster.ClientAsync(Of(AccessRole.Member, prefixes), o =>
+            {
+                o.Listen = "127.0.0.1:0";
+                o.Processes.AddPaxtorTopic<string>("texts", hosts).AddClient<Names.TopicTests.IEar>("ear");
+            });
+            return node.Names.GetTopic<string>(1);
+        }
+    }
+
     /// <summary>The requests are written by hand, as a node would that does not check itself.</summary>
     [Fact]
     public async Task Voters_refuse_what_a_role_may_not_do()
