@@ -36,7 +36,7 @@ internal static class JobRecordFormat
                 Attempt = run.Attempt,
                 Node = run.Node,
                 Error = run.Error,
-                RetriesExhausted = run.RetriesExhausted,
+                RetriesExhausted = isCancelled ? null : run.RetriesExhausted, // so it needs no more room
             }.Write(writer, JobProto.RunsField);
         }
 

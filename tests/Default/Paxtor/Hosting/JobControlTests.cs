@@ -21,6 +21,30 @@ public sealed class JobControlTests
     private FakeNode Operator => world.Nodes[2];
 
     [Fact]
+    public void ACancellation_NeedsNoMoreRoomThanTheRun_SoAFullStoreKeepsIt()
+    {
+        DateTimeOffset due = DateTimeOffset.UnixEpoch.AddYears(50);
+        JobRecord running = new()
+        {
+            Stop = RunStop.None,
+            Runs =
+            [
+                new()
+                {
+                    Due = due,
+                    Started = due,
+                    Node = "a",
+                    Outcome = ScheduledJobOutcome.Running,
+                },
+            ],
+        };
+        JobRecord kept = running.WithStop(RunStop.Cancelled).WithoutRunning(null).Within(running.Encode().Length);
+        Assert.True(
+            JobRecordFormat.Decode(kept.Encode()).IsCancelled(new JobAttempt(due, ScheduledJobTrigger.Schedule))
+        );
+    }
+
+    [Fact]
     public void MaxRetries_AndTheBackOff_HoldAcrossNodes_AndTheNextDueTimeRuns()
     {
         ClusterSingletonOptions options = new() { MaxRetries = 3, BackOff = TimeSpan.FromSeconds(4) };
