@@ -118,6 +118,10 @@ internal sealed class NamedProcessSpec
         return [];
     }
 
+    public override bool Equals(object? obj) => obj is NamedProcessSpec other && Key == other.Key;
+
+    public override int GetHashCode() => Key.GetHashCode();
+
     public override string ToString() => Key.ToString();
 
     // Another node would take a longer key for a malformed frame, and close the connection.

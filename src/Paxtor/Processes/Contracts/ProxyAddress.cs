@@ -35,7 +35,7 @@ internal readonly struct ProxyAddress(string? cluster, ProcessRuntime? runtime)
         proxy == other
         || Of(proxy) is { } a
             && Of(other) is { } b
-            && Nullable.Equals(a.Spec?.Key, b.Spec?.Key)
+            && Equals(a.Spec, b.Spec)
             && a.Other == b.Other
             && a.SharesCluster(b);
 

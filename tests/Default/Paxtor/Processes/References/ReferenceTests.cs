@@ -35,6 +35,8 @@ public sealed class ReferenceTests : IAsyncDisposable
         Circle circle = await ada.AddAsync(bob);
         Assert.Equal(2, circle.All.Count);
         Assert.Equal(bot, circle.Before[bob]);
+        Assert.Contains(ProcessRef.From(bob), circle.All.Select(ProcessRef.From).ToHashSet());
+        Assert.NotEqual(ProcessRef.From(ada), ProcessRef.From(bob));
 
         PaxtorNode bare = await Start("bare", static _ => { });
         List<IFollower> listed = await bare
