@@ -205,8 +205,9 @@ internal sealed class IdleDeactivation
         }
         else
         {
-            // A process may still be in the turn of its last reply.
-            bool isBusy = name.TryRestTimers(2 * Tick) || !name.IsIdle;
+            // A process may still be in the turn of its last reply. The pause of timers grows until all rest at once.
+            long pause = Math.Min(((2 * Tick) + Time.GetElapsedTime(deadline, now)).Ticks, LongestPause.Ticks);
+            bool isBusy = name.TryRestTimers(new(pause)) || !name.IsIdle;
             timed.Enqueue(name, now + Math.Min(timeout, Time.ToTimestamp(isBusy ? Tick : LongestPause)));
         }
     }

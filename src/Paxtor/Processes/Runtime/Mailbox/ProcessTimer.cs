@@ -36,7 +36,19 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
         bool keepAlive
     )
     {
-        Check(cell.Kind, callback, delay, period);
+        ArgumentNullException.ThrowIfNull(callback);
+        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimerLimits.Longest);
+        if (period is { } span)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero, nameof(period));
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(span, TimerLimits.Longest, nameof(period));
+        }
+
+        if (cell.Kind.IsBody)
+            throw new InvalidOperationException(
+                $"{cell.Kind.Name} runs a single task and handles no messages, so it cannot have timers."
+            );
         ProcessTimer timer = new(cell, callback, period) { KeepsAlive = keepAlive };
         lock (cell)
         {
@@ -65,23 +77,6 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
         }
 
         return any;
-    }
-
-    private static void Check(ProcessKind kind, Func<ValueTask> callback, TimeSpan delay, TimeSpan? period)
-    {
-        ArgumentNullException.ThrowIfNull(callback);
-        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimerLimits.Longest);
-        if (period is { } span)
-        {
-            ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero, nameof(period));
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(span, TimerLimits.Longest, nameof(period));
-        }
-
-        if (kind.IsBody)
-            throw new InvalidOperationException(
-                $"{kind.Name} runs a single task and handles no messages, so it cannot have timers."
-            );
     }
 
     private void Arm(TimeSpan delay) => clock.Change(delay, Timeout.InfiniteTimeSpan);

@@ -42,6 +42,20 @@ public sealed class FollowerSeedsTests
             Assert.InRange(await follower.CountAsync(), 12, 45);
         });
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Slow_timers_that_take_turns_do_not_keep_it_active(int actor) =>
+        Run(Start(new Simulation(1)), async node =>
+        {
+            IFollower follower = Follower.Of(node.Processes, node.Names, actor);
+            Pid pid = await follower.TickAsync(1_000, 2_000, keepAlive: false);
+            await node.Delay(TimeSpan.FromSeconds(1.5));
+            await follower.TickAsync(1_000, 2_000, keepAlive: false);
+            await node.Delay(TimeSpan.FromSeconds(25));
+            Assert.False(await node.Processes.IsAliveAsync(pid));
+        });
+
     private static RunResult Execute(int seed, Action<string>? listener = null)
     {
         Simulation simulation = new(seed);
