@@ -40,10 +40,11 @@ internal sealed partial class ProcessCell
 
             Extras.Reason = reason;
             extras!.Error = error;
-            extras.IsFinishing = phase == ProcessPhase.Running && (!IsIdle || Interleaver is { IsEmpty: false });
+            extras.IsFinishing = phase == ProcessPhase.Running;
             // The order matters: code that sees the closed mailbox or the new phase must also see the reason.
             phase = ProcessPhase.Exiting;
             rest = Interlocked.Exchange(ref head, MailboxSentinel.Closed);
+            extras.IsFinishing &= rest is not null || Interleaver is { IsEmpty: false };
             extras.Unserved = rest is MailboxSentinel ? null : rest;
             extras.WasIdle = rest is null;
             if (!MayFinishHandler(reason))
@@ -175,11 +176,10 @@ internal sealed partial class ProcessCell
         }
     }
 
-    /// <summary>
-    /// Whether the process exits only because its node stops or its name moves, so that its handler has time to reply.
-    /// </summary>
+    /// <summary>Whether the exit is not aimed at the running handlers, so that they have time to reply.</summary>
     public bool MayFinishHandler(ExitReason reason) =>
         (runtime.LetsHandlersFinish && reason.Kind == ExitKind.Shutdown)
+        || (kind.FullyInterleaved && reason.Kind == ExitKind.Normal)
         || ReferenceEquals(reason, IProcessTenure.MovesReason);
 
     /// <summary>Called when a handler that got a token has returned. In the turn.</summary>

@@ -29,9 +29,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <summary>The mailbox and the run state. See the remarks.</summary>
     private ProcessMessage? head;
 
-    /// <summary>
-    /// The messages that were taken from the mailbox and not run yet, the oldest first. Used only in the turn.
-    /// </summary>
+    /// <summary>The messages that the turn has taken and not run yet, the oldest first. Only for its owner.</summary>
     private ProcessMessage? batch;
 
     /// <summary>The message whose handler is pending. For a process that has not begun, its start.</summary>
@@ -51,9 +49,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// </summary>
     private Action? resume;
 
-    /// <summary>
-    /// The number of messages in <c>batch</c>. Written in the turn, read by all threads that post messages.
-    /// </summary>
+    /// <summary>The number of messages in <c>batch</c>. All threads that post messages read it.</summary>
     private int batchLeft;
     private long bytes;
 
@@ -223,8 +219,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private void RunTurn(in AmbientState ambient)
     {
-        ProcessMessage? message = current;
-        if (message is not null)
+        if (current is { } message)
         {
             current = null;
             MarkUsed(message);

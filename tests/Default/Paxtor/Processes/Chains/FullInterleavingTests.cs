@@ -73,14 +73,16 @@ public sealed class FullInterleavingTests
     }
 
     [Fact]
-    public async Task AnUnrelatedCall_ToAnExitingActor_GoesToTheNextOne()
+    public async Task AnExit_LetsRunningCallsFinish_AndLaterOnesGoToTheNextActivation()
     {
         await using Shop shop = await Shop.StartAsync(isSpread: false);
         IHall hall = shop.Node.Names.Get<IHall>(1);
         int pid = shop.Step(static s => new($"{s.Context.Self}"));
         string first = await hall.RunAsync(pid);
         TaskCompletionSource<string> goOn = new();
-        Task slow = hall.RunTaskAsync(shop.Step(_ => new(goOn.Task)));
+        Task<string> slow = hall.RunTaskAsync(
+            shop.Step(async s => await goOn.Task + s.CallToken.IsCancellationRequested)
+        );
         await hall.RunAsync(
             shop.Step(static s =>
             {
@@ -90,7 +92,7 @@ public sealed class FullInterleavingTests
         );
         Task<string> next = hall.RunTaskAsync(pid);
         goOn.SetResult("");
-        await slow;
+        Assert.Equal("False", await slow);
         Assert.NotEqual(first, await next);
     }
 
