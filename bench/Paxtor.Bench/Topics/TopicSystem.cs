@@ -8,7 +8,7 @@ internal sealed class TopicSystem(ChildProcess[] nodes) : IAsyncDisposable
 {
     public const int Subscribers = 1_000;
 
-    /// <summary>The messages that one node publishes in its turn. No subscriber is more than two blocks behind.</summary>
+    /// <summary>The messages that a node publishes in its turn. No subscriber is over two blocks behind.</summary>
     private const int Block = 250;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -44,12 +44,17 @@ type HostingTests() =
     [<Fact>]
     member _.Run_HasATimeout_AndIsCancelled() : Task =
         task {
-            let builder = Host.CreateEmptyApplicationBuilder(HostApplicationBuilderSettings()) |> Paxtor.addPaxtor Nodes.settings
+            let settings = HostApplicationBuilderSettings()
+            let builder = Host.CreateEmptyApplicationBuilder settings |> Paxtor.addPaxtor Nodes.settings
             let key, began = Key.from "endless", Due()
 
             builder.Services
                 .AddSingleton(began)
-                .AddClusterSingleton<Endless>(key, Schedule.At DateTimeOffset.UtcNow, fun o -> o.RunTimeout <- TimeSpan.FromHours 1.0)
+                .AddClusterSingleton<Endless>(
+                    key,
+                    Schedule.At DateTimeOffset.UtcNow,
+                    fun o -> o.RunTimeout <- TimeSpan.FromHours 1.0
+                )
             |> ignore
 
             use host = builder.Build()

@@ -74,11 +74,12 @@ public sealed class LeavingTests
         string? seen = null;
         int back = shop.Step(_ => new(seen = PaxtorRequestContext.Get("tenant") ?? "called back"));
         shop.OnStart[typeof(Stock)] = s => s.Names.Get<IOrder>(1).RunAsync(back);
+        StartOptions there = new() { Node = node, Timeout = Wait.Limit };
         PaxtorRequestContext.Set("tenant", "acme");
         await shop.Order.RunAsync(
             shop.Step(async s =>
                 byPid
-                    ? $"{await s.Context.Processes.StartAsync(ProcessSpec.For<Usher>(back), new() { Node = node, Timeout = Wait.Limit })}"
+                    ? $"{await s.Context.Processes.StartAsync(ProcessSpec.For<Usher>(back), there)}"
                     : await s.Names.Get<IStock>(7).RunAsync(shop.Answer(""))
             )
         );

@@ -109,7 +109,7 @@ public sealed class ChatTests(Site site) : IAsyncDisposable
 
     private string UrlOf(int instance) => sample.FreePorts($"http://localhost:511{instance}");
 
-    /// <summary>Starts those that are not running, and waits until all are in the cluster. 0 is the single one.</summary>
+    /// <summary>Starts the missing ones, and waits until all are in the cluster. 0 is the single one.</summary>
     private async Task StartAsync(params int[] wanted)
     {
         foreach (int instance in wanted.Where(i => !instances.ContainsKey(i)))
