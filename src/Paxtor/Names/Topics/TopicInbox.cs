@@ -88,9 +88,11 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
             // The actor, the topic or the node is stopping. The rest is offered again.
         }
 
-        // As after a crash, a handler that has lost its name may not have finished: the offer becomes a gap.
+        // A lost name or a kill cuts the handler short, as a crash does: the offer becomes a gap.
+        bool isLost = !Actor.ClusterName!.IsHeld || ReferenceEquals(Actor.ExitReason, IProcessTenure.LostReason);
+        bool isCut = isLost || Actor.ExitReason?.Kind == ExitKind.Killed;
         lock (reader)
-            return Actor.ClusterName!.IsHeld ? reader.Progress : reader.Progress with { Handled = from.Handled };
+            return isCut ? reader.Progress with { Handled = from.Handled } : reader.Progress;
     }
 
     private sealed class Delivery(string name, TopicReader<T> reader, TopicPosition upTo, CancellationToken withdrawn)

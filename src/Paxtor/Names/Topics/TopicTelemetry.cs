@@ -32,7 +32,7 @@ internal static partial class TopicTelemetry
         EventId = 390,
         Level = LogLevel.Warning,
         Message = "The topic {Topic} has not reached {Subscriber} in {Attempts} attempts, which continue: {Reason} "
-            + "The subscriber's node must also call AddPaxtorTopic."
+            + "If a subscribed actor is running, check that its node calls AddPaxtorTopic."
     )]
     public static partial void Retries(ILogger log, LockKey topic, object subscriber, int attempts, string reason);
 

@@ -1,3 +1,6 @@
+using Paxtor.Names;
+using Paxtor.Processes;
+
 namespace Paxtor.Testing.Tests.Runs.Topics;
 
 /// <summary>Faults of a subscriber's node, while the topic and the publisher keep running on another.</summary>
@@ -87,6 +90,27 @@ public sealed class TopicOutageTests
         AssertSaved("one (gap) two ");
     }
 
+    [Fact]
+    public void A_handler_whose_save_is_fenced_leaves_a_gap()
+    {
+        Publish("one");
+        Publish("revoke");
+        Pass(60);
+        Publish("two");
+        AssertSaved("one (gap) two ");
+    }
+
+    [Fact]
+    public void A_handler_that_is_killed_leaves_a_gap()
+    {
+        Publish("hang");
+        Run(host, async () =>
+            host.Processes.Exit((await host.Names.LookupAsync<IScribe>(scribe))!.Value, ExitReason.Killed)
+        );
+        Publish("two");
+        AssertSaved("(gap) two ");
+    }
+
     private void AssertSaved(string expected) =>
         Run(host, async () => Assert.Equal(expected, await host.Names.Get<IScribe>(scribe).ReadAsync()));
 
@@ -117,6 +141,10 @@ public sealed class TopicOutageTests
         {
             if ($"{message}" == "hang")
                 await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+            if ($"{message}" == "revoke" && ((ProcessCell)context).ClusterName is Activation name)
+                await ((NameService)((ProcessCell)context).Runtime.ClusterNames!).Store.RevokeLeaseAsync(
+                    name.Session!.Lease
+                );
             await state.SaveAsync($"{state.Value}{message} ");
         }
     }
