@@ -285,7 +285,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
     }
 
     /// <inheritdoc cref="ProcessTimer.TryRest"/>
-    public bool TryRestTimers(TimeSpan pause) => ProcessTimer.TryRest(cell!, pause);
+    public bool TryRestTimers(TimeSpan pause) => !IsOverdue && ProcessTimer.TryRest(cell!, pause);
 
     /// <summary>Whether a move would repeat work, although the process may be idle.</summary>
     protected virtual bool IsBusy => false;
