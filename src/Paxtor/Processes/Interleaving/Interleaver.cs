@@ -258,6 +258,8 @@ internal sealed class Interleaver(ProcessCell cell)
     {
         lock (cell)
             isOverdue = true;
+        if (chains is not null && cell.ExitReason!.Kind == ExitKind.Normal)
+            cell.CancelHandler();
         ProcessLogMessages.ExitWaits(cell.Runtime.Log, CallErrors.Whom(cell), Patience);
     }
 

@@ -8,6 +8,9 @@ internal interface IFollower
 
     ValueTask<int> CountAsync();
 
+    [CallTimeout("infinite")]
+    ValueTask ExitAndHangAsync(CancellationToken cancellationToken = default);
+
     ValueTask<Pid> TickAsync(int periodMs, int workMs, bool keepAlive);
 
     /// <summary>Starts an actor that calls this one from its start.</summary>
@@ -35,6 +38,12 @@ internal abstract class Follower(ProcessContext context, INames names, DurableSt
     }
 
     public ValueTask<int> CountAsync() => new(state.Value);
+
+    public async ValueTask ExitAndHangAsync(CancellationToken cancellationToken)
+    {
+        context.Exit();
+        await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+    }
 
     public ValueTask<Pid> TickAsync(int periodMs, int workMs, bool keepAlive)
     {

@@ -56,6 +56,17 @@ public sealed class FollowerSeedsTests
             Assert.False(await node.Processes.IsAliveAsync(pid));
         });
 
+    [Fact]
+    public void An_exit_cancels_a_fully_interleaved_call_after_10_seconds() =>
+        Run(Start(new Simulation(1)), static async node =>
+        {
+            Task call = Follower.Of(node.Processes, node.Names, 1).ExitAndHangAsync().AsTask();
+            await node.Delay(TimeSpan.FromSeconds(9));
+            Assert.False(call.IsCompleted);
+            await node.Delay(TimeSpan.FromSeconds(2));
+            Assert.IsType<CallFaultedException>(call.Exception?.InnerException);
+        });
+
     private static RunResult Execute(int seed, Action<string>? listener = null)
     {
         Simulation simulation = new(seed);
