@@ -89,7 +89,7 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
         }
 
         // A lost name or a kill cuts the handler short, as a crash does: the offer becomes a gap.
-        bool isLost = !Actor.ClusterName!.IsHeld || ReferenceEquals(Actor.ExitReason, IProcessTenure.LostReason);
+        bool isLost = Actor.ClusterName is { IsHeld: false } || Actor.ExitReason == IProcessTenure.LostReason;
         bool isCut = isLost || Actor.ExitReason?.Kind == ExitKind.Killed;
         lock (reader)
             return isCut ? reader.Progress with { Handled = from.Handled } : reader.Progress;

@@ -12,6 +12,7 @@ namespace Paxtor.Names;
 internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, LockKey actor)
 {
     private readonly CancellationTokenSource cancelled = new();
+    private readonly LockKey name = topic.ClusterName!.Key;
     private readonly NamedProcessSpec spec = SpecOf(topic.Runtime, actor.Parts[0].As<string>(), actor.Parts[1]);
 
     /// <summary>The only activation that may have got the uncertain messages, and since when.</summary>
@@ -39,12 +40,12 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     {
         try
         {
-            await Relay.WithdrawAsync(topic.ClusterName!.Key.Encoded.ToArray()).ConfigureAwait(true);
+            await Relay.WithdrawAsync(name.Encoded.ToArray()).ConfigureAwait(true);
         }
         catch (Exception e) when (TopicRetries.IsExpected(e))
         {
             // A relay that stops answers by itself. Otherwise the offers stay uncertain, and become gaps.
-            TopicTelemetry.NotWithdrawn(topic.Runtime.Log, e, topic.ClusterName!.Key);
+            TopicTelemetry.NotWithdrawn(topic.Runtime.Log, e, name);
         }
     }
 
@@ -57,7 +58,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     private async Task DeliverAsync()
     {
         NameService service = (NameService)topic.Runtime.ClusterNames!;
-        TopicRetries retries = new(service, topic.ClusterName!.Key, actor);
+        TopicRetries retries = new(service, name, actor);
         while (Progress.Handled < goal && topic.Phase < ProcessPhase.Exiting && !cancelled.IsCancellationRequested)
         {
             // The connection to a dead node may seem open, and what is offered through it counts as lost.
@@ -97,13 +98,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
         try
         {
             byte[] reply = await Relay
-                .DeliverAsync(
-                    topic.ClusterName!.Key.Encoded.ToArray(),
-                    pid,
-                    known.Encode(),
-                    Progress.Offered.Encode(),
-                    cancelled.Token
-                )
+                .DeliverAsync(name.Encoded.ToArray(), pid, known.Encode(), Progress.Offered.Encode(), cancelled.Token)
                 .ConfigureAwait(true)
                 ?? throw DeliveryErrors.NotFound(pid);
             Progress = TopicProgress.Read(reply);

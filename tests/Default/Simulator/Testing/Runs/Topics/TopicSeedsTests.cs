@@ -14,8 +14,9 @@ public sealed class TopicSeedsTests
     public void Subscribers_get_one_order_and_are_told_of_all_that_they_miss() =>
         SeedSweep.RunAsked("topic ", 12, Execute);
 
+    /// <summary>In this one, an offer also reaches a process that has not got its name.</summary>
     [Fact]
-    public void A_seed_repeats() => Assert.Equal(Execute(1_000_001).TraceHash, Execute(1_000_001).TraceHash);
+    public void A_seed_repeats() => Assert.Equal(Execute(105).TraceHash, Execute(105).TraceHash);
 
     private static RunResult Execute(int seed, Action<string>? listener = null)
     {
