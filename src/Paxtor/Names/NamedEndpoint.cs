@@ -303,23 +303,19 @@ internal sealed class NamedEndpoint(
         }
     }
 
-    private ValueTask FindAndSendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
+    private async ValueTask FindAndSendAsync<TContract, TRequest>(TRequest request, CancellationToken cancellationToken)
         where TContract : class
         where TRequest : struct, ISendRequest<TRequest, TContract>
     {
-        if (cancellationToken.IsCancellationRequested)
-            return ValueTask.FromCanceled(cancellationToken);
         QueuedMessage<TContract, TRequest> message = new(this, spec, request);
         ValueTask sent = message.Begin(cancellationToken);
-        try
-        {
-            names.SendQueues.Add(spec, message);
-            return sent;
-        }
-        catch (LimitReachedException e)
-        {
-            return ValueTask.FromException(e);
-        }
+        names.SendQueues.Add(spec, message);
+        await sent.ConfigureAwait(OwnContext.IsCurrent);
+        // A fast sender may find the send queue busy every time, and must be slowed down all the same.
+        if (known?.Cell is { } cell && runtime.Budget.IsCrowded(cell))
+            await runtime
+                .Budget.WaitForRoomAsync(cell, options.Timeout, cancellationToken)
+                .ConfigureAwait(OwnContext.IsCurrent);
     }
 
     /// <summary>

@@ -44,6 +44,26 @@ public sealed class MailboxBytesTests
     }
 
     [Fact]
+    public async Task SenderByName_IsSlowedDownAlsoBehindTheSendQueue()
+    {
+        await using Nodes nodes = await StartAsync();
+        TaskCompletionSource placed = new();
+        IHoarder hoarder = Named(nodes["a"], placed.Task);
+        Task held = hoarder.HoldAsync(gate).AsTask();
+        Task large = hoarder.PutAsync(new byte[2 * MiB]).AsTask();
+        placed.SetResult();
+        await Wait.UntilAsync(async () =>
+            await nodes["a"].Names.LookupAsync("hoard") is { } pid && nodes["a"].ProcessRuntime.Find(pid)!.Bytes > MiB
+        );
+        await nodes["b"].Names.LookupAsync("hoard");
+        bool wasSlowed = !large.IsCompleted;
+        Hoarder.Open(gate);
+
+        await Task.WhenAll(held, large).WaitAsync(Wait.Limit);
+        Assert.True(wasSlowed);
+    }
+
+    [Fact]
     public async Task Sender_ToAProcessThatTakesNothing_WaitsOnce_AndIsThenRefused()
     {
         await using Nodes nodes = await StartAsync();
