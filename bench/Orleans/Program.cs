@@ -4,13 +4,15 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
+using Paxtor.Bench.Cloud;
 using Paxtor.Bench.Orleans;
 using Paxtor.Bench.State;
 
 // A part of Orleans for the suite "state" of Paxtor.Bench, which starts this program. All data is in PostgreSQL.
 // silo CONNECTION PORT GATEWAY-PORT: hosts grains. Prints "ready".
 // client CONNECTION: runs the callers (StateClient).
-// Both end when their standard input closes.
+// cloud-client CONNECTION: runs one caller (CloudClient).
+// All end when their standard input closes.
 const string Invariant = "Npgsql";
 switch (args)
 {
@@ -36,7 +38,7 @@ switch (args)
         return 0;
     }
 
-    case ["client", var connection]:
+    case ["client" or "cloud-client", var connection]:
     {
         using IHost host = Build(builder =>
             builder.UseOrleansClient(client =>
@@ -46,7 +48,17 @@ switch (args)
             )
         );
         await host.StartAsync();
-        await new StateClient(new OrleansStates(host.Services.GetRequiredService<IGrainFactory>())).RunAsync();
+        OrleansStates states = new(host.Services.GetRequiredService<IGrainFactory>());
+        await (
+            args[0] == "client"
+                ? new StateClient(states).RunAsync()
+                : Task.Factory.StartNew(
+                    new CloudClient(null, states).Run,
+                    default,
+                    TaskCreationOptions.LongRunning,
+                    TaskScheduler.Default
+                )
+        );
         return 0;
     }
 

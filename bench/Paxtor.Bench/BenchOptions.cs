@@ -45,6 +45,9 @@ internal sealed record BenchOptions
     /// <summary>The file for the JSON. Null for standard output.</summary>
     public string? JsonFile { get; init; }
 
+    /// <summary>Whether all processes run with the delays of <see cref="Bench.Cloud.CloudMachine"/>.</summary>
+    public bool Cloud { get; init; }
+
     /// <summary>Whether the voters keep their data in memory.</summary>
     public bool Memory { get; init; }
 
@@ -81,7 +84,7 @@ internal sealed record BenchOptions
     /// <summary>The number of reminders that the suite <c>state</c> sets for the same time.</summary>
     public int Reminders { get; init; } = 10_000;
 
-    /// <summary>A folder with Orleans' SQL scripts, for the suite <c>state</c>.</summary>
+    /// <summary>A folder with Orleans' SQL scripts, for <c>state</c> and <c>headline --cloud</c>.</summary>
     public string? OrleansSql { get; init; }
 
     /// <summary>
@@ -110,4 +113,11 @@ internal sealed record BenchOptions
 
     /// <summary>Returns whether to run a part, which must be in its suite's <see cref="ISuite.Parts"/>.</summary>
     public bool IsChosen(string part) => Parts?.Contains(part) ?? true;
+
+    /// <exception cref="UsageException">The command line has another option.</exception>
+    public void AllowOnly(string suite, string[] allowed)
+    {
+        if (Given.Except(allowed, StringComparer.Ordinal).FirstOrDefault() is { } other)
+            throw new UsageException($"{other} does not apply to {suite}. Choose from: {string.Join(", ", allowed)}.");
+    }
 }

@@ -11,6 +11,7 @@ internal static class CommandLine
     private static readonly Dictionary<string, Func<BenchOptions, BenchOptions>> Flags = new(StringComparer.Ordinal)
     {
         ["--allocations"] = static o => o with { Allocations = true },
+        ["--cloud"] = static o => o with { Cloud = true },
         ["--contended"] = static o => o with { Contended = true },
         ["--memory"] = static o => o with { Memory = true },
         ["--peers"] = static o => o with { Peers = true },

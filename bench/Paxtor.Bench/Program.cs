@@ -1,5 +1,6 @@
 using Paxtor.Bench;
 using Paxtor.Bench.Clients;
+using Paxtor.Bench.Cloud;
 using Paxtor.Bench.Commands;
 using Paxtor.Bench.Dashboard;
 using Paxtor.Bench.Distributed;
@@ -21,13 +22,14 @@ using Paxtor.Bench.Reporting;
 using Paxtor.Bench.Soak;
 using Paxtor.Bench.State;
 using Paxtor.Bench.Topics;
+using Paxtor.Bench.Ttl;
 using Paxtor.Bench.Voters;
 using Paxtor.Bench.Waiters;
 
 // Runs the suites that the command line names (without any: locks). Prints tables, and writes all results as JSON.
 // dotnet run -c Release --project bench/Paxtor.Bench -- [locks] [clients] [distributed] [joins] [failover] [held] [etcd] [processes]
 // [names] [state] [pool] [commands] [soak] [voters] [dashboard] [limits] [keys] [postgres]
-// [topics] [headline] [--peers] [--tls] [--json file] …
+// [topics] [ttl] [headline] [--cloud] [--peers] [--tls] [--json file] …
 // BenchOptions has the options. docs/benchmarks.md describes the suites.
 switch (args)
 {
@@ -57,6 +59,10 @@ switch (args)
         return await KeysNode.RunAsync(args);
     case [TopicNode.Verb, ..]:
         return await TopicNode.RunAsync(args);
+    case [CloudProcess.Verb, ..]:
+        return CloudProcess.Run(args);
+    case [TtlNode.Verb, ..]:
+        return await TtlNode.RunAsync(args);
     case [SoakNode.Verb, ..]:
         return await SoakNode.RunAsync(args);
 }
@@ -64,11 +70,12 @@ switch (args)
 ISuite[] suites =
 [
     new LocksSuite(),
-    new HeadlineSuite(),
+    args.Contains("--cloud") ? new CloudSuite() : new HeadlineSuite(),
     new ClientsSuite(),
     new DistributedSuite(),
     new JoinsSuite(),
     new FailoverSuite(),
+    new TtlSuite(),
     new HeldSuite(),
     new WaitersSuite(),
     new LimitsSuite(),
@@ -100,6 +107,8 @@ catch (UsageException e)
 Report report = new(options);
 try
 {
+    if (options.Cloud && !CloudMachine.IsInside)
+        return CloudMachine.Run(args);
     foreach (ISuite suite in chosen)
         await suite.RunAsync(options, report);
 }

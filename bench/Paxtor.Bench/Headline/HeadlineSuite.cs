@@ -33,11 +33,7 @@ internal sealed class HeadlineSuite : ISuite
 
     public IReadOnlyList<string> SystemNames => ["paxtor", .. Peer.All.Select(static p => p.Word)];
 
-    public void Check(BenchOptions options)
-    {
-        if (options.Given.Except(Options, StringComparer.Ordinal).FirstOrDefault() is { } other)
-            throw new UsageException($"{other} does not apply to {Name}. Choose from: {string.Join(", ", Options)}.");
-    }
+    public void Check(BenchOptions options) => options.AllowOnly(Name, Options);
 
     public async Task RunAsync(BenchOptions options, Report report)
     {

@@ -11,7 +11,7 @@ namespace Paxtor.Bench.Headline;
 internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup client)
 {
     public const string OneKey = "one-key";
-    private const string ManyClients = "clients";
+    public const string ManyClients = "clients";
     private const string NewCluster = "new-cluster";
     private const int WarmCallers = 64;
 
@@ -34,8 +34,8 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
         await using NodeCluster cluster = new(options);
         await using ClientGroup client = await ClientGroup.StartAsync(cluster.Target, "bench", 1, options.Secret);
         await client.RunAsync(1, LocksSuite.Forming);
-        // The part with one key has other clients, which warm the voters.
-        if (Parts.Any(p => p != OneKey && options.IsChosen(p)))
+        // Two parts have other clients, which warm the voters.
+        if (Parts.Any(p => p is not (OneKey or ManyClients) && options.IsChosen(p)))
             await WarmUp.RunAsync(options.Warm, time => client.RunAsync(WarmCallers, time));
         LockRows rows = new(run, cluster.Target, client);
         if (PairsParts.Any(options.IsChosen))
@@ -97,10 +97,17 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
             Options.Secret
         );
         await WarmUp.RunAsync(Options.Warm, time => many.RunAsync(ClientsSuite.WarmCallers, time));
+        await using RedisServer? server = run.Has(Peer.Redis) ? new RedisServer(PeerPrograms.Redis!) : null;
+        await using ClientGroup? redis = server is null
+            ? null
+            : await ClientGroup.StartAsync(server.Target, "client", Options.Processes, null);
+        if (redis is not null)
+            await WarmUp.RunAsync(Options.Warm / 2, time => redis.RunAsync(callers, time));
+        ClientGroup[] sides = redis is null ? [many] : [many, redis];
         run.Add(
             $"{callers} callers in {Options.Processes} client processes, ops/s",
-            "one client process",
-            await Rounds.InTurnAsync(Options.Rounds, [many, client], s => ShownAsync(s.RunAsync(callers, run.Slice))),
+            Peer.Redis.Name,
+            await Rounds.InTurnAsync(Options.Rounds, sides, s => ShownAsync(s.RunAsync(callers, run.Slice))),
             static r => r.PerSecond
         );
     }

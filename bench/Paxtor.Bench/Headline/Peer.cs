@@ -9,7 +9,7 @@ namespace Paxtor.Bench.Headline;
 internal sealed record Peer(string Word, string Name, string[] Parts)
 {
     public static Peer Redis { get; } =
-        new("redis", "Redis that syncs", LockRows.PairsParts)
+        new("redis", "Redis that syncs", [.. LockRows.PairsParts, LockRows.ManyClients])
         {
             Lack = PeerPrograms.Redis is null ? PeerPrograms.NoRedis : null,
         };

@@ -69,7 +69,7 @@ internal sealed partial class ChildProcess : IAsyncDisposable
         return new ChildProcess(process) { errors = process.StandardError.ReadToEndAsync() };
     }
 
-    private static ProcessStartInfo SelfInfo(string[] outer, string? secret, string[] arguments)
+    public static ProcessStartInfo SelfInfo(string[] outer, string? secret, string[] arguments)
     {
         string program = Environment.ProcessPath!;
         string[] self =

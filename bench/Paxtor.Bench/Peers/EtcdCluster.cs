@@ -4,19 +4,21 @@ using Paxtor.Bench.Nodes;
 
 namespace Paxtor.Bench.Peers;
 
-/// <summary>Three durable members of etcd with its default settings.</summary>
+/// <summary>Three durable members of etcd with its default settings, except for the given flags.</summary>
 internal sealed class EtcdCluster : ICluster
 {
     private const int Members = 3;
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(60);
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-bench-").FullName;
     private readonly string program;
+    private readonly string[] flags;
     private readonly int[] ports = FreePorts.Find(2 * Members);
     private readonly ChildProcess[] processes = new ChildProcess[Members];
     private readonly HttpClient http = new() { Timeout = TimeSpan.FromSeconds(2) };
 
-    public EtcdCluster(string program)
+    public EtcdCluster(string program, params string[] flags)
     {
+        this.flags = flags;
         this.program = program;
         for (int i = 0; i < Members; i++)
             Start(i);
@@ -73,24 +75,27 @@ internal sealed class EtcdCluster : ICluster
     private void Start(int index) =>
         processes[index] = ChildProcess.StartQuiet(
             program,
-            "--name",
-            $"m{index}",
-            "--data-dir",
-            Path.Combine(folder, $"m{index}"),
-            "--listen-client-urls",
-            Client(index),
-            "--advertise-client-urls",
-            Client(index),
-            "--listen-peer-urls",
-            Peer(index),
-            "--initial-advertise-peer-urls",
-            Peer(index),
-            "--initial-cluster",
-            string.Join(',', Enumerable.Range(0, Members).Select(i => $"m{i}={Peer(i)}")),
-            "--logger",
-            "zap",
-            "--log-level",
-            "error"
+            [
+                "--name",
+                $"m{index}",
+                "--data-dir",
+                Path.Combine(folder, $"m{index}"),
+                "--listen-client-urls",
+                Client(index),
+                "--advertise-client-urls",
+                Client(index),
+                "--listen-peer-urls",
+                Peer(index),
+                "--initial-advertise-peer-urls",
+                Peer(index),
+                "--initial-cluster",
+                string.Join(',', Enumerable.Range(0, Members).Select(i => $"m{i}={Peer(i)}")),
+                "--logger",
+                "zap",
+                "--log-level",
+                "error",
+                .. flags,
+            ]
         );
 
     /// <summary>Returns a member's id and that of its leader. Null if it does not reply, or has no leader.</summary>

@@ -54,6 +54,14 @@ internal sealed class PostgresServer : IAsyncDisposable
         }
     }
 
+    /// <summary>Shuts the server down without waiting for its clients, and starts it again.</summary>
+    public async Task RestartAsync()
+    {
+        await RunAsync(AsUser("pg_ctl", "stop", "-D", folder, "--mode=fast", "--no-wait"));
+        await process!.DisposeAsync();
+        await ServeAsync();
+    }
+
     /// <summary>Runs an SQL script.</summary>
     public Task RunScriptAsync(string file) =>
         RunAsync(
@@ -86,7 +94,12 @@ internal sealed class PostgresServer : IAsyncDisposable
     {
         if (Environment.IsPrivilegedProcess)
             await RunAsync("chown", User, folder);
-        await RunAsync(AsUser("initdb", "-D", folder, "-U", User, "-A", "trust", "-E", "UTF8"));
+        await RunAsync(AsUser("initdb", "-D", folder, "-U", User, "-A", "trust", "-E", "UTF8", "--no-sync"));
+        await ServeAsync();
+    }
+
+    private async Task ServeAsync()
+    {
         string[] command = AsUser(
             "postgres",
             "-D",

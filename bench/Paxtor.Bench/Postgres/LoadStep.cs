@@ -13,13 +13,13 @@ internal sealed class LoadStep(Database database, ILocks locks)
     private readonly Lock gate = new();
     private int failures;
 
-    /// <summary>Acquires and releases a lock. Thread-safe.</summary>
-    public async Task PairAsync(LockKey key)
+    /// <summary>Acquires and releases a lock, optionally on another node. Thread-safe.</summary>
+    public async Task PairAsync(LockKey key, ILocks? other = null)
     {
         long begun = Stopwatch.GetTimestamp();
         try
         {
-            LockHandle handle = await locks.AcquireAsync(key);
+            LockHandle handle = await (other ?? locks).AcquireAsync(key);
             await handle.DisposeAsync();
             long ticks = Stopwatch.GetTimestamp() - begun;
             lock (gate)

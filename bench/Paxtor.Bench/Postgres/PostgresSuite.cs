@@ -4,14 +4,14 @@ namespace Paxtor.Bench.Postgres;
 
 /// <summary>
 /// Measures what Paxtor costs the PostgreSQL server that is its engine. The parts are <c>idle</c>, <c>growth</c>,
-/// <c>fresh</c> (growth with a new key for each pair) and <c>transaction</c>. Each has a new server with default
-/// settings. The suite <c>distributed</c> measures the throughput.
+/// <c>fresh</c> (growth with a new key for each pair), <c>transaction</c> and <c>nodes</c>. Each has a new
+/// server. The suite <c>distributed</c> measures the throughput.
 /// </summary>
 internal sealed class PostgresSuite : ISuite
 {
     public string Name => "postgres";
 
-    public IReadOnlyList<string> Parts => ["idle", "growth", "fresh", "transaction"];
+    public IReadOnlyList<string> Parts => ["idle", "growth", "fresh", "transaction", "nodes"];
 
     public void Check(BenchOptions options)
     {
@@ -30,6 +30,9 @@ internal sealed class PostgresSuite : ISuite
         );
         await AddAsync("transaction", "A steady load while another transaction stays open", LoadRow.Columns, d =>
             OpenTransaction.MeasureAsync(d, options)
+        );
+        await AddAsync("nodes", "Unrelated locks with commit_delay=5000", LoadRow.Columns, d =>
+            SlowCommits.MeasureAsync(d, options)
         );
 
         async Task AddAsync<T>(

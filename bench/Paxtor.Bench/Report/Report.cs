@@ -77,5 +77,7 @@ internal sealed class Report(BenchOptions options)
 
     private string Disk => options.Memory ? "voters in memory" : "every write on disk";
 
-    private string Transport => options.Secret is null ? "plain loopback, no TLS" : "our connections TLS 1.3";
+    private string Transport =>
+        (options.Secret is null ? "plain loopback, no TLS" : "our connections TLS 1.3")
+        + (options.Cloud ? $"; {Cloud.CloudMachine.Description}" : "");
 }

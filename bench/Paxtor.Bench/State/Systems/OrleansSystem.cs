@@ -56,6 +56,9 @@ internal sealed class OrleansSystem : StateSystem
         }
     }
 
+    /// <summary>Starts a further client, which runs a <see cref="Cloud.CloudClient"/>.</summary>
+    public ChildProcess StartCloudClient() => ChildProcess.Start(program, "cloud-client", Connection);
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
