@@ -86,6 +86,9 @@ internal sealed class Batch
     /// <summary>The first step that did not run, because the answer had grown too large.</summary>
     public int Reached => (int)Numbers[^1] - 1;
 
+    /// <summary>Whether it only reads, and the routine of an earlier release has not locked the tables first.</summary>
+    public bool MayMissRows => !Writes && Found.Length == Count;
+
     public int Add(
         StepKind kind,
         int mode = 0,

@@ -57,6 +57,9 @@ internal sealed class Lane : IDisposable
     /// <summary>The node's other lane.</summary>
     public Lane Other { get; set; } = null!;
 
+    /// <summary>See <see cref="LeaseExpiry.Pace"/>.</summary>
+    public double Pace { get; set; } = 1;
+
     /// <summary>The lane that can take a call now, preferably this one, or null.</summary>
     public Lane? Free =>
         IsIdle ? this
@@ -147,7 +150,7 @@ internal sealed class Lane : IDisposable
             failures = 0;
         // At once, then after 40 ms, 80 ms and so on.
         TimeSpan pause = failures > 1 ? ConnectBackoff.Delay(failures - 2) : TimeSpan.Zero;
-        timer.Arm(isConnected ? CheckInterval : Backoff.Jitter(pause, loop.Random));
+        timer.Arm(isConnected ? CheckInterval : Backoff.Jitter(pause * Pace, loop.Random));
         ended(failure);
         OnAnswer?.Invoke(failure);
     }

@@ -49,6 +49,9 @@ internal sealed partial class LeaseExpiry : IDisposable
 
     public int Sessions => leases.Count - (HoldSeconds is null ? 0 : 1);
 
+    /// <summary>Scales the node's intervals, which suit a TTL of 10 s or more, to the shortest lease.</summary>
+    public double Pace => leases.Values.Select(static l => l.Seconds).Where(static s => s > 0).Append(10).Min() / 10.0;
+
     public int Overdue => leases.Values.Count(static l => l is { LooksOverdue: true, Seconds: <= LongestUsualSeconds });
 
     /// <summary>Returns what to pass on about the leases that were overdue when this node first saw them.</summary>

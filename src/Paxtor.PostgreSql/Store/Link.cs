@@ -86,13 +86,16 @@ internal sealed class Link : IDisposable
         Set(commit, 9, batch.Keys);
         Set(commit, 10, batch.Stops);
         Set(commit, 11, batch.Values);
-        readFiles ??= Command($"SELECT {Files}, $1, $2");
+
         do
         {
             (batch.Numbers, batch.Found) = Run(commit, known, static row =>
                 (row.GetFieldValue<long[]>(0), row.GetFieldValue<byte[]?[]>(1))
             );
-        } while (!batch.Writes && IsOvertaken(Run(readFiles, known, static row => row.GetString(0))));
+        } while (
+            batch.MayMissRows
+            && IsOvertaken(Run(readFiles ??= Command($"SELECT {Files}, $1, $2"), known, static row => row.GetString(0)))
+        );
     }
 
     /// <summary>Returns the TTL in seconds, or 0 if the lease has ended.</summary>
@@ -194,6 +197,8 @@ internal sealed class Link : IDisposable
         {
             row.Read();
             result = parse(row);
+            // Rows can precede the commit that makes them durable, and disposal would hide its timeout.
+            row.NextResult();
         }
 
         replicas.ThrowIfCancelled();

@@ -19,7 +19,7 @@ internal sealed class LockRun
     private const int MaxValueBytes = 1024;
 
     /// <summary>The lease and the slot, which follow the lock in the key of a queue entry.</summary>
-    private const int SuffixBytes = 16;
+    public const int SuffixBytes = 16;
 
     private readonly List<TransactionRequest> members;
 

@@ -35,6 +35,9 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
             SetUp();
             Open(known);
         }
+        // A command leaves that to the nodes.
+        if (!isRunning && settings.OnAbsent is null)
+            UpdateRoutines();
     }
 
     private void Open(long known)
@@ -82,6 +85,24 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
         }
     }
 
+    /// <summary>The routines of all releases serve the nodes of all releases, so a failure only costs speed.</summary>
+    private void UpdateRoutines()
+    {
+        try
+        {
+            string isOld =
+                $"SELECT prosrc !~ 'paxtor_await' FROM pg_proc WHERE oid = '{schema}.paxtor_commit'::regproc";
+            if (connection.Run(Seconds, isOld) is not true)
+                return;
+            SetUp();
+            LogUpdated(log, settings.Schema);
+        }
+        catch (PostgresException e) when (e.InvariantSeverity == "ERROR")
+        {
+            LogNotUpdated(log, e.MessageText, settings.Schema);
+        }
+    }
+
     private void SetUp()
     {
         try
@@ -113,6 +134,21 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
             + "tokens were raised. Locks and actors resume after one session TTL and its grace."
     )]
     private static partial void LogOtherHistory(ILogger log, string server, string cause);
+
+    [LoggerMessage(
+        EventId = 973,
+        Level = LogLevel.Information,
+        Message = "Updated the routines in the schema {Schema}."
+    )]
+    private static partial void LogUpdated(ILogger log, string schema);
+
+    [LoggerMessage(
+        EventId = 974,
+        Level = LogLevel.Warning,
+        Message = "The routines in PostgreSQL are from an earlier release, and slow with many nodes. This node cannot "
+            + "update them: {Reason}. Have an administrator run the output of 'paxtor postgres script --schema {Schema}'."
+    )]
+    private static partial void LogNotUpdated(ILogger log, string reason, string schema);
 
     [LoggerMessage(EventId = 952, Level = LogLevel.Debug, Message = "Another node has set the schema up: {Reason}")]
     private static partial void LogSetUpByOther(ILogger log, string reason);

@@ -292,6 +292,7 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
             return;
         expiry.Observe(leases);
         pulse.Sessions = expiry.Sessions;
+        pulseLane.Pace = batchLane.Pace = expiry.Pace;
         settings.Reset.IsAlone = expiry.HasOnly(ownLease);
         health.HasPolled = true;
         if (expiry.Abandoned() is not [_, ..] seen)

@@ -11,13 +11,13 @@ namespace Paxtor.PostgreSql;
 internal sealed class Pulse : IDisposable
 {
     /// <summary>An idle node makes no other call but its renewals.</summary>
-    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
+    private TimeSpan IdleInterval => TimeSpan.FromSeconds(lane.Pace);
 
     // Among many nodes, one will soon see a lease that is not renewed. So each reads the leases less often, and lets
     // a renewal stand for a poll: with the default TTL, two polls fall between two renewals.
     private const int CrowdSessions = 32;
-    private static readonly TimeSpan CrowdInterval = TimeSpan.FromMilliseconds(1150);
-    private static readonly TimeSpan CrowdLeaseInterval = TimeSpan.FromSeconds(3);
+    private TimeSpan CrowdInterval => IdleInterval * 1.15;
+    private TimeSpan CrowdLeaseInterval => IdleInterval * 3;
 
     // While a lock is watched: with notifications; and without, from the last change on.
     private static readonly TimeSpan NotifiedInterval = TimeSpan.FromMilliseconds(250);
@@ -25,7 +25,7 @@ internal sealed class Pulse : IDisposable
     private static readonly TimeSpan LongestInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Then a renewal is also sent on the other connection. A silent one is closed too late for it.</summary>
-    private static readonly TimeSpan RenewalPatience = TimeSpan.FromSeconds(1);
+    private TimeSpan RenewalPatience => IdleInterval;
 
     private readonly EventLoop loop;
     private readonly Lane lane;

@@ -78,7 +78,7 @@ internal sealed class WatchSet(EventLoop loop)
                 if (watch.Next <= poll.Compacted)
                     watch.End(new CompactedException(watch.Next, poll.Compacted));
                 else
-                    any |= watch.Report(watch.Range.IsSingle ? byKey[watch.Hash] : poll.Changes, poll.Reached);
+                    any |= watch.Report(poll, byKey);
             }
 
             return any;
@@ -98,19 +98,31 @@ internal sealed class WatchSet(EventLoop loop)
         /// <summary>The first revision that was not reported.</summary>
         public long Next { get; private set; } = request.FromRevision;
 
-        public bool Report(IEnumerable<KeyValue> changes, long reached)
+        public bool Report(PollResult poll, ILookup<int, KeyValue> byKey)
         {
             List<WatchEvent>? events = null;
-            foreach (KeyValue change in ended ? [] : changes)
+            foreach (
+                KeyValue change in ended ? []
+                : Range.IsSingle ? byKey[Hash]
+                : poll.Changes
+            )
             {
                 if (change.ModRevision >= Next && Range.Contains(change.Key.Span))
                     (events ??= []).Add(new(change.Version == 0 ? WatchEventKind.Delete : WatchEventKind.Put, change));
             }
 
-            Next = Math.Max(Next, reached + 1);
-            if (events is not null)
-                observer.OnEvents(events, events[^1].Item.ModRevision);
-            return events is not null;
+            Next = Math.Max(Next, poll.Reached + 1);
+            if (events is null)
+                return false;
+            if (observer is ILockQueueObserver waiter && Topics == Topics.Locks)
+            {
+                // The commit of a release names the first entry, under the key of the queue and without a revision.
+                StoreKey queue = StoreKey.Copy(Range.Start.Span[..^LockRun.SuffixBytes]);
+                if (byKey[queue.GetHashCode()].LastOrDefault(c => c.ModRevision == 0 && c.Key == queue) is { } first)
+                    waiter.OnFirstInQueue(first.CreateRevision);
+            }
+            observer.OnEvents(events, events[^1].Item.ModRevision);
+            return true;
         }
 
         public void End(StoreException reason)

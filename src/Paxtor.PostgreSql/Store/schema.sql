@@ -1,5 +1,5 @@
--- Sets up Paxtor's PostgreSQL engine, format 1. Running it again changes nothing.
-DO $setup$ BEGIN
+-- Sets up Paxtor's PostgreSQL engine, format 1. It also updates the routines of an earlier release, and can run again.
+DO $setup$ DECLARE grantee oid; BEGIN
 PERFORM pg_advisory_xact_lock(8097876136315711488); -- "paxtor" in ASCII
 IF to_regnamespace('{schema}') IS NULL THEN
   CREATE SCHEMA {schema};
@@ -44,7 +44,8 @@ IF to_regclass('{schema}.paxtor_head') IS NULL THEN
     PRIMARY KEY (cluster, id)
   ) WITH (fillfactor = 50, vacuum_truncate = off);
 
-  -- The watched changes of one batch, by its last revision.
+  -- The watched changes of one batch, by its last revision. A row under the complement of the cluster says that the
+  -- batch may not be durable yet.
   CREATE TABLE {schema}.paxtor_changes (
     cluster bigint NOT NULL,
     revision bigint NOT NULL,
@@ -249,8 +250,38 @@ BEGIN
         LIMIT nullif(top, 0)) sorted) measured);
 END $$;
 
+-- A batch can be visible before it is durable. After this call, the commit of the calling transaction ends only when a
+-- revision that it has seen is durable. It keeps no lock that a writer needs, since the client of a poll can stall.
+CREATE OR REPLACE FUNCTION {schema}.paxtor_await(c bigint, seen bigint) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+  FOR attempt IN 1..1000 LOOP
+    PERFORM FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = seen;
+    IF NOT FOUND THEN
+      RETURN true;
+    ELSIF current_setting('paxtor.configured', true) IS DISTINCT FROM 'on' THEN
+      PERFORM {schema}.paxtor_configure(true);
+    END IF;
+    BEGIN
+      -- Waits for the writer. If that has not begun to delete the row, locking it makes this commit flush the log.
+      PERFORM FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = seen FOR KEY SHARE;
+      IF FOUND THEN
+        RAISE SQLSTATE 'PX004';
+      END IF;
+      RETURN true;
+    EXCEPTION
+      WHEN SQLSTATE 'PX004' OR serialization_failure THEN RETURN true;
+      WHEN insufficient_privilege THEN PERFORM pg_sleep(0.001); -- a user that may only read
+    END;
+  END LOOP;
+  RAISE lock_not_available USING MESSAGE = 'The last write is not durable yet.';
+END $$;
+
 -- Runs a batch of transactions, which the node has compiled to steps: see Batch.cs. It commits before it answers, so a
 -- client that stops reading holds no lock. numbers has one entry for each step, then the first step that did not run.
+-- items has one for each step, then a null, which says that no rewritten table has hidden rows from the reads.
+--
+-- While any transaction of the database stays open, the old versions of a row pile up before the newest. So hot rows are
+-- found by scanning the index backwards, for which the planner needs a range.
 CREATE OR REPLACE PROCEDURE {schema}.paxtor_commit(
   c bigint, known bigint, writes boolean, answer_limit integer, hint text,
   kinds integer[], modes integer[], jumps integer[], args bigint[], keys bytea[], stops bytea[], vals bytea[],
@@ -278,10 +309,18 @@ DECLARE
   events bytea[] := '{}';
   topics integer := 0;
   released bytea[] := '{}';
+  successors bytea;
+  pending bigint;
+  head tid;
+  longest integer := 0;
+  -- Whether to flush under the lock, which saves a transaction. Changes of leases must: no revision stands for them.
+  flushes boolean := false;
 BEGIN
   IF NOT writes THEN
     COMMIT;
     SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
+    SET LOCAL lock_timeout = 1000;
+    LOCK {schema}.paxtor_head, {schema}.paxtor_kv IN ACCESS SHARE MODE; -- before the snapshot is taken
   ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
     COMMIT;
     SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
@@ -292,14 +331,14 @@ BEGIN
   IF writes THEN
     done := {schema}.paxtor_lock(c);
   END IF;
-  SELECT t.revision, t.compacted INTO began, forgotten FROM {schema}.paxtor_head t
-    WHERE t.cluster = c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known);
+  SELECT t.revision, t.compacted, t.ctid INTO began, forgotten, head FROM {schema}.paxtor_head t
+    WHERE t.cluster BETWEEN c AND c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known) ORDER BY t.cluster DESC;
   IF NOT FOUND THEN
     RAISE SQLSTATE 'PX001' USING MESSAGE = 'Paxtor must check the history of this database.';
   END IF;
   last := began;
   numbers := array_fill(0::bigint, ARRAY[steps + 1]);
-  items := array_fill(NULL::bytea, ARRAY[steps]);
+  items := array_fill(NULL::bytea, ARRAY[steps + 1]);
 
   WHILE i <= steps LOOP
     kind := kinds[i];
@@ -475,8 +514,8 @@ BEGIN
           VALUES (c, args[i], pg_current_xact_id()::text::bigint, clock_timestamp(), jumps[i]) ON CONFLICT DO NOTHING;
         numbers[i] := FOUND::integer;
       END IF;
-      UPDATE {schema}.paxtor_head SET longest_ttl = jumps[i], writer = pg_current_xact_id()::xid
-        WHERE cluster = c AND longest_ttl < jumps[i] AND jumps[i] <= 3600;
+      flushes := true;
+      longest := greatest(longest, CASE WHEN jumps[i] <= 3600 THEN jumps[i] END);
 
     ELSE -- Revoke, if the lease is at the given renewal. The oldest key, that of the session, goes last.
       UPDATE {schema}.paxtor_leases SET ttl = 0
@@ -484,6 +523,7 @@ BEGIN
           AND (vals[i] IS NULL OR ttl = 0 OR int8send(renewal) || int4send(ttl) = vals[i]);
       IF FOUND THEN
         live := 0;
+        flushes := true;
         WITH gone AS (
           DELETE FROM {schema}.paxtor_kv WHERE ctid = ANY (ARRAY(
               SELECT ctid FROM {schema}.paxtor_kv WHERE lease = args[i] AND lease <> 0 AND cluster + 0 = c
@@ -509,33 +549,68 @@ BEGIN
   END LOOP;
   numbers[steps + 1] := i;
 
-  IF last > began THEN
-    IF topics > 0 THEN
-      INSERT INTO {schema}.paxtor_changes VALUES (c, last, topics, events);
-    END IF;
+  IF last > began OR flushes THEN
     IF last - forgotten > 52000 THEN
       DELETE FROM {schema}.paxtor_changes WHERE cluster = c AND revision > forgotten AND revision <= last - 50000;
       forgotten := last - 50000;
     END IF;
-    UPDATE {schema}.paxtor_head SET revision = last, compacted = forgotten, writer = pg_current_xact_id()::xid
-      WHERE cluster = c;
+    UPDATE {schema}.paxtor_head
+      SET revision = last, compacted = forgotten, longest_ttl = greatest(longest_ttl, longest),
+        writer = pg_current_xact_id()::xid
+      WHERE ctid = head;
+    IF NOT FOUND THEN
+      RAISE serialization_failure USING MESSAGE = 'Another program has changed paxtor_head.';
+    END IF;
+    -- Names the first entry of each queue that a release has left, in an event without a revision.
+    IF cardinality(released) > 0 THEN
+      SELECT string_agg({schema}.paxtor_item(q, '', first, 0, 0, 0), '') INTO successors
+        FROM (SELECT DISTINCT substr(r, 1, length(r) - 16) FROM unnest(released) r) queues (q), LATERAL (
+          SELECT min(created) AS first FROM {schema}.paxtor_kv
+          WHERE cluster = c AND key > substr(q, 1, 2000) AND key < substr(q, 1, 2000) || decode(repeat('ff', 49), 'hex')) f;
+    END IF;
     -- A notification wakes every listener of the database, so a release sends one only if its queue has more entries.
-    done := topics >= 4;
-    IF NOT done AND cardinality(released) > 0 THEN
-      PERFORM FROM unnest(released) r, LATERAL (
-          SELECT FROM {schema}.paxtor_kv
-          WHERE cluster = c AND key > substr(r, 1, least(length(r) - 16, 2000))
-            AND key < substr(r, 1, least(length(r) - 16, 2000)) || decode(repeat('ff', 49), 'hex') LIMIT 1) waiter
-        LIMIT 1;
-      done := FOUND;
+    IF successors IS NOT NULL OR topics >= 4 THEN
+      events := events || coalesce(successors, '');
+      done := pg_notify('paxtor_' || to_hex(c), last || ' ' || topics || ' ' || hint) IS NULL;
+    ELSE
+      -- No other node has written since this one last looked, so probably none waits for the lock.
+      flushes := flushes OR began = known;
     END IF;
-    IF done THEN
-      PERFORM pg_notify('paxtor_' || to_hex(c), last || ' ' || topics || ' ' || hint);
+    IF topics > 0 THEN
+      INSERT INTO {schema}.paxtor_changes VALUES (c, last, topics, events);
     END IF;
+    IF flushes THEN
+      COMMIT;
+      RETURN;
+    END IF;
+    pending := last;
   ELSIF writes AND current_setting('synchronous_standby_names') <> '' THEN
     -- A commit whose wait for the standby was cancelled is visible. Its retry finds it and changes nothing, and only a
     -- commit that writes waits for the standby.
-    UPDATE {schema}.paxtor_head SET writer = pg_current_xact_id()::xid WHERE cluster = c;
+    pending := -pg_current_xact_id()::text::bigint;
+  END IF;
+
+  -- The lock ends before the flush, which the writers of all nodes then share.
+  IF pending IS NOT NULL THEN
+    INSERT INTO {schema}.paxtor_changes VALUES (~c, pending, 0, '{}');
+    done := set_config('synchronous_commit', 'off', true) IS NULL;
+  END IF;
+  COMMIT;
+  SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+  IF current_setting('paxtor.configured', true) IS DISTINCT FROM 'on' THEN
+    PERFORM {schema}.paxtor_configure(true);
+  END IF;
+  IF pending IS NULL THEN
+    done := began = known OR {schema}.paxtor_await(c, began);
+  ELSE
+    BEGIN
+      DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = pending;
+      IF NOT FOUND THEN
+        RAISE 'another program has changed paxtor_changes';
+      END IF;
+    EXCEPTION WHEN OTHERS THEN -- Nodes take most errors for proof that nothing was committed.
+      RAISE SQLSTATE 'PX003' USING MESSAGE = 'A write may not be durable: ' || SQLERRM;
+    END;
   END IF;
   COMMIT;
 END $$;
@@ -552,7 +627,8 @@ BEGIN
     PERFORM {schema}.paxtor_configure(true);
   END IF;
   PERFORM FROM {schema}.paxtor_head t
-    WHERE t.cluster = c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known);
+    WHERE t.cluster BETWEEN c AND c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known)
+    ORDER BY t.cluster DESC LIMIT 1;
   IF NOT FOUND THEN
     RAISE SQLSTATE 'PX001' USING MESSAGE = 'Paxtor must check the history of this database.';
   END IF;
@@ -571,7 +647,7 @@ DECLARE
   size integer;
 BEGIN
   SELECT t.revision, t.compacted INTO revision, compacted FROM {schema}.paxtor_head t
-    WHERE t.cluster = c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known);
+    WHERE t.cluster BETWEEN c AND c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known) ORDER BY t.cluster DESC;
   IF NOT FOUND THEN
     RAISE SQLSTATE 'PX001' USING MESSAGE = 'Paxtor must check the history of this database.';
   END IF;
@@ -595,6 +671,18 @@ BEGIN
         || timestamptz_send(clock_timestamp())
       INTO leases FROM {schema}.paxtor_leases WHERE cluster = c;
   END IF;
-  RETURN NEXT;
+  IF revision = known OR {schema}.paxtor_await(c, revision) THEN
+    RETURN NEXT;
+  END IF;
 END $$;
+
+-- The users of an earlier release need its new routine too.
+FOR grantee IN
+  SELECT a.grantee FROM pg_proc p, aclexplode(coalesce(p.proacl, acldefault('f', p.proowner))) a
+  WHERE p.oid = '{schema}.paxtor_poll'::regproc
+LOOP
+  EXECUTE 'GRANT EXECUTE ON FUNCTION {schema}.paxtor_await TO ' || coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC');
+END LOOP;
+EXECUTE 'ALTER FUNCTION {schema}.paxtor_await OWNER TO '
+  || (SELECT proowner::regrole FROM pg_proc WHERE oid = '{schema}.paxtor_poll'::regproc);
 END $setup$;
