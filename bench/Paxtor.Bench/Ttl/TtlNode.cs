@@ -7,13 +7,14 @@ namespace Paxtor.Bench.Ttl;
 
 /// <summary>
 /// A node with a TTL of 2 s: <c>ttl-node KIND ADDRESS</c>. Answers <c>hold</c> when it has the shared lock. After
-/// <c>load</c> it acquires locks without a pause and collects a large heap, until it answers <c>report</c>.
+/// <c>load</c> its callers work under locks, and it forces full collections, until it answers <c>report</c>.
 /// </summary>
 internal static class TtlNode
 {
     public const string Verb = "ttl-node";
     private const int Callers = 4;
-    private const int HeapObjects = 3_000_000;
+    private const int HeapObjects = 500_000;
+    private static readonly TimeSpan Work = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan CollectionInterval = TimeSpan.FromSeconds(20);
 
     public static Task<PaxtorNode> StartAsync(Target target) =>
@@ -78,7 +79,10 @@ internal static class TtlNode
         async Task CallAsync(int caller)
         {
             for (; !end.IsCompleted; Interlocked.Increment(ref locks))
-                await (await node.Locks.AcquireAsync(LockKey.Tuple(node.Name, caller))).DisposeAsync();
+            {
+                await using LockHandle held = await node.Locks.AcquireAsync(LockKey.Tuple(node.Name, caller));
+                await Task.Delay(Work);
+            }
         }
     }
 }
