@@ -15,6 +15,9 @@ internal static class NodeProcess
 {
     public const string Verb = "node";
 
+    /// <summary>The environment variable that asks for the election timeout of a TTL of 2 s.</summary>
+    public const string ShortElections = "PAXTOR_BENCH_SHORT_ELECTIONS";
+
     public static async Task<int> RunAsync(string[] args)
     {
         PaxtorOptions options = new()
@@ -27,6 +30,8 @@ internal static class NodeProcess
             options.Durability = DurabilityMode.Memory;
         else
             options.DataDirectory = args[3];
+        if (Environment.GetEnvironmentVariable(ShortElections) is not null)
+            options.ElectionTimeout = TimeSpan.FromMilliseconds(500);
         if (args.Length > 4)
             options.Listen = args[4];
         ConcurrentQueue<double> snapshots = [];

@@ -52,7 +52,9 @@ internal static class TtlNode
         long locks = 0,
             lost = 0;
         double renewal = 0,
+            sent = 0,
             pause = 0;
+        Stopwatch clock = Stopwatch.StartNew();
         using MeterListener meter = new()
         {
             InstrumentPublished = static (i, l) =>
@@ -62,7 +64,13 @@ internal static class TtlNode
             },
         };
         meter.SetMeasurementEventCallback<long>((_, count, _, _) => Interlocked.Add(ref lost, count));
-        meter.SetMeasurementEventCallback<double>((_, seconds, _, _) => renewal = Math.Max(renewal, seconds));
+        meter.SetMeasurementEventCallback<double>(
+            (_, seconds, _, _) =>
+            {
+                double now = clock.Elapsed.TotalSeconds;
+                (renewal, sent) = (Math.Max(renewal, now - sent), Math.Max(sent, now - seconds));
+            }
+        );
         meter.Start();
         Task callers = Task.WhenAll(Enumerable.Range(0, Callers).Select(CallAsync));
         byte[][] heap = [.. Enumerable.Range(0, HeapObjects).Select(static _ => new byte[64])];
@@ -87,5 +95,5 @@ internal static class TtlNode
     }
 }
 
-/// <summary>What a node has seen under load. The times are the longest, in seconds.</summary>
+/// <summary>What a node has seen under load, with its longest collection and time without a renewal, in s.</summary>
 internal sealed record TtlAnswer(long Locks, long LostSessions, double Collection, double Renewal);

@@ -22,7 +22,9 @@ internal sealed class TtlSuite : ISuite
 
     public async Task RunAsync(BenchOptions options, Report report)
     {
+        Environment.SetEnvironmentVariable(NodeProcess.ShortElections, "1");
         Row[] rows = await Task.WhenAll((options.Systems ?? SystemNames).Select(s => MeasureAsync(options, s)));
+        Environment.SetEnvironmentVariable(NodeProcess.ShortElections, null);
         report.Add(
             Name,
             "A TTL of 2 s",
@@ -31,7 +33,7 @@ internal sealed class TtlSuite : ISuite
             new("lost sessions", static r => r.Nodes.Sum(static n => n.LostSessions)),
             new("locks", static r => r.Nodes.Sum(static n => n.Locks)),
             new("longest collection s", static r => r.Nodes.Max(static n => n.Collection), "N2"),
-            new("longest renewal s", static r => r.Nodes.Max(static n => n.Renewal), "N2"),
+            new("longest unrenewed s", static r => r.Nodes.Max(static n => n.Renewal), "N2"),
             new("takeover p50 s", static r => Statistics.Median(r.Takeovers), "N2"),
             new("max s", static r => r.Takeovers.Max(), "N2")
         );

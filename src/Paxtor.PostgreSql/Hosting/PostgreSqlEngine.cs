@@ -18,6 +18,8 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     internal override bool IsExclusive => true;
 
+    internal override bool ReusesKeys => false;
+
     internal override string ServersSetting => "the connection string";
 
     public override void Check(string cluster) => sources.Read().ReadPassword();

@@ -161,7 +161,9 @@ internal sealed class Lane : IDisposable
 #pragma warning restore CA1001
     {
         private readonly Lane lane;
-        private readonly SemaphoreSlim signal = new(0);
+
+        /// <summary>A semaphore would spin, and take the processor from the caller that makes the next request.</summary>
+        private readonly AutoResetEvent signal = new(initialState: false);
         private Action<Link, long>? call;
         private long known;
         private NpgsqlConnection? spare;
@@ -179,13 +181,13 @@ internal sealed class Lane : IDisposable
         public void Start(Action<Link, long> next, long revision, NpgsqlConnection? connection)
         {
             (call, known, spare) = (next, revision, connection);
-            signal.Release();
+            signal.Set();
         }
 
         public void End()
         {
             ends = true;
-            signal.Release();
+            signal.Set();
         }
 
         public override void Run()
@@ -196,7 +198,7 @@ internal sealed class Lane : IDisposable
 
         private void Work()
         {
-            for (signal.Wait(); !ends; signal.Wait())
+            for (signal.WaitOne(); !ends; signal.WaitOne())
             {
                 failure = Try(Call);
                 lane.loop.PostInline(this);

@@ -90,9 +90,8 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
     {
         try
         {
-            string isOld =
-                $"SELECT prosrc !~ 'paxtor_await' FROM pg_proc WHERE oid = '{schema}.paxtor_commit'::regproc";
-            if (connection.Run(Seconds, isOld) is not true)
+            // The older routine takes this for a comparison that fails.
+            if (connection.Run(Seconds, $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -1, 0, 1, NULL)") is true)
                 return;
             SetUp();
             LogUpdated(log, settings.Schema);

@@ -5,7 +5,7 @@ using Paxtor.Foundation.Time;
 namespace Paxtor.PostgreSql;
 
 /// <summary>
-/// Renews leases, and polls for the watches and the leases of other nodes. Its calls never wait for the writers of
+/// Renews leases, and polls for the watches and the leases of other nodes. Its calls never wait for the lock of
 /// the cluster. On the loop.
 /// </summary>
 internal sealed class Pulse : IDisposable

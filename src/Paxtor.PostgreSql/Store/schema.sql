@@ -1,5 +1,5 @@
 -- Sets up Paxtor's PostgreSQL engine, format 1. It also updates the routines of an earlier release, and can run again.
-DO $setup$ DECLARE grantee oid; BEGIN
+DO $setup$ BEGIN
 PERFORM pg_advisory_xact_lock(8097876136315711488); -- "paxtor" in ASCII
 IF to_regnamespace('{schema}') IS NULL THEN
   CREATE SCHEMA {schema};
@@ -206,10 +206,32 @@ BEGIN
 END $$;
 
 -- The comparison of any range. Targets and operators have the numbers of Paxtor.Coordination.
+--
+-- The target -1 makes a visible revision durable: by the end of the caller's commit, it is. That has no routine of its
+-- own, since "pg_restore --clean" of an older dump fails if the schema has one more.
 CREATE OR REPLACE FUNCTION {schema}.paxtor_holds(
   c bigint, first bytea, stop bytea, target integer, op integer, number bigint, operand bytea
 ) RETURNS boolean LANGUAGE plpgsql AS $$
 BEGIN
+  IF target = -1 THEN
+    PERFORM FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = number;
+    IF NOT FOUND THEN
+      RETURN true;
+    ELSIF current_setting('paxtor.configured', true) IS DISTINCT FROM 'on' THEN
+      PERFORM {schema}.paxtor_configure(true);
+    END IF;
+    BEGIN
+      -- Waits for the writer. If that has not begun to delete the row, locking it makes this commit flush the log.
+      PERFORM FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = number FOR KEY SHARE;
+      IF FOUND THEN
+        RAISE SQLSTATE 'PX004'; -- Unlocks it, since the client of a poll can stall before the commit.
+      END IF;
+    EXCEPTION
+      WHEN SQLSTATE 'PX004' OR serialization_failure THEN NULL; -- The second says that the writer has committed.
+      WHEN insufficient_privilege THEN PERFORM pg_logical_emit_message(true, 'paxtor', ''); -- needs no right to write
+    END;
+    RETURN true;
+  END IF;
   RETURN coalesce(
     (SELECT bool_and(CASE op WHEN 0 THEN sign = 0 WHEN 1 THEN sign > 0 WHEN 2 THEN sign < 0 ELSE sign <> 0 END)
       FROM (
@@ -248,32 +270,6 @@ BEGIN
           CASE WHEN descending THEN NULL WHEN sort = 4 THEN r.value ELSE key END,
           CASE WHEN NOT descending THEN NULL WHEN sort = 4 THEN r.value ELSE key END DESC
         LIMIT nullif(top, 0)) sorted) measured);
-END $$;
-
--- A batch can be visible before it is durable. After this call, the commit of the calling transaction ends only when a
--- revision that it has seen is durable. It keeps no lock that a writer needs, since the client of a poll can stall.
-CREATE OR REPLACE FUNCTION {schema}.paxtor_await(c bigint, seen bigint) RETURNS boolean LANGUAGE plpgsql AS $$
-BEGIN
-  FOR attempt IN 1..1000 LOOP
-    PERFORM FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = seen;
-    IF NOT FOUND THEN
-      RETURN true;
-    ELSIF current_setting('paxtor.configured', true) IS DISTINCT FROM 'on' THEN
-      PERFORM {schema}.paxtor_configure(true);
-    END IF;
-    BEGIN
-      -- Waits for the writer. If that has not begun to delete the row, locking it makes this commit flush the log.
-      PERFORM FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = seen FOR KEY SHARE;
-      IF FOUND THEN
-        RAISE SQLSTATE 'PX004';
-      END IF;
-      RETURN true;
-    EXCEPTION
-      WHEN SQLSTATE 'PX004' OR serialization_failure THEN RETURN true;
-      WHEN insufficient_privilege THEN PERFORM pg_sleep(0.001); -- a user that may only read
-    END;
-  END LOOP;
-  RAISE lock_not_available USING MESSAGE = 'The last write is not durable yet.';
 END $$;
 
 -- Runs a batch of transactions, which the node has compiled to steps: see Batch.cs. It commits before it answers, so a
@@ -593,7 +589,7 @@ BEGIN
   -- The lock ends before the flush, which the writers of all nodes then share.
   IF pending IS NOT NULL THEN
     INSERT INTO {schema}.paxtor_changes VALUES (~c, pending, 0, '{}');
-    done := set_config('synchronous_commit', 'off', true) IS NULL;
+    SET LOCAL synchronous_commit = off;
   END IF;
   COMMIT;
   SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
@@ -601,8 +597,9 @@ BEGIN
     PERFORM {schema}.paxtor_configure(true);
   END IF;
   IF pending IS NULL THEN
-    done := began = known OR {schema}.paxtor_await(c, began);
+    done := began = known OR {schema}.paxtor_holds(c, NULL, NULL, -1, 0, began, NULL);
   ELSE
+    SET LOCAL lock_timeout = 0;
     BEGIN
       DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = pending;
       IF NOT FOUND THEN
@@ -671,18 +668,8 @@ BEGIN
         || timestamptz_send(clock_timestamp())
       INTO leases FROM {schema}.paxtor_leases WHERE cluster = c;
   END IF;
-  IF revision = known OR {schema}.paxtor_await(c, revision) THEN
+  IF revision = known OR {schema}.paxtor_holds(c, NULL, NULL, -1, 0, revision, NULL) THEN
     RETURN NEXT;
   END IF;
 END $$;
-
--- The users of an earlier release need its new routine too.
-FOR grantee IN
-  SELECT a.grantee FROM pg_proc p, aclexplode(coalesce(p.proacl, acldefault('f', p.proowner))) a
-  WHERE p.oid = '{schema}.paxtor_poll'::regproc
-LOOP
-  EXECUTE 'GRANT EXECUTE ON FUNCTION {schema}.paxtor_await TO ' || coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC');
-END LOOP;
-EXECUTE 'ALTER FUNCTION {schema}.paxtor_await OWNER TO '
-  || (SELECT proowner::regrole FROM pg_proc WHERE oid = '{schema}.paxtor_poll'::regproc);
 END $setup$;

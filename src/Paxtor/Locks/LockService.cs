@@ -105,7 +105,7 @@ internal sealed class LockService
     public PeerAccess Access { get; init; } = PeerAccess.Full;
 
     /// <summary>The slots of this node's acquisitions in their queues.</summary>
-    public LockQueueSlots Slots { get; } = new();
+    public LockQueueSlots Slots { get; init; } = new();
 
     /// <summary>Guards the making and the cancelling of <see cref="LockHandle.Lost"/>.</summary>
     public Lock LostGate { get; } = new();

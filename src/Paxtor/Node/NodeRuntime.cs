@@ -192,6 +192,7 @@ internal sealed partial class NodeRuntime
                 Listens = () => Network.LocalEndPoint is not null,
                 Declarations = settings.Declarations,
                 Locks = settings.Options.Locks,
+                ReusesKeys = Engine.ReusesKeys,
                 ReleasesCollectedLocks = true,
                 AdmitsOnlyMembers = Engine.IsExternal && Network is TcpNetwork,
                 Access = settings.Security.Access,

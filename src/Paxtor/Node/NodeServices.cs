@@ -41,6 +41,7 @@ internal sealed class NodeServices
             loggers.CreateLogger("Paxtor.Locks")
         )
         {
+            Slots = new(options.ReusesKeys),
             ReleasesCollected = options.ReleasesCollectedLocks,
             Access = options.Access,
         };
@@ -202,6 +203,9 @@ internal sealed record NodeServicesOptions
     public required ProcessDeclarations? Declarations { get; init; }
 
     public LockServiceOptions Locks { get; init; } = new();
+
+    /// <inheritdoc cref="StoreEngine.ReusesKeys"/>
+    public bool ReusesKeys { get; init; } = true;
 
     /// <summary>See <see cref="LockService.ReleasesCollected"/>.</summary>
     public bool ReleasesCollectedLocks { get; init; }

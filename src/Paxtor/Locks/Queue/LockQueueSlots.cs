@@ -7,17 +7,20 @@ namespace Paxtor.Locks;
 /// <remarks>
 /// <para>Slots are used again because of etcd. It keeps each key that ever existed in its index until it compacts, and
 /// walks over all of them whenever a queue is read. With a new key for each acquisition, a lock would grow slower the
-/// more often it was acquired.</para>
+/// more often it was acquired. PostgreSQL is the opposite: while any transaction stays open, it walks over all old
+/// versions of a key to find, insert or delete it.</para>
 /// <para>A release deletes the entry without a condition. When the outcome of a release is unknown for a while, a copy
 /// of it may arrive later still. The copy would remove the entry of an acquisition that got the same slot meanwhile. So
 /// from then on all slots are of a new series. (The session's fence keeps out an acquire that comes late.)</para>
 /// </remarks>
-internal sealed class LockQueueSlots
+/// <param name="reuses">False to give each slot only once.</param>
+internal sealed class LockQueueSlots(bool reuses = true)
 {
     private const int SeriesShift = 32;
 
     private readonly Dictionary<LockKey, Queue> queues = [];
     private long series;
+    private long lastFresh;
 
     /// <summary>The number of queues with a slot in use, for tests.</summary>
     public int Queues => queues.Count;
@@ -40,7 +43,7 @@ internal sealed class LockQueueSlots
 
         queue.InUse++;
         int number = queue.Free is { Count: > 0 } free ? free.Pop() : queue.Next++;
-        long taken = (series << SeriesShift) | (uint)number;
+        long taken = reuses ? (series << SeriesShift) | (uint)number : ++lastFresh;
         if (acquisition is not null)
             queue.Record(taken, acquisition);
         return taken;

@@ -90,9 +90,15 @@ internal static class TimingSetting
                 $"Paxtor:ElectionTimeout is {Text(options.ElectionTimeout)}: quorum loss is detected only after this "
                     + "time, which is longer than the usual 2 s."
             );
-        if (timeToLive - margin < (options.ElectionTimeout * 3) + renewal)
+        TimeSpan slack = timeToLive - margin - renewal;
+        bool elects = options.Engine is null;
+        if (slack < (elects ? options.ElectionTimeout * 3 : TimeSpan.FromSeconds(1.5)))
             warnings.Add(
-                $"Paxtor:SessionTimeToLive, {Text(timeToLive)}, is short compared with Paxtor:ElectionTimeout, {Text(options.ElectionTimeout)}: when the leader fails, nodes may lose their sessions and locks."
+                $"Paxtor:SessionTimeToLive, {Text(timeToLive)}, is short"
+                    + (elects ? $" compared with Paxtor:ElectionTimeout, {Text(options.ElectionTimeout)}" : "")
+                    + $": when the leader fails, nodes may lose their sessions and locks. They survive only {Text(slack)} "
+                    + "without a renewal. For a TTL of 2 s, set SessionMargin and SessionRenewal to 200ms"
+                    + (elects ? ", and ElectionTimeout to 500ms." : ".")
             );
     }
 

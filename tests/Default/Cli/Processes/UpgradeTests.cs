@@ -1,3 +1,7 @@
+using System.Globalization;
+using Paxtor.PostgreSql;
+using Paxtor.Tests.PostgreSql;
+
 namespace Paxtor.Cli.Tests.Processes;
 
 /// <summary>
@@ -42,6 +46,54 @@ public sealed class UpgradeTests
         Assert.Equal(0, load.Register.Refused);
         Assert.Empty(load.Register.Faults);
         Assert.Empty(load.Tenures.Faults);
+    }
+
+    /// <summary>The new node updates the routines under an old owner, and the old script then puts them back.</summary>
+    [Fact]
+    public async Task OnPostgreSql_OldAndNewNodesHandOver_WithTheRoutinesOfEach()
+    {
+        string old = Path.Combine(await BuildAsync(Tree.Releases()[^1]), "Paxtor.Cli");
+        using PostgreSqlServer server = new();
+        await using ChildProcess first = Lock();
+        long token = await TokenAsync(first);
+        await using PaxtorNode node = await PaxtorNode.StartAsync(
+            new PaxtorOptions().Patient().UsePostgreSql(server.ConnectionString)
+        );
+        await using ChildProcess second = await HandOverAsync(first);
+        await server.ExecuteAsync((await ChildProcess.RunAsync(old, "postgres", "script")).Output);
+        await using ChildProcess third = await HandOverAsync(second);
+
+        async Task<ChildProcess> HandOverAsync(ChildProcess owner)
+        {
+            Task<LockHandle> waiting = node.Locks.AcquireAsync("k", Wait.Limit);
+            await UntilQueuedAsync(2);
+            ChildProcess next = Lock();
+            await UntilQueuedAsync(3);
+            Assert.False(waiting.IsCompleted);
+            owner.Input.Close();
+            Assert.Equal(0, await owner.ExitAsync());
+            LockHandle held = await waiting;
+            await held.DisposeAsync();
+            Assert.InRange(held.Token, token + 1, (token = await TokenAsync(next)) - 1);
+            return next;
+        }
+
+        Task UntilQueuedAsync(long entries) =>
+            Wait.UntilAsync(async () =>
+                entries.Equals(
+                    await server.ExecuteAsync("SELECT count(*) FROM paxtor.paxtor_kv WHERE key LIKE 'paxtor/locks/%'")
+                )
+            );
+
+        ChildProcess Lock() =>
+            ChildProcess.Start(
+                old,
+                ["lock", "k", "--session-ttl", "60", "--", "sh", "-c", "echo $PAXTOR_TOKEN; cat"],
+                start => start.Environment["PAXTOR_POSTGRES_CONNECTION_STRING"] = server.ConnectionString
+            );
+
+        static async Task<long> TokenAsync(ChildProcess owner) =>
+            long.Parse(await owner.LineAsync(), CultureInfo.InvariantCulture);
     }
 
     private static async Task UpgradeAsync(Cluster cluster, Load load, string old)

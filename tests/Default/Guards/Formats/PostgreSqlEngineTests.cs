@@ -9,12 +9,32 @@ namespace Paxtor.Formats.Tests;
 public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
 {
     private const string Drop = "DROP SCHEMA IF EXISTS paxtor CASCADE";
+    private const string Bodies =
+        "SELECT string_agg(prosrc, '' ORDER BY proname) FROM pg_proc WHERE pronamespace = 'paxtor'::regnamespace";
 
     [Theory]
     [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
-    public async Task Store_OpensWhole_WithItsSessionsAndLocks(string release)
+    public async Task Store_OpensWhole_WithItsSessionsAndLocks_AndGetsTodaysRoutines(string release)
+    {
+        await OpenAsync(await LoadAsync(release), "postgres");
+        object? updated = await server.ExecuteAsync(Bodies);
+        await server.ExecuteAsync(PostgreSqlEngineScript.Create());
+        Assert.Equal(updated, await server.ExecuteAsync(Bodies));
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
+    public async Task UserThatMayNotUpdateTheRoutines_WorksWithTheOldOnes(string release)
     {
         Fixture fixture = await LoadAsync(release);
+        object? released = await server.ExecuteAsync(Bodies);
+        await server.ExecuteAsync($"CREATE ROLE u{release} LOGIN IN ROLE pg_read_all_data, pg_write_all_data");
+        await OpenAsync(fixture, $"u{release}");
+        Assert.Equal(released, await server.ExecuteAsync(Bodies));
+    }
+
+    private async Task OpenAsync(Fixture fixture, string user)
+    {
         // Makes the copy pass for the original, whose nodes still run, as in a rolling upgrade.
         await server.ExecuteAsync(
             """
@@ -23,7 +43,7 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
                 home = tableoid, writer = pg_current_xact_id()::xid
             """
         );
-        await using Cluster cluster = Cluster.OnPostgreSql(server.ConnectionString);
+        await using Cluster cluster = Cluster.OnPostgreSql(PostgreSqlServer.ConnectionStringOf(server.Port, user));
         PaxtorNode observer = await cluster.JoinAsync("observer");
 
         await ClusterAssert.HasLocksAsync(observer, fixture);
@@ -50,10 +70,13 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
         await ClusterAssert.ContinuesAsync(cluster, observer, fixture);
     }
 
-    /// <summary>The nodes of the release call these routines too, so a changed one needs a new name.</summary>
+    /// <summary>
+    /// The nodes of the release call these routines too, as <c>UpgradeTests</c> do. With a further one,
+    /// <c>pg_restore --clean</c> of the release's dumps would fail.
+    /// </summary>
     [Theory]
     [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
-    public async Task ColumnsIndexesAndRoutines_AreCreatedAsTheyWere(string release)
+    public async Task ColumnsIndexesAndSignatures_AreCreatedAsTheyWere(string release)
     {
         await LoadAsync(release);
         string[] released = await DefinitionsAsync();
@@ -61,7 +84,7 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
         await server.ExecuteAsync(Drop);
         await server.ExecuteAsync(PostgreSqlEngineScript.Create());
 
-        Assert.Empty(released.Except(await DefinitionsAsync()));
+        Assert.Equal(released, await DefinitionsAsync());
     }
 
     private async Task<Fixture> LoadAsync(string release)
@@ -76,11 +99,11 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
         Assert.IsType<string[]>(
             await server.ExecuteAsync(
                 """
-                SELECT array_agg(definition) FROM (
+                SELECT array_agg(definition ORDER BY definition) FROM (
                     SELECT concat_ws(' ', table_name, ordinal_position, column_name, udt_name, is_nullable)
                     FROM information_schema.columns WHERE table_schema = 'paxtor'
                     UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'paxtor'
-                    UNION ALL SELECT proname || ': ' || pg_get_functiondef(oid)
+                    UNION ALL SELECT proname || ': ' || replace(pg_get_functiondef(oid), prosrc, '')
                     FROM pg_proc WHERE pronamespace = 'paxtor'::regnamespace
                 ) parts (definition)
                 """

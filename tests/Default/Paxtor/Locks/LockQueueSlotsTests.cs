@@ -7,6 +7,19 @@ public sealed class LockQueueSlotsTests
     private readonly LockQueueSlots slots = new();
 
     [Fact]
+    public void WithoutReuse_NoSlotComesTwice()
+    {
+        LockQueueSlots fresh = new(reuses: false);
+        HashSet<long> ever = [fresh.Take("a")];
+        for (int i = 0; i < 10; i++)
+        {
+            long slot = fresh.Take("a");
+            Assert.True(ever.Add(slot));
+            fresh.Return("a", slot, mayComeLate: i == 5);
+        }
+    }
+
+    [Fact]
     public void Returned_ComesAgain()
     {
         long first = slots.Take("a");

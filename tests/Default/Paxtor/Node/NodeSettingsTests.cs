@@ -224,6 +224,28 @@ public sealed class NodeSettingsTests
             StringComparison.Ordinal
         );
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Read_ShortSession_IsQuietWithTheAdvisedSettings(bool isEmbedded)
+    {
+        PaxtorOptions options = new()
+        {
+            Engine = isEmbedded ? null : new NoEngine(),
+            SessionTimeToLive = TimeSpan.FromSeconds(2),
+        };
+        List<string> warnings = [];
+        TimingSetting.Check(options, warnings, []);
+        Assert.Contains("only 500 ms without a renewal", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Equal(isEmbedded, warnings[0].Contains("ElectionTimeout", StringComparison.Ordinal));
+
+        options.SessionRenewal = options.SessionMargin = TimeSpan.FromMilliseconds(200);
+        if (isEmbedded)
+            options.ElectionTimeout = TimeSpan.FromMilliseconds(500);
+        TimingSetting.Check(options, warnings = [], []);
+        Assert.Empty(warnings);
+    }
+
     [Fact]
     public void Read_SlowElections_Warns() =>
         Assert.Contains(Read(null, Three, static o => o.ElectionTimeout = TimeSpan.FromSeconds(3)).Warnings, static w =>

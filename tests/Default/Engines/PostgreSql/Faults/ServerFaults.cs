@@ -64,6 +64,21 @@ internal static class ServerFaults
         await Wait.UntilAsync(async () => value.Equals(await server.ExecuteAsync($"SHOW {name}")));
     }
 
+    /// <summary>Makes commits wait for a synchronous standby that does not exist.</summary>
+    public static async Task LoseStandbyAsync(this PostgreSqlServer server)
+    {
+        await server.SetAsync("synchronous_standby_names", "missing");
+        // The server applies the setting some time after the reload.
+        const string Cancel =
+            "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query ~ '^CREATE'";
+        for (bool waits = false; !waits; )
+        {
+            Task probe = server.ExecuteAsync($"CREATE TABLE {Nodes.EngineServer.NewName("probe")} ()");
+            await Wait.UntilAsync(async () => probe.IsCompleted || (waits = await server.ExecuteAsync(Cancel) is true));
+            await probe;
+        }
+    }
+
     /// <summary>Dumps a database, and returns the file.</summary>
     public static string Dump(this PostgreSqlServer server, string database = "postgres")
     {

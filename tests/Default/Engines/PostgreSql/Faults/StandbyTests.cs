@@ -57,19 +57,8 @@ public sealed class StandbyTests : IDisposable
         await using EngineNodes nodes = new();
         PaxtorNode node = await nodes.StartAsync("a", primary.ConnectionString);
         await node.PairAsync("k");
-        await primary.SetAsync("synchronous_standby_names", "missing");
+        await primary.LoseStandbyAsync();
         string interrupt = $"SELECT pg_{how}_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
-
-        // The server applies the setting some time after the reload.
-        Task probe;
-        do
-        {
-            probe = primary.ExecuteAsync($"CREATE TABLE {EngineServer.NewName("probe")} ()");
-            await Wait.UntilAsync(async () =>
-                probe.IsCompleted
-                || await primary.ExecuteAsync("SELECT true FROM pg_stat_activity WHERE wait_event = 'SyncRep'") is true
-            );
-        } while (probe.IsCompleted);
 
         Task<LockHandle> request = node.Locks.AcquireAsync("k");
         Task<bool> write = new WriteOracle().WriteAsync(node);
@@ -79,7 +68,6 @@ public sealed class StandbyTests : IDisposable
         Assert.False(request.IsCompleted, "A lock was granted that no standby has.");
         await primary.SetAsync("synchronous_standby_names", "");
         Assert.True((await request.WaitAsync(Wait.Limit)).IsHeld);
-        await probe.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private static string Both(PostgreSqlServer first, PostgreSqlServer second) =>

@@ -1,0 +1,224 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Npgsql;
+using Paxtor.PostgreSql.Tests.Nodes;
+using Paxtor.Tests.PostgreSql;
+
+namespace Paxtor.PostgreSql.Tests.Faults;
+
+/// <summary>
+/// A batch is visible in the database before it is durable, and no node may show it until then. A missing synchronous
+/// standby holds that moment.
+/// </summary>
+[Trait("Run", "Full")]
+public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IAsyncDisposable
+{
+    private static readonly byte[] Key = "k"u8.ToArray();
+    private readonly string schema = EngineServer.NewName("s");
+    private readonly List<Link> links = [];
+    private readonly List<Task> calls = [];
+
+    public static MatrixTheoryData<string, bool, bool> Looks => new(["read", "poll"], [false, true], [false, true]);
+
+    private EngineSettings Settings =>
+        EngineSettings.Read(
+            new PostgreSqlEngineOptions { ConnectionString = server.ConnectionString, Schema = schema },
+            "c",
+            Wait.Limit
+        );
+
+    public async ValueTask DisposeAsync()
+    {
+        await FlushAsync();
+        links.ForEach(static link => link.Dispose());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Writers_WaitForTheFlush_ButNotForEachOther(bool isBorrowed)
+    {
+        Link[] writers = [Open(isBorrowed), Open(isBorrowed), Open(isBorrowed)];
+        await server.LoseStandbyAsync();
+        foreach (Link writer in writers)
+            await WaitsAsync(() => Put(writer));
+        Assert.Equal(3L, await server.ExecuteAsync($"SELECT max(version) FROM {schema}.paxtor_kv WHERE key = 'k'"));
+        await FlushAsync();
+        await Task.WhenAll(calls);
+        Assert.Equal(0L, await server.ExecuteAsync($"SELECT count(*) FROM {schema}.paxtor_changes WHERE topics = 0"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Looks))]
+    public async Task Readers_WaitForTheFlush(string how, bool isBorrowed, bool hasWriterDied)
+    {
+        (Link writer, Link reader) = (Open(), Open(isBorrowed));
+        if (hasWriterDied)
+            await PutAndDieAsync(writer);
+        await server.LoseStandbyAsync();
+        if (!hasWriterDied)
+            await WaitsAsync(() => Put(writer));
+        await WaitsAsync(() => Assert.True(Sees(reader, how)));
+        await FlushAsync();
+        await Task.WhenAll(calls);
+    }
+
+    [Theory]
+    [InlineData("read")]
+    [InlineData("poll")]
+    public async Task UserThatMayOnlyRead_WaitsToo_ButNotForWhatIsDurable(string how)
+    {
+        Link writer = Open();
+        await server.ExecuteAsync($"CREATE ROLE {schema} LOGIN IN ROLE pg_read_all_data");
+        Link reader = Open(user: schema);
+        Put(writer);
+        await server.LoseStandbyAsync();
+        Assert.True(Sees(reader, how));
+        await WaitsAsync(() => Put(writer));
+        await WaitsAsync(() => Assert.True(Sees(reader, how)));
+        await FlushAsync();
+        await Task.WhenAll(calls);
+    }
+
+    [Fact]
+    public async Task WriteThatChangesNothing_WaitsForTheStandby()
+    {
+        Link writer = Open();
+        await server.LoseStandbyAsync();
+        await WaitsAsync(() => Commit(writer, static b => b.Add(StepKind.DeleteKey, key: Key)));
+    }
+
+    [Fact]
+    public async Task RevokedLease_IsVisibleOnlyWhenDurable()
+    {
+        Link writer = Open();
+        Commit(writer, static b => b.Add(StepKind.Grant, jump: 60, arg: 7));
+        Commit(writer, static b => b.Add(StepKind.Put, arg: 7, key: Key, value: Key));
+        await server.LoseStandbyAsync();
+        await WaitsAsync(() => Commit(writer, static b => b.Add(StepKind.Revoke, arg: 7)));
+        Assert.True(
+            await server.ExecuteAsync($"SELECT ttl FROM {schema}.paxtor_leases") is 60,
+            "The end of a lease was shown before it was durable."
+        );
+    }
+
+    [Fact]
+    public async Task ErrorAfterTheFirstCommit_IsNoRefusal()
+    {
+        Open();
+        await server.ExecuteAsync($"CREATE ROLE {schema} LOGIN");
+        await server.ExecuteAsync(PostgreSqlEngineScript.Create(schema, user: schema));
+        await server.ExecuteAsync($"REVOKE DELETE ON {schema}.paxtor_changes FROM {schema}");
+        Link writer = Open(user: schema);
+        Failure failure = Failure.Of(Assert.Throws<PostgresException>(() => Put(writer)), Settings);
+        Assert.True(Sees(writer, "read"));
+        Assert.True(failure.Kind == FailureKind.Unknown, "The write was refused, but has happened.");
+    }
+
+    [Fact]
+    public async Task PollWhoseClientStalls_BlocksNoWriter()
+    {
+        await PutAndDieAsync(Open());
+        using NpgsqlConnection stalled = Connect();
+        stalled.Run(0, $"BEGIN; SELECT FROM {schema}.paxtor_poll({Settings.ClusterId}, 0, 0, 7, false)");
+        Assert.NotNull(
+            await server.ExecuteAsync($"SELECT 1 FROM {schema}.paxtor_changes WHERE topics = 0 FOR UPDATE NOWAIT")
+        );
+    }
+
+    [Fact]
+    public async Task ReadBehindARewrite_SeesAllRows()
+    {
+        Link link = Open();
+        Put(link);
+        using NpgsqlConnection rewriter = Connect();
+        rewriter.Run(0, $"BEGIN; ALTER TABLE {schema}.paxtor_kv ALTER version TYPE bigint USING version + 0");
+        await WaitsAsync(() => Assert.True(Sees(link, "read"), "A key was hidden by a rewrite."));
+        rewriter.Run(0, "COMMIT");
+        await Task.WhenAll(calls);
+    }
+
+    [Fact]
+    public void OpenTransaction_DoesNotMakeAPollReadTheOldHeads()
+    {
+        Link writer = Open();
+        using NpgsqlConnection report = Connect(),
+            reader = Connect();
+        report.Run(0, "BEGIN; SELECT pg_current_xact_id()");
+        for (int i = 0; i < 1_000; i++)
+            Put(writer);
+        reader.Run(0, $"BEGIN; SELECT FROM {schema}.paxtor_poll({Settings.ClusterId}, 0, 0, 0, false)");
+        Assert.Equal(1L, reader.Run(0, $"SELECT pg_stat_get_xact_blocks_fetched('{schema}.paxtor_head'::regclass)"));
+    }
+
+    private static Batch Commit(Link link, Action<Batch> add)
+    {
+        Batch batch = new();
+        add(batch);
+        batch.JumpHere(batch.Add(StepKind.End));
+        link.Commit(batch, known: 0);
+        return batch;
+    }
+
+    private static void Put(Link link) =>
+        Commit(link, static b => b.Add(StepKind.Put, (int)Topics.Claims, key: Key, value: Key));
+
+    private static bool Sees(Link link, string how)
+    {
+        try
+        {
+            return how == "read"
+                ? Commit(link, static b => b.Add(StepKind.GetKey, key: Key)).Found[0] is not null
+                : link.Poll(0, Topics.All, withLeases: false, known: 0).Changes.Count > 0;
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
+        {
+            // The routines wait for a second at a time, and nodes then ask again.
+            return Sees(link, how);
+        }
+    }
+
+    /// <summary>Leaves what a writer does that is killed between its two commits.</summary>
+    private Task<object?> PutAndDieAsync(Link writer)
+    {
+        Put(writer);
+        return server.ExecuteAsync(
+            $"INSERT INTO {schema}.paxtor_changes SELECT ~cluster, revision, 0, '{{}}' FROM {schema}.paxtor_head"
+        );
+    }
+
+    private NpgsqlConnection Connect(bool isBorrowed = false, string user = "postgres")
+    {
+        NpgsqlConnection connection = new(
+            $"{PostgreSqlServer.ConnectionStringOf(server.Port, user)};Pooling={isBorrowed};Application Name={schema};"
+                + "Options=-c synchronous_commit=off -c default_transaction_isolation=serializable"
+        );
+        connection.Open();
+        return connection;
+    }
+
+    /// <summary>On a borrowed connection, as through PgBouncer, each transaction must override the settings.</summary>
+    private Link Open(bool isBorrowed = false, string user = "postgres")
+    {
+        links.Add(new Link(Settings, Connect(isBorrowed, user), NullLogger.Instance));
+        links[^1].Open(known: 0);
+        return links[^1];
+    }
+
+    private async Task WaitsAsync(Action call)
+    {
+        Task running = Task.Factory.StartNew(call, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        calls.Add(running);
+        string allWait = $"""
+            SELECT count(*) = {calls.Count} FROM pg_stat_activity
+            WHERE application_name = '{schema}' AND wait_event IN ('SyncRep', 'transactionid', 'relation')
+            """;
+        await Wait.UntilAsync(async () => running.IsCompleted || await server.ExecuteAsync(allWait) is true);
+        Assert.False(running.IsCompleted, running.Exception?.Message ?? "A write was shown before it was durable.");
+    }
+
+    private async Task FlushAsync()
+    {
+        await server.SetAsync("synchronous_standby_names", "");
+        await Task.WhenAll(calls).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}

@@ -1,0 +1,54 @@
+using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
+using Paxtor.Loop;
+using Paxtor.Tests.Conformance;
+using Paxtor.Tests.PostgreSql;
+
+namespace Paxtor.PostgreSql.Tests.Store;
+
+/// <summary>The commit of a release names the first entry of its queue, which saves the waiter a read.</summary>
+[Collection(nameof(StoreServer))]
+public sealed class SuccessorTests(PostgreSqlServer server)
+{
+    [Theory]
+    [InlineData(10, 0)]
+    [InlineData(10, 1)]
+    [InlineData(1980, 0)]
+    [InlineData(3000, 1)]
+    public async Task Release_NamesTheOldestEntryThatIsLeft(int keyBytes, int leaves)
+    {
+        await using StoreHarness harness = await PostgreSqlHarness.StartAsync(server);
+        await harness.Store.Loop.RunOnLoopAsync(async () =>
+        {
+            // The order of the keys is not that of the queue.
+            StoreKey queue = WellKnownKeys.Locks.Append(new string('k', keyBytes));
+            StoreKey[] entries = [.. "cbad".Select(c => queue.Append(new string(c, 16)))];
+            List<long> created = [];
+            foreach (StoreKey entry in entries)
+                created.Add((await harness.Other.CommitAsync(Transaction.Of(Operation.Put(entry, default)))).Revision);
+            Waiter waiter = new(harness.Store.Loop);
+            using IWatch watch = harness.Store.Watch(
+                new WatchRequest(KeyRange.Single(entries[leaves]), created[^1] + 1),
+                waiter
+            );
+            WatchRecorder all = new(harness.Store, new WatchRequest(KeyRange.Prefix(default), created[^1] + 1));
+
+            await harness.Other.CommitAsync(Transaction.Of(Operation.Delete(entries[leaves])));
+
+            Assert.True(await waiter.Told.Task == created[1 - leaves], "The wrong successor was named.");
+            await all.Await(1, Wait.Limit);
+            Assert.Equal(entries[leaves], Assert.Single(all.Events).Item.Key);
+        });
+    }
+
+    private sealed class Waiter(EventLoop loop) : ILockQueueObserver
+    {
+        public LoopCompletion<long> Told { get; } = new(loop);
+
+        public void OnFirstInQueue(long createRevision) => Told.TrySetResult(createRevision);
+
+        public void OnEvents(IReadOnlyList<WatchEvent> events, long revision) => Told.TrySetResult(0);
+
+        public void OnEnded(StoreException reason) => Told.TrySetException(reason);
+    }
+}
