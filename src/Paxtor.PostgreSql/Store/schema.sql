@@ -274,7 +274,7 @@ END $$;
 
 -- Runs a batch of transactions, which the node has compiled to steps: see Batch.cs. It commits before it answers, so a
 -- client that stops reading holds no lock. numbers has one entry for each step, then the first step that did not run.
--- items has one for each step, then a null, which says that no rewritten table has hidden rows from the reads.
+-- items has one for each step, then a null, by which nodes tell that no rewrite hides rows from a read.
 --
 -- While any transaction of the database stays open, the old versions of a row pile up before the newest. So hot rows are
 -- found by scanning the index backwards, for which the planner needs a range.
@@ -308,6 +308,7 @@ DECLARE
   successors bytea;
   pending bigint;
   head tid;
+  e record;
   longest integer := 0;
   -- Whether to flush under the lock, which saves a transaction. Changes of leases must: no revision stands for them.
   flushes boolean := false;
@@ -408,10 +409,12 @@ BEGIN
       IF room < 0 THEN
         item := NULL;
       ELSIF kind = 8 THEN -- GetNewest
-        SELECT {schema}.paxtor_item(coalesce(long_key, key), value, created, modified, version, lease) INTO item
-          FROM (SELECT * FROM {schema}.paxtor_kv
-            WHERE cluster = c AND key >= keys[i] AND key < stops[i] AND created <= args[i]
-            ORDER BY created DESC LIMIT 1) newest;
+        SELECT * INTO e FROM {schema}.paxtor_kv
+          WHERE cluster = c AND key >= keys[i] AND key < stops[i] AND created <= args[i] ORDER BY created DESC LIMIT 1;
+        item := NULL;
+        IF FOUND THEN
+          item := {schema}.paxtor_item(coalesce(e.long_key, e.key), e.value, e.created, e.modified, e.version, e.lease);
+        END IF;
       ELSIF kind = 9 THEN -- GetOldest
         SELECT {schema}.paxtor_item(coalesce(long_key, key), value, created, modified, version, lease) INTO item
           FROM (SELECT * FROM {schema}.paxtor_kv
@@ -558,7 +561,14 @@ BEGIN
       RAISE serialization_failure USING MESSAGE = 'Another program has changed paxtor_head.';
     END IF;
     -- Names the first entry of each queue that a release has left, in an event without a revision.
-    IF cardinality(released) > 0 THEN
+    IF cardinality(released) = 1 THEN -- The statement for several takes longer to start.
+      k := substr(released[1], 1, length(released[1]) - 16);
+      SELECT min(created) INTO n FROM {schema}.paxtor_kv
+        WHERE cluster = c AND key > substr(k, 1, 2000) AND key < substr(k, 1, 2000) || decode(repeat('ff', 49), 'hex');
+      IF n IS NOT NULL THEN
+        successors := {schema}.paxtor_item(k, '', n, 0, 0, 0);
+      END IF;
+    ELSIF cardinality(released) > 1 THEN
       SELECT string_agg({schema}.paxtor_item(q, '', first, 0, 0, 0), '') INTO successors
         FROM (SELECT DISTINCT substr(r, 1, length(r) - 16) FROM unnest(released) r) queues (q), LATERAL (
           SELECT min(created) AS first FROM {schema}.paxtor_kv

@@ -10,12 +10,11 @@ namespace Paxtor.PostgreSql.Tests.Store;
 [Collection(nameof(StoreServer))]
 public sealed class SuccessorTests(PostgreSqlServer server)
 {
+    public static MatrixTheoryData<int, int, bool> Cases => new([10, 1980, 3000], [0, 1], [false, true]);
+
     [Theory]
-    [InlineData(10, 0)]
-    [InlineData(10, 1)]
-    [InlineData(1980, 0)]
-    [InlineData(3000, 1)]
-    public async Task Release_NamesTheOldestEntryThatIsLeft(int keyBytes, int leaves)
+    [MemberData(nameof(Cases))]
+    public async Task Release_NamesTheOldestEntryThatIsLeft(int keyBytes, int leaves, bool withAnother)
     {
         await using StoreHarness harness = await PostgreSqlHarness.StartAsync(server);
         await harness.Store.Loop.RunOnLoopAsync(async () =>
@@ -33,11 +32,12 @@ public sealed class SuccessorTests(PostgreSqlServer server)
             );
             WatchRecorder all = new(harness.Store, new WatchRequest(KeyRange.Prefix(default), created[^1] + 1));
 
-            await harness.Other.CommitAsync(Transaction.Of(Operation.Delete(entries[leaves])));
+            StoreKey[] released = withAnother ? [entries[leaves], entries[^1]] : [entries[leaves]];
+            await harness.Other.CommitAsync(Transaction.Of([.. released.Select(static key => Operation.Delete(key))]));
 
             Assert.True(await waiter.Told.Task == created[1 - leaves], "The wrong successor was named.");
-            await all.Await(1, Wait.Limit);
-            Assert.Equal(entries[leaves], Assert.Single(all.Events).Item.Key);
+            await all.Await(released.Length, Wait.Limit);
+            Assert.Equal(released, all.Events.Select(static e => e.Item.Key));
         });
     }
 
