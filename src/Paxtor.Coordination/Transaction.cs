@@ -34,6 +34,9 @@ public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation
     /// </summary>
     public StoreKey LazyUnderPrefix { get; init; }
 
+    /// <summary>Whether it releases a lock that has passed on within the node, so no other node waits for it.</summary>
+    internal bool IsPassedOn { get; init; }
+
     /// <summary>Makes a transaction without conditions.</summary>
     /// <param name="operations">The operations, in order.</param>
     public static Transaction Of(params Operation[] operations) => new([], operations, []);

@@ -154,9 +154,9 @@ internal sealed class Batch
 
     /// <summary>Records that a step may change keys; null for any key.</summary>
     /// <param name="range">The keys.</param>
-    /// <param name="isDelete">A single queue entry is only watched for its removal.</param>
+    /// <param name="isAwaited">For a single queue entry, whether it is removed and a waiter may watch for that.</param>
     /// <returns>Their topics.</returns>
-    public Topics Changes(KeyRange? range, bool isDelete)
+    public Topics Changes(KeyRange? range, bool isAwaited)
     {
         if (range is not { IsSingle: true, Start: var key })
         {
@@ -168,7 +168,7 @@ internal sealed class Batch
             repeated = null;
         Topics topic = TopicsOf.Key(key);
         Topics |= topic;
-        if (topic != Topics.None && (isDelete || topic != Topics.Locks))
+        if (topic != Topics.None && (isAwaited || topic != Topics.Locks))
             ChangedKeys?.Add(key.GetHashCode());
         return topic;
     }

@@ -12,7 +12,7 @@ internal sealed class Committer : IDisposable
     private const int MaxSteps = 4096;
     private const int MaxBytes = 1 << 20;
 
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromMicroseconds(300);
+    private static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The node repeats a failed release well within this time.</summary>
     private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(2);
@@ -22,11 +22,17 @@ internal sealed class Committer : IDisposable
     private readonly RequestQueue<BatchRequest> requests;
     private readonly Action<Failure?> ended;
     private readonly Action<ChangeHint, int> onCommitted;
+    private readonly LoopTimer timer;
     private Batch batch = new();
     private long sentAt;
     private long endedAt;
     private TimeSpan patience;
-    private int expected;
+
+    /// <summary>The callers that the last batch has answered, less the requests since.</summary>
+    private int awaited;
+
+    /// <summary>Whether they all came back within the patience, and whether those of the batch before did.</summary>
+    private (bool Last, bool Before) cameBack;
     private (long First, long Last)? failedWrites;
 
     /// <param name="loop">The loop.</param>
@@ -40,10 +46,15 @@ internal sealed class Committer : IDisposable
         this.onCommitted = onCommitted;
         requests = new RequestQueue<BatchRequest>(loop, lane, timeout);
         ended = Ended;
+        timer = loop.CreateTimer(static _ => { }, null);
         loop.AtEndOfTurn(Flush);
     }
 
-    public void Add(BatchRequest request) => requests.Add(request);
+    public void Add(BatchRequest request)
+    {
+        requests.Add(request);
+        cameBack.Last |= --awaited == 0 && loop.Time.GetElapsedTime(endedAt) < patience;
+    }
 
     /// <summary>Whether all writes have failed for a time, and are still being repeated.</summary>
     public bool HasFailedFor(TimeSpan time) =>
@@ -51,7 +62,11 @@ internal sealed class Committer : IDisposable
         && loop.Time.GetElapsedTime(first, last) >= time
         && ((requests.Sent > 0 && batch.Writes) || loop.Time.GetElapsedTime(last) < RetryTime);
 
-    public void Dispose() => requests.Dispose();
+    public void Dispose()
+    {
+        timer.Dispose();
+        requests.Dispose();
+    }
 
     private void Flush()
     {
@@ -79,15 +94,15 @@ internal sealed class Committer : IDisposable
     }
 
     /// <summary>
-    /// Waits a moment for the callers that the last batch has answered. Otherwise the first of them would get a commit
-    /// of its own, while the others wait. No timer is that short, so the loop takes further turns.
+    /// Waits for the callers that the last batch has answered, if callers have been coming back soon. Otherwise the
+    /// first of them would get a commit of its own, and the others would wait for two.
     /// </summary>
     private bool AwaitsMore()
     {
-        if (requests.Count >= expected || loop.Time.GetElapsedTime(endedAt) >= patience)
+        TimeSpan left = patience - loop.Time.GetElapsedTime(endedAt);
+        if (awaited <= 0 || !cameBack.Before || left <= TimeSpan.Zero)
             return false;
-        Thread.Yield();
-        loop.Post(static _ => { }, 0);
+        timer.Arm(left);
         return true;
     }
 
@@ -108,9 +123,13 @@ internal sealed class Committer : IDisposable
 
         long revision = 0;
         int count = 0;
-        for (; count < requests.Sent && requests[count].First < batch.Reached; count++)
+        for (awaited = 0; count < requests.Sent && requests[count].First < batch.Reached; count++)
+        {
             revision = Math.Max(revision, requests[count].Complete(batch));
-        expected = requests.Count;
+            awaited += requests[count].IsQueued ? 0 : 1;
+        }
+        if (awaited > 0)
+            cameBack = (false, cameBack.Last);
         EngineMetrics.Requests.Add(count);
         patience = TimeSpan.FromTicks(Math.Min(loop.Time.GetElapsedTime(sentAt, endedAt).Ticks / 2, MaxPatience.Ticks));
         requests.Answered(count);

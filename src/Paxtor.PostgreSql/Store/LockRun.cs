@@ -131,7 +131,7 @@ internal sealed class LockRun
             Operation[] operations = members[i].Transaction.Then;
             Operation write = operations[^1];
             byte[] key = Batch.ArrayOf(write.Range.Start.Memory);
-            batch.Changes(write.Range, isDelete: !enters);
+            batch.Changes(write.Range, isAwaited: !enters && !members[i].Transaction.IsPassedOn);
             members[i].Join(this);
             if (!enters)
             {

@@ -21,6 +21,9 @@ internal abstract class BatchRequest : Request
     /// <summary>Its first step.</summary>
     public int First { get; set; }
 
+    /// <summary>Whether its answer leaves the caller waiting for a lock, so that no request follows soon.</summary>
+    public bool IsQueued { get; protected set; }
+
     /// <summary>Adds its steps. The last one is an end, which the caller makes jump to the next request.</summary>
     public abstract void AddTo(Batch batch);
 
@@ -52,7 +55,7 @@ internal sealed class LeaseRequest(EventLoop loop, LeaseId lease, int seconds, b
     public override void AddTo(Batch batch)
     {
         if (seconds == 0)
-            batch.Changes(null, isDelete: true);
+            batch.Changes(null, isAwaited: true);
         int refused = 0;
         if (SparesPause)
         {

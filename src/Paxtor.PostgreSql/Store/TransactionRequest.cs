@@ -55,7 +55,7 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
         if (elseAt < 0)
         {
             TransactionResult result = Run!.ResultOf(batch, First);
-            done.TrySetResult(result);
+            Answer(result);
             return result.Revision;
         }
 
@@ -89,7 +89,7 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
 
         int limit = PostgreSqlStore.RequestLimits.MaxResponseBytes;
         if (bytes <= limit)
-            done.TrySetResult(new TransactionResult(succeeded, batch.Numbers[step], results));
+            Answer(new TransactionResult(succeeded, batch.Numbers[step], results));
         else if (Writes)
             Fail(new OutcomeUnknownException($"The transaction was executed, but its answer exceeds {limit} bytes."));
         else
@@ -99,6 +99,12 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
 
     public override void Fail(StoreException error) => done.TrySetException(error);
 
+    private void Answer(TransactionResult result)
+    {
+        IsQueued = transaction.LazyUnderPrefix.Length > 0 && result.Results is [{ First: not null }, ..];
+        done.TrySetResult(result);
+    }
+
     /// <summary>Whether the first step of an operation returns keys.</summary>
     private static bool Reads(in Operation operation) =>
         operation.Kind == OperationKind.Get ? !operation.CountOnly : operation.ReturnPrevious;
@@ -107,7 +113,7 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
     private static bool Counts(in Operation get) =>
         get.CountOnly || (!get.IgnoresCount && (get.MaxCreateRevision > 0 || (get.Limit > 0 && !get.Range.IsSingle)));
 
-    private static void AddBranch(Batch batch, Operation[] operations, Compare[] held)
+    private void AddBranch(Batch batch, Operation[] operations, Compare[] held)
     {
         LeaseId previous = LeaseId.None;
         foreach (ref readonly Operation operation in operations.AsSpan())
@@ -144,10 +150,10 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
         }
     }
 
-    private static void AddWrite(Batch batch, in Operation write, Compare[] held)
+    private void AddWrite(Batch batch, in Operation write, Compare[] held)
     {
         KeyRange range = write.Range;
-        int topic = (int)batch.Changes(range, write.Kind == OperationKind.Delete);
+        int topic = (int)batch.Changes(range, write.Kind == OperationKind.Delete && !transaction.IsPassedOn);
         byte[] key = Batch.ArrayOf(range.Start.Memory);
         if (write.Kind == OperationKind.Put)
         {

@@ -561,7 +561,9 @@ BEGIN
       RAISE serialization_failure USING MESSAGE = 'Another program has changed paxtor_head.';
     END IF;
     -- Names the first entry of each queue that a release has left, in an event without a revision.
-    IF cardinality(released) = 1 THEN -- The statement for several takes longer to start.
+    IF hint = '' THEN
+      NULL; -- No waiter watches any of the keys.
+    ELSIF cardinality(released) = 1 THEN -- The statement for several takes longer to start.
       k := substr(released[1], 1, length(released[1]) - 16);
       SELECT min(created) INTO n FROM {schema}.paxtor_kv
         WHERE cluster = c AND key > substr(k, 1, 2000) AND key < substr(k, 1, 2000) || decode(repeat('ff', 49), 'hex');

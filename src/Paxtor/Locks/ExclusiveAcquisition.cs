@@ -44,6 +44,9 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
     private volatile bool isFenceUsed;
     private bool watchRefused;
 
+    /// <summary>Whether it has given the lock to an acquisition that waited for it.</summary>
+    private bool hasHeir;
+
     /// <summary>The acquisition of the same session that waits for the removal of this entry.</summary>
     private ExclusiveAcquisition? successor;
 
@@ -147,6 +150,7 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
             return;
         successor = null;
         next.hasTurn = true;
+        hasHeir = true;
         next.WakeUp.Set();
     }
 
@@ -250,6 +254,7 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
         {
             Trace = trace,
             Ordered = ordered,
+            IsPassedOn = hasHeir,
             LazyUnderPrefix = ordered is null ? default : queue.Start,
         };
 

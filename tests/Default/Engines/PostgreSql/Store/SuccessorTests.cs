@@ -1,6 +1,8 @@
+using Npgsql;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
+using Paxtor.PostgreSql.Tests.Nodes;
 using Paxtor.Tests.Conformance;
 using Paxtor.Tests.PostgreSql;
 
@@ -39,6 +41,41 @@ public sealed class SuccessorTests(PostgreSqlServer server)
             await all.Await(released.Length, Wait.Limit);
             Assert.Equal(released, all.Events.Select(static e => e.Item.Key));
         });
+    }
+
+    [Fact]
+    public async Task OnlyAHandoverBetweenNodes_IsNotified_AndNoNotificationGrants()
+    {
+        string database = EngineServer.At(server.Port, await server.CreateDatabaseAsync());
+        await using EngineNodes nodes = new();
+        PaxtorNode near = await nodes.StartAsync("near", database),
+            far = await nodes.StartAsync("far", database);
+        LockHandle first = await near.Locks.AcquireAsync("k", Wait.Limit);
+        Task<LockHandle> local = near.Locks.AcquireAsync("k", Wait.Limit);
+        // A node's requests are answered in order.
+        await near.PairAsync("other");
+        Task<LockHandle> remote = far.Locks.AcquireAsync("k", Wait.Limit);
+        await far.PairAsync("other");
+        await using NpgsqlConnection listener = new($"{database};Pooling=false");
+        await listener.OpenAsync();
+        object? channel = listener.Run(0, "SELECT 'paxtor_' || to_hex(cluster) FROM paxtor.paxtor_head");
+        List<string> heard = [];
+        listener.Notification += (_, e) =>
+            heard.AddRange(ChangeHint.Parse(e.Payload).Topics == Topics.Locks ? [e.Payload] : []);
+        listener.Run(0, $"LISTEN {channel}");
+
+        await first.DisposeAsync();
+        LockHandle second = await local;
+        string forged = $"{second.Token + 100} 1 *";
+        listener.Run(0, $"NOTIFY {channel}, '{forged}'");
+        await far.PairAsync("other");
+        Assert.Equal([forged], heard);
+        Assert.False(remote.IsCompleted);
+
+        await second.DisposeAsync();
+        Assert.True((await remote).Token > second.Token);
+        while (heard.Count < 2)
+            Assert.True(await listener.WaitAsync(Wait.Limit));
     }
 
     private sealed class Waiter(EventLoop loop) : ILockQueueObserver
