@@ -163,7 +163,7 @@ internal sealed class CloudSuite : ISuite
                         floor,
                         inTurn.At(0.5) / 1e3,
                         atOnce.At(0.5) / 1e3,
-                        atOnce.At(0.99) / 1e3,
+                        rate is null ? null : atOnce.At(0.99) / 1e3,
                         rate
                     )
                 );

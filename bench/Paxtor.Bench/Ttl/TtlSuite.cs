@@ -22,8 +22,13 @@ internal sealed class TtlSuite : ISuite
 
     public async Task RunAsync(BenchOptions options, Report report)
     {
+        IReadOnlyList<string> systems = options.Systems ?? SystemNames;
+        if (systems.Contains("etcd") && PeerPrograms.Etcd is null)
+            throw new PeerMissingException(PeerPrograms.NoEtcd);
+        if (systems.Contains("paxtor-postgres") && PeerPrograms.PostgresFolder is null)
+            throw new PeerMissingException(PeerPrograms.NoPostgres);
         Environment.SetEnvironmentVariable(NodeProcess.ShortElections, "1");
-        Row[] rows = await Task.WhenAll((options.Systems ?? SystemNames).Select(s => MeasureAsync(options, s)));
+        Row[] rows = await Task.WhenAll(systems.Select(s => MeasureAsync(options, s)));
         Environment.SetEnvironmentVariable(NodeProcess.ShortElections, null);
         report.Add(
             Name,
@@ -53,12 +58,7 @@ internal sealed class TtlSuite : ISuite
         // With its defaults, an election of etcd takes up to the whole TTL.
         await using ICluster cluster =
             system == "etcd"
-                ? new EtcdCluster(
-                    PeerPrograms.Etcd ?? throw new PeerMissingException(PeerPrograms.NoEtcd),
-                    "--heartbeat-interval=30",
-                    "--election-timeout=300",
-                    "--pre-vote"
-                )
+                ? new EtcdCluster(PeerPrograms.Etcd!, "--heartbeat-interval=30", "--election-timeout=300", "--pre-vote")
                 : new NodeCluster(options);
         await cluster.HealthyAsync();
         return await MeasureAsync(options, cluster.Target, async round =>

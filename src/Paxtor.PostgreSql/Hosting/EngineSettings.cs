@@ -33,6 +33,9 @@ internal sealed record EngineSettings(
     /// </summary>
     public Action<IReadOnlyList<string>>? OnAbsent { get; init; }
 
+    /// <summary>The TTL of the node's session, whose lease can be longer.</summary>
+    public TimeSpan? TimeToLive { get; init; }
+
     public DatabaseReset Reset { get; init; } = new(isDevelopment: false);
 
     /// <summary>The value of the column <c>cluster</c>. It is stored.</summary>

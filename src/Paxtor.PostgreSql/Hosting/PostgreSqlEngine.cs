@@ -32,6 +32,7 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
             EngineSettings.Read(sources, context.Cluster, context.RequestTimeout, logger) with
             {
                 Reset = new(isDevelopment()),
+                TimeToLive = context.Node?.Settings.Session.TimeToLive,
             },
             logger
         );

@@ -12,7 +12,8 @@ internal sealed class Committer : IDisposable
     private const int MaxSteps = 4096;
     private const int MaxBytes = 1 << 20;
 
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(5);
+    /// <summary>Longer timers of the loop are coarse.</summary>
+    private static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(4);
 
     /// <summary>The node repeats a failed release well within this time.</summary>
     private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(2);
@@ -75,6 +76,7 @@ internal sealed class Committer : IDisposable
         requests.FailIfDenied();
         if (lane.Free is not { } free || AwaitsMore())
             return;
+        timer.Cancel();
         Batch next = new();
         int count = 0;
         while (count < requests.Count && next.Count < MaxSteps && next.Bytes < MaxBytes)

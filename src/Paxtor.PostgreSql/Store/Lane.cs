@@ -57,7 +57,7 @@ internal sealed class Lane : IDisposable
     /// <summary>The node's other lane.</summary>
     public Lane Other { get; set; } = null!;
 
-    /// <summary>See <see cref="LeaseExpiry.Pace"/>.</summary>
+    /// <summary>See <see cref="LeaseExpiry.PaceWith"/>.</summary>
     public double Pace { get; set; } = 1;
 
     /// <summary>The lane that can take a call now, preferably this one, or null.</summary>

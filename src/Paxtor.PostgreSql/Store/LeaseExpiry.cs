@@ -49,8 +49,12 @@ internal sealed partial class LeaseExpiry : IDisposable
 
     public int Sessions => leases.Count - (HoldSeconds is null ? 0 : 1);
 
-    /// <summary>Scales the node's intervals, which suit a TTL of 10 s or more, to the shortest lease.</summary>
-    public double Pace => leases.Values.Select(static l => l.Seconds).Where(static s => s > 0).Append(10).Min() / 10.0;
+    /// <summary>Returns the factor that fits the node's intervals, made for 10 s, to the shortest TTL.</summary>
+    public double PaceWith(TimeSpan? own) =>
+        leases
+            .Values.Select(static l => (double)l.Seconds)
+            .Append(own?.TotalSeconds ?? 0)
+            .Min(static s => s is > 0 and < 10 ? s / 10 : 1);
 
     public int Overdue => leases.Values.Count(static l => l is { LooksOverdue: true, Seconds: <= LongestUsualSeconds });
 

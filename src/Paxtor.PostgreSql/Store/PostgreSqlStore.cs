@@ -292,7 +292,7 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
             return;
         expiry.Observe(leases);
         pulse.Sessions = expiry.Sessions;
-        pulseLane.Pace = batchLane.Pace = expiry.Pace;
+        pulseLane.Pace = batchLane.Pace = expiry.PaceWith(settings.TimeToLive);
         settings.Reset.IsAlone = expiry.HasOnly(ownLease);
         health.HasPolled = true;
         if (expiry.Abandoned() is not [_, ..] seen)

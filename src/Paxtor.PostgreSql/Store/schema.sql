@@ -180,6 +180,7 @@ BEGIN
       WHEN h.history <> here THEN 'a standby was promoted, or a backup was recovered'
       WHEN h.history IS NULL OR here IS NULL THEN 'the server has restarted, and does not tell whether it is the same'
     END;
+    DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c;
     -- Also after a restart, since a restored disk looks like one.
     jumped := greatest(h.revision, known);
     jumped := CASE WHEN clock >= jumped THEN clock + 1 ELSE jumped + (1::bigint << 32) END;

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Paxtor.Bench.Nodes;
 using Paxtor.Bench.Peers;
 using Paxtor.Bench.Reporting;
@@ -37,10 +38,21 @@ internal static class CloudMachine
         ProcessStartInfo start = ChildProcess.SelfInfo([], null, arguments);
         start.RedirectStandardInput = start.RedirectStandardOutput = false;
         start.Environment[Variable] = "1";
-        start.Environment["TMPDIR"] = "/dev/shm";
+        DirectoryInfo files = Directory.CreateDirectory($"/dev/shm/paxtor-bench-{Guid.NewGuid():N}");
+        start.Environment["TMPDIR"] = files.FullName;
         using Process inner = Process.Start(start)!;
+        using PosixSignalRegistration terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, End),
+            interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, End);
         inner.WaitForExit();
+        files.Delete(recursive: true);
         return inner.ExitCode;
+
+        // Without this process, the others would have neither a network nor a disk.
+        void End(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            inner.Kill(entireProcessTree: true);
+        }
     }
 
     /// <summary>Returns the median times of a round trip of one byte and of a sync, in milliseconds.</summary>

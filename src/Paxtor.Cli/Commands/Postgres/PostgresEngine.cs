@@ -31,6 +31,8 @@ internal sealed class PostgresEngine : StoreEngine
 
     public override void Check(string cluster) => usual.Check(cluster);
 
+    internal override bool ReusesKeys => usual.ReusesKeys;
+
     public override ICoordinationStore CreateStore(StoreEngineContext context)
     {
         EngineSettings settings = EngineSettings.Read(options, context.Cluster, context.RequestTimeout);
