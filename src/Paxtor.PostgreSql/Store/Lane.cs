@@ -162,7 +162,7 @@ internal sealed class Lane : IDisposable
     {
         private readonly Lane lane;
 
-        /// <summary>A semaphore would spin, and take the processor from the caller that makes the next request.</summary>
+        /// <summary>A semaphore would spin, and take the processor from the next caller.</summary>
         private readonly AutoResetEvent signal = new(initialState: false);
         private Action<Link, long>? call;
         private long known;

@@ -88,7 +88,18 @@ public sealed class UpgradeTests
         ChildProcess Lock() =>
             ChildProcess.Start(
                 old,
-                ["lock", "k", "--session-ttl", "60", "--", "sh", "-c", "echo $PAXTOR_TOKEN; cat"],
+                [
+                    "lock",
+                    "k",
+                    "--engine",
+                    "postgres",
+                    "--session-ttl",
+                    "60",
+                    "--",
+                    "sh",
+                    "-c",
+                    "echo $PAXTOR_TOKEN; cat",
+                ],
                 start => start.Environment["PAXTOR_POSTGRES_CONNECTION_STRING"] = server.ConnectionString
             );
 
