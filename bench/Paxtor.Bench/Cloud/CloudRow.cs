@@ -10,7 +10,7 @@ namespace Paxtor.Bench.Cloud;
 /// <param name="Floor">Their time.</param>
 /// <param name="InTurn">The median latency while the clients take turns.</param>
 /// <param name="AtOnce">The median latency while all of them work without a pause.</param>
-/// <param name="AtOnceP99">The latency that one in a hundred then exceeds. Null for handovers, which are too few.</param>
+/// <param name="AtOnceP99">The 99th percentile of that latency. Null for handovers, which are too few.</param>
 /// <param name="PerSecond">Their rate then. Null for handovers, which are paced.</param>
 internal sealed record CloudRow(
     string Operation,

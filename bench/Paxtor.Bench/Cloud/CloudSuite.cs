@@ -48,7 +48,7 @@ internal sealed class CloudSuite : ISuite
         CloudRow[] rows = [.. Parts.SelectMany(p => run.Rows.Where(r => r.Operation == p))];
         string probe = string.Create(
             CultureInfo.InvariantCulture,
-            $"\nFloors count {run.Delays.RoundTrip:N2} ms for a round trip and {run.Delays.Sync:N2} ms for a sync, as probed."
+            $"\nFloors use the probed delays: round trip {run.Delays.RoundTrip:N2} ms, sync {run.Delays.Sync:N2} ms."
         );
         report.AddText(
             "cloud",

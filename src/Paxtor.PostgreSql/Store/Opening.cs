@@ -145,7 +145,8 @@ internal sealed partial class Opening(NpgsqlConnection connection, EngineSetting
         EventId = 974,
         Level = LogLevel.Warning,
         Message = "The routines in PostgreSQL are from an earlier release, and slow with many nodes. This node cannot "
-            + "update them: {Reason}. Have an administrator run the output of 'paxtor postgres script --schema {Schema}'."
+            + "update them: {Reason}. Have an administrator run the output of "
+            + "'paxtor postgres script --schema {Schema}'."
     )]
     private static partial void LogNotUpdated(ILogger log, string reason, string schema);
 

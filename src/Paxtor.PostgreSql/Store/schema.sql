@@ -277,8 +277,8 @@ END $$;
 -- client that stops reading holds no lock. numbers has one entry for each step, then the first step that did not run.
 -- items has one for each step, then a null, by which nodes tell that no rewrite hides rows from a read.
 --
--- While any transaction of the database stays open, the old versions of a row pile up before the newest. So hot rows are
--- found by scanning the index backwards, for which the planner needs a range.
+-- While any transaction of the database stays open, the old versions of a row pile up before the newest. So the head
+-- is found by scanning the index backwards, for which the planner needs a range.
 CREATE OR REPLACE PROCEDURE {schema}.paxtor_commit(
   c bigint, known bigint, writes boolean, answer_limit integer, hint text,
   kinds integer[], modes integer[], jumps integer[], args bigint[], keys bytea[], stops bytea[], vals bytea[],
@@ -330,7 +330,8 @@ BEGIN
     done := {schema}.paxtor_lock(c);
   END IF;
   SELECT t.revision, t.compacted, t.ctid INTO began, forgotten, head FROM {schema}.paxtor_head t
-    WHERE t.cluster BETWEEN c AND c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known) ORDER BY t.cluster DESC;
+    WHERE t.cluster BETWEEN c AND c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known)
+    ORDER BY t.cluster DESC;
   IF NOT FOUND THEN
     RAISE SQLSTATE 'PX001' USING MESSAGE = 'Paxtor must check the history of this database.';
   END IF;
@@ -575,7 +576,8 @@ BEGIN
       SELECT string_agg({schema}.paxtor_item(q, '', first, 0, 0, 0), '') INTO successors
         FROM (SELECT DISTINCT substr(r, 1, length(r) - 16) FROM unnest(released) r) queues (q), LATERAL (
           SELECT min(created) AS first FROM {schema}.paxtor_kv
-          WHERE cluster = c AND key > substr(q, 1, 2000) AND key < substr(q, 1, 2000) || decode(repeat('ff', 49), 'hex')) f;
+          WHERE cluster = c AND key > substr(q, 1, 2000)
+            AND key < substr(q, 1, 2000) || decode(repeat('ff', 49), 'hex')) f;
     END IF;
     -- A notification wakes every listener of the database, so a release sends one only if its queue has more entries.
     IF successors IS NOT NULL OR topics >= 4 THEN
@@ -657,7 +659,8 @@ DECLARE
   size integer;
 BEGIN
   SELECT t.revision, t.compacted INTO revision, compacted FROM {schema}.paxtor_head t
-    WHERE t.cluster BETWEEN c AND c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known) ORDER BY t.cluster DESC;
+    WHERE t.cluster BETWEEN c AND c AND {schema}.paxtor_is_current(t, t.xmin, t.tableoid, known)
+    ORDER BY t.cluster DESC;
   IF NOT FOUND THEN
     RAISE SQLSTATE 'PX001' USING MESSAGE = 'Paxtor must check the history of this database.';
   END IF;

@@ -62,7 +62,7 @@ public abstract class StoreEngine
     /// <summary>Whether selecting another engine too is an error. Otherwise the later choice counts.</summary>
     internal virtual bool IsExclusive => false;
 
-    /// <summary>Whether lock queue entries get the keys of earlier ones; see <see cref="Locks.LockQueueSlots"/>.</summary>
+    /// <summary>Whether lock queue entries reuse earlier keys; see <see cref="Locks.LockQueueSlots"/>.</summary>
     internal virtual bool ReusesKeys => true;
 
     /// <summary>The clock of the nodes. A test cluster has its own.</summary>

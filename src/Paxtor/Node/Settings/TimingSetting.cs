@@ -96,8 +96,9 @@ internal static class TimingSetting
             warnings.Add(
                 $"Paxtor:SessionTimeToLive, {Text(timeToLive)}, is short"
                     + (elects ? $" compared with Paxtor:ElectionTimeout, {Text(options.ElectionTimeout)}" : "")
-                    + $": when the leader fails, nodes may lose their sessions and locks. They survive only {Text(slack)} "
-                    + "without a renewal. For a TTL of 2 s, set SessionMargin and SessionRenewal to 200ms"
+                    + $": when the leader fails, nodes may lose their sessions and locks. "
+                    + $"They survive only {Text(slack)} without a renewal. "
+                    + "For a TTL of 2 s, set SessionMargin and SessionRenewal to 200ms"
                     + (elects ? ", and ElectionTimeout to 500ms." : ".")
             );
     }
