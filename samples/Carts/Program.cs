@@ -74,7 +74,7 @@ public interface ICart
 }
 
 /// <summary>What is in a cart, and on which node it is.</summary>
-public sealed record CartView(IReadOnlyDictionary<string, int> Items, string Node);
+public sealed record CartView(ImmutableSortedDictionary<string, int> Items, string Node);
 
 /// <summary>
 /// One message at a time: no lock is needed. The cluster keeps the state, so the cart is there again when its instance
