@@ -1,6 +1,6 @@
 namespace Paxtor.Coordination;
 
-/// <summary>The property of a key that a <see cref="Compare"/> compares. The numbers are etcd's.</summary>
+/// <summary>The property of a key that a <see cref="Compare"/> tests. The numeric values match etcd's.</summary>
 public enum CompareTarget
 {
     /// <summary>The number of puts since the key was created; 0 for a key that does not exist.</summary>
@@ -19,10 +19,10 @@ public enum CompareTarget
     Lease = 4,
 }
 
-/// <summary>The operator of a <see cref="Compare"/>. The numbers are etcd's.</summary>
+/// <summary>The operator of a <see cref="Compare"/>. The numeric values match etcd's.</summary>
 public enum CompareOperator
 {
-    /// <summary>Equal.</summary>
+    /// <summary>Equal to the operand.</summary>
     Equal = 0,
 
     /// <summary>Greater than the operand.</summary>
@@ -31,14 +31,14 @@ public enum CompareOperator
     /// <summary>Less than the operand.</summary>
     Less = 2,
 
-    /// <summary>Not equal.</summary>
+    /// <summary>Not equal to the operand.</summary>
     NotEqual = 3,
 }
 
-/// <summary>
-/// A condition of a transaction. For a range, it must hold for every existing key in it. A range without keys counts as
-/// one key that does not exist.
-/// </summary>
+/// <summary>A condition of a <see cref="Transaction"/>.</summary>
+/// <remarks>
+/// A condition on a range must hold for every key in it. An empty range is treated as a single key that does not exist.
+/// </remarks>
 public readonly record struct Compare
 {
     private Compare(
@@ -56,7 +56,7 @@ public readonly record struct Compare
         Value = value;
     }
 
-    /// <summary>The keys.</summary>
+    /// <summary>The keys to test.</summary>
     public KeyRange Range { get; }
 
     /// <summary>The property that is compared.</summary>
@@ -65,13 +65,13 @@ public readonly record struct Compare
     /// <summary>The operator.</summary>
     public CompareOperator Operator { get; }
 
-    /// <summary>The operand, for every target but the value.</summary>
+    /// <summary>The operand for all targets except <see cref="CompareTarget.Value"/>.</summary>
     public long Number { get; }
 
-    /// <summary>The operand, if the target is the value.</summary>
+    /// <summary>The operand for <see cref="CompareTarget.Value"/>.</summary>
     public ReadOnlyMemory<byte> Value { get; }
 
-    /// <summary>Compares a number of each key of a range.</summary>
+    /// <summary>Creates a condition on a numeric property of each key in a range.</summary>
     /// <param name="range">The keys.</param>
     /// <param name="target">The property; not <see cref="CompareTarget.Value"/>.</param>
     /// <param name="operator">The operator.</param>
@@ -83,26 +83,26 @@ public readonly record struct Compare
         return new Compare(range, target, @operator, operand, default);
     }
 
-    /// <summary>Compares the value of each key of a range.</summary>
+    /// <summary>Creates a condition on the value of each key in a range.</summary>
     /// <param name="range">The keys.</param>
     /// <param name="operator">The operator. Values are ordered like keys.</param>
     /// <param name="operand">The operand.</param>
     public static Compare OfValue(KeyRange range, CompareOperator @operator, ReadOnlyMemory<byte> operand) =>
         new(range, CompareTarget.Value, @operator, 0, operand);
 
-    /// <summary>Holds if the last change of the key has this revision.</summary>
+    /// <summary>Creates a condition that holds if the key was last modified at the given revision.</summary>
     /// <param name="key">The key.</param>
     /// <param name="revision">The revision; 0 means that the key does not exist.</param>
     public static Compare ModIs(StoreKey key, long revision) =>
         Of(KeyRange.Single(key), CompareTarget.ModRevision, CompareOperator.Equal, revision);
 
-    /// <summary>Holds if the key was created at this revision.</summary>
+    /// <summary>Creates a condition that holds if the key was created at the given revision.</summary>
     /// <param name="key">The key.</param>
     /// <param name="revision">The revision; 0 means that the key does not exist.</param>
     public static Compare CreateIs(StoreKey key, long revision) =>
         Of(KeyRange.Single(key), CompareTarget.CreateRevision, CompareOperator.Equal, revision);
 
-    /// <summary>Holds if no key of a range exists.</summary>
+    /// <summary>Creates a condition that holds if the range contains no keys.</summary>
     /// <param name="range">The keys.</param>
     public static Compare NoneIn(KeyRange range) => Of(range, CompareTarget.CreateRevision, CompareOperator.Equal, 0);
 }

@@ -1,11 +1,14 @@
 namespace Paxtor.Coordination;
 
-/// <summary>The state of an engine, for health checks and people. An engine may implement it. On the loop.</summary>
+/// <summary>
+/// An optional interface through which an engine reports its status for health checks and diagnostics. Use it only on
+/// the event loop.
+/// </summary>
 public interface IStoreStatus
 {
     /// <summary>The highest revision of the store that this node has seen.</summary>
     long KnownRevision { get; }
 
-    /// <summary>A sentence that says why the engine cannot serve requests. Empty if it can.</summary>
+    /// <summary>The reason why the engine cannot serve requests, or an empty string if it can.</summary>
     string Problem { get; }
 }

@@ -1,22 +1,21 @@
 namespace Paxtor.Coordination;
 
-/// <summary>A running watch. Dispose it on the loop to end it; its observer is not called after that.</summary>
+/// <summary>
+/// A running watch. Dispose it on the event loop to stop it; its observer then receives no further calls.
+/// </summary>
 public interface IWatch : IDisposable { }
 
-/// <summary>Receives the changes that a watch reports. Called on the loop.</summary>
+/// <summary>Receives the changes that a watch reports. Called on the event loop.</summary>
 public interface IWatchObserver
 {
-    /// <summary>
-    /// Reports all changes of one or more revisions, in the order of the revisions. An empty list reports only how far
-    /// the watch has come.
-    /// </summary>
-    /// <param name="events">The changes.</param>
-    /// <param name="revision">All changes up to and including this revision are reported.</param>
+    /// <summary>Called with all changes of one or more revisions, in revision order.</summary>
+    /// <param name="events">The changes. Empty if the call only reports progress.</param>
+    /// <param name="revision">The revision up to and including which all changes have been reported.</param>
     void OnEvents(IReadOnlyList<WatchEvent> events, long revision);
 
-    /// <summary>Reports that the watch has ended with an error.</summary>
+    /// <summary>Called when the watch has failed.</summary>
     /// <param name="reason">
-    /// <see cref="CompactedException"/> if the changes are no longer kept. Then read the keys, and begin a new watch.
+    /// The error. After a <see cref="CompactedException"/>, read the keys again and start a new watch.
     /// </param>
     void OnEnded(StoreException reason);
 }

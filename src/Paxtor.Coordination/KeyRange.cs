@@ -1,8 +1,6 @@
 namespace Paxtor.Coordination;
 
-/// <summary>
-/// One key, or all keys from a first one up to an end, which is excluded. Like etcd's <c>key</c> and <c>range_end</c>.
-/// </summary>
+/// <summary>A single key or a half-open range of keys, equivalent to etcd's <c>key</c> and <c>range_end</c>.</summary>
 public readonly record struct KeyRange
 {
     private static readonly StoreKey NoEnd = new([0]);
@@ -13,23 +11,23 @@ public readonly record struct KeyRange
         End = end;
     }
 
-    /// <summary>The first key.</summary>
+    /// <summary>The inclusive lower bound.</summary>
     public StoreKey Start { get; }
 
     /// <summary>
-    /// The first key after the range. Empty if the range is the one key <see cref="Start"/>; a single zero byte if the
-    /// range has no end.
+    /// The exclusive upper bound. Empty if the range is the single key <see cref="Start"/>, and a single zero byte if
+    /// the range is unbounded.
     /// </summary>
     public StoreKey End { get; }
 
-    /// <summary>Whether the range is one key.</summary>
+    /// <summary>Whether the range is a single key.</summary>
     public bool IsSingle => End.IsEmpty;
 
-    /// <summary>Whether the range has no end.</summary>
+    /// <summary>Whether the range has no upper bound.</summary>
     public bool IsUnbounded => End.Length == 1 && End.Span[0] == 0;
 
-    /// <summary>Makes a range of one key.</summary>
-    /// <param name="key">The key; not empty.</param>
+    /// <summary>Creates a range that contains a single key.</summary>
+    /// <param name="key">The key. Must not be empty.</param>
     public static KeyRange Single(StoreKey key)
     {
         if (key.IsEmpty)
@@ -37,8 +35,8 @@ public readonly record struct KeyRange
         return new KeyRange(key, default);
     }
 
-    /// <summary>Makes the range of all keys that begin with a prefix.</summary>
-    /// <param name="prefix">The prefix; if it is empty, the range has all keys.</param>
+    /// <summary>Creates the range of all keys that start with a prefix.</summary>
+    /// <param name="prefix">The prefix. An empty prefix matches all keys.</param>
     public static KeyRange Prefix(StoreKey prefix)
     {
         if (prefix.IsEmpty)
@@ -50,8 +48,8 @@ public readonly record struct KeyRange
         return new KeyRange(prefix, new StoreKey(end));
     }
 
-    /// <summary>Makes a range without an end.</summary>
-    /// <param name="start">The first key; not empty.</param>
+    /// <summary>Creates a range with no upper bound.</summary>
+    /// <param name="start">The first key. Must not be empty.</param>
     public static KeyRange From(StoreKey start)
     {
         if (start.IsEmpty)
@@ -59,11 +57,11 @@ public readonly record struct KeyRange
         return new KeyRange(start, NoEnd);
     }
 
-    /// <summary>Makes a range from a first key up to an end, which is excluded.</summary>
-    /// <param name="start">The first key; not empty.</param>
+    /// <summary>Creates a half-open range.</summary>
+    /// <param name="start">The inclusive lower bound. Must not be empty.</param>
     /// <param name="end">
-    /// The end; not empty. If it is not after the start, the range is empty. As in etcd, a single zero byte means "no
-    /// end".
+    /// The exclusive upper bound. Must not be empty. As in etcd, a single zero byte means no upper bound. Any other key
+    /// that is not after the start gives an empty range.
     /// </param>
     public static KeyRange Between(StoreKey start, StoreKey end)
     {
@@ -72,7 +70,7 @@ public readonly record struct KeyRange
         return new KeyRange(start, end);
     }
 
-    /// <summary>Whether a key is in the range.</summary>
+    /// <summary>Determines whether the range contains a key.</summary>
     /// <param name="key">The key.</param>
     public bool Contains(ReadOnlySpan<byte> key)
     {

@@ -1,10 +1,10 @@
 namespace Paxtor.Coordination;
 
-/// <summary>The state of a key at one revision. Immutable.</summary>
+/// <summary>An immutable snapshot of a key and its value at one revision.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value; may be empty.</param>
 /// <param name="CreateRevision">
-/// The revision at which the key was created. Positive. A deleted key gets a new one.
+/// The positive revision at which the key was created. It changes if the key is deleted and recreated.
 /// </param>
 /// <param name="ModRevision">The revision of its last change.</param>
 /// <param name="Version">The number of puts since it was created; 1 after the first.</param>

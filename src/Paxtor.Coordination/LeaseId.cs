@@ -1,10 +1,7 @@
 namespace Paxtor.Coordination;
 
-/// <summary>
-/// The id of a lease: a positive random number. The client chooses it, so that it can repeat the grant. Zero means "no
-/// lease".
-/// </summary>
-/// <param name="Value">The number.</param>
+/// <summary>Identifies a lease. The client chooses the id, so that a grant is safe to retry.</summary>
+/// <param name="Value">A positive random number, or zero for no lease.</param>
 public readonly record struct LeaseId(long Value)
 {
     /// <summary>No lease.</summary>
@@ -13,6 +10,6 @@ public readonly record struct LeaseId(long Value)
     /// <summary>Whether this is <see cref="None"/>.</summary>
     public bool IsNone => Value == 0;
 
-    /// <summary>Returns 16 hexadecimal digits.</summary>
+    /// <summary>Returns the id as 16 hexadecimal digits.</summary>
     public override string ToString() => Value.ToString("x16");
 }

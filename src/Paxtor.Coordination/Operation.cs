@@ -13,7 +13,7 @@ public enum OperationKind
     Delete = 3,
 }
 
-/// <summary>The property by which the keys of a get are sorted. The numbers are etcd's.</summary>
+/// <summary>The property by which a get sorts its results. The numeric values match etcd's.</summary>
 public enum SortTarget
 {
     /// <summary>The key.</summary>
@@ -32,37 +32,39 @@ public enum SortTarget
     Value = 4,
 }
 
-/// <summary>One operation of a transaction. A get sees the writes before it in the same transaction.</summary>
+/// <summary>
+/// A get, put or delete within a <see cref="Transaction"/>. A get sees earlier writes of the same transaction.
+/// </summary>
 public readonly record struct Operation
 {
     /// <summary>The kind of operation.</summary>
     public OperationKind Kind { get; private init; }
 
-    /// <summary>The keys; a single one for a put.</summary>
+    /// <summary>The keys to operate on. Always a single key for a put.</summary>
     public KeyRange Range { get; private init; }
 
-    /// <summary>Put: the value.</summary>
+    /// <summary>The value that a put writes.</summary>
     public ReadOnlyMemory<byte> Value { get; private init; }
 
-    /// <summary>Put: the lease that the key is attached to, or none.</summary>
+    /// <summary>The lease to which a put attaches the key, or <see cref="LeaseId.None"/>.</summary>
     public LeaseId Lease { get; private init; }
 
-    /// <summary>Put and delete: return the keys as they were before.</summary>
+    /// <summary>Whether a put or delete returns the previous state of the keys.</summary>
     public bool ReturnPrevious { get; private init; }
 
-    /// <summary>Get: the property by which the keys are sorted. The order of equal ones is undefined.</summary>
+    /// <summary>The property by which a get sorts its results. The order of ties is undefined.</summary>
     public SortTarget SortBy { get; private init; }
 
-    /// <summary>Get: return the largest first.</summary>
+    /// <summary>Whether a get sorts in descending order.</summary>
     public bool Descending { get; private init; }
 
-    /// <summary>Get: the maximum number of keys to return; 0 for all.</summary>
+    /// <summary>The maximum number of keys that a get returns, or 0 for no limit.</summary>
     public int Limit { get; private init; }
 
-    /// <summary>Get: return only the number of keys.</summary>
+    /// <summary>Whether a get returns only the number of keys.</summary>
     public bool CountOnly { get; private init; }
 
-    /// <summary>Get: return only keys created at this revision or earlier; 0 for all.</summary>
+    /// <summary>Restricts a get to keys created at or before this revision; 0 means no restriction.</summary>
     public long MaxCreateRevision { get; private init; }
 
     /// <summary>
@@ -74,12 +76,12 @@ public readonly record struct Operation
     /// <summary>Get: the caller does not use the count, so an engine need not find it.</summary>
     internal bool IgnoresCount { get; init; }
 
-    /// <summary>Reads a range.</summary>
+    /// <summary>Creates an operation that reads a range of keys.</summary>
     /// <param name="range">The keys.</param>
-    /// <param name="sortBy">The property by which the keys are sorted. The order of equal ones is undefined.</param>
-    /// <param name="descending">Return the largest first.</param>
+    /// <param name="sortBy">The property to sort by. The order of ties is undefined.</param>
+    /// <param name="descending">Whether to sort in descending order.</param>
     /// <param name="limit">The maximum number of keys to return; 0 for all.</param>
-    /// <param name="countOnly">Return only the number of keys.</param>
+    /// <param name="countOnly">Whether to return only the number of keys.</param>
     /// <param name="maxCreateRevision">
     /// Return only keys created at this revision or earlier; 0 for all. The count includes all keys of the range, as in
     /// etcd.
@@ -103,15 +105,15 @@ public readonly record struct Operation
             MaxCreateRevision = maxCreateRevision,
         };
 
-    /// <summary>Reads a key.</summary>
+    /// <summary>Creates an operation that reads a key.</summary>
     /// <param name="key">The key.</param>
     public static Operation Get(StoreKey key) => Get(KeyRange.Single(key));
 
-    /// <summary>Writes a key. An existing key keeps its create revision.</summary>
+    /// <summary>Creates an operation that writes a key. An existing key keeps its create revision.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
     /// <param name="lease">The lease that the key is attached to, or none.</param>
-    /// <param name="returnPrevious">Return the key as it was before.</param>
+    /// <param name="returnPrevious">Whether to return the previous state of the key.</param>
     public static Operation Put(
         StoreKey key,
         ReadOnlyMemory<byte> value,
@@ -127,9 +129,9 @@ public readonly record struct Operation
             ReturnPrevious = returnPrevious,
         };
 
-    /// <summary>Deletes a range. If it has no keys, there is no new revision.</summary>
+    /// <summary>Creates an operation that deletes a range. Deleting no keys does not advance the revision.</summary>
     /// <param name="range">The keys.</param>
-    /// <param name="returnPrevious">Return the keys as they were before.</param>
+    /// <param name="returnPrevious">Whether to return the previous state of the keys.</param>
     public static Operation Delete(KeyRange range, bool returnPrevious = false) =>
         new()
         {
@@ -138,9 +140,9 @@ public readonly record struct Operation
             ReturnPrevious = returnPrevious,
         };
 
-    /// <summary>Deletes a key.</summary>
+    /// <summary>Creates an operation that deletes a key.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="returnPrevious">Return the key as it was before.</param>
+    /// <param name="returnPrevious">Whether to return the previous state of the key.</param>
     public static Operation Delete(StoreKey key, bool returnPrevious = false) =>
         Delete(KeyRange.Single(key), returnPrevious);
 }

@@ -1,18 +1,19 @@
 namespace Paxtor.Coordination;
 
 /// <summary>
-/// Keeps the observers of <see cref="ICoordinationStore.ObserveQuorum"/> for an engine, and notifies them. On the loop.
+/// Helps an engine implement <see cref="ICoordinationStore.ObserveQuorum"/> by tracking and notifying the observers.
+/// Use it only on the event loop.
 /// </summary>
 public sealed class QuorumObservers
 {
     private Registration[] registrations = [];
 
-    /// <summary>Whether there is a quorum, by the last call of <see cref="Set"/>; false at first.</summary>
+    /// <summary>The value last passed to <see cref="Set"/>. Initially false.</summary>
     public bool HasQuorum { get; private set; }
 
-    /// <summary>Adds an observer. It is called on the next change.</summary>
+    /// <summary>Registers a callback for subsequent changes of <see cref="HasQuorum"/>.</summary>
     /// <param name="observer">Called with the new value of <see cref="HasQuorum"/>.</param>
-    /// <returns>Dispose it to remove the observer.</returns>
+    /// <returns>A registration that removes the observer when disposed.</returns>
     public IDisposable Add(Action<bool> observer)
     {
         Registration registration = new(this, observer);
@@ -21,8 +22,8 @@ public sealed class QuorumObservers
     }
 
     /// <summary>
-    /// Sets <see cref="HasQuorum"/> and notifies the observers if it has changed. An observer that another one removes
-    /// meanwhile is not called.
+    /// Sets <see cref="HasQuorum"/> and notifies the observers if it has changed. Observers that are removed during the
+    /// notification are skipped.
     /// </summary>
     /// <param name="hasQuorum">Whether there is a quorum.</param>
     public void Set(bool hasQuorum)

@@ -2,27 +2,36 @@ using Paxtor.Foundation.Text;
 
 namespace Paxtor.Coordination;
 
-/// <summary>The base class of the errors of a coordination store.</summary>
+/// <summary>The base class for exceptions thrown by an <see cref="ICoordinationStore"/>.</summary>
 /// <param name="message">The error message.</param>
 /// <param name="innerException">The cause, if known.</param>
 public abstract class StoreException(string message, Exception? innerException = null)
     : Exception(Secrets.Redact(message), Secrets.SafeCause(innerException));
 
-/// <summary>The node does not reach a quorum. The request did nothing, and will not take effect later.</summary>
+/// <summary>
+/// The exception that is thrown when the node cannot reach a quorum. The request had no effect, and will not take
+/// effect later.
+/// </summary>
 /// <param name="message">The error message.</param>
 /// <param name="innerException">The cause, if known.</param>
 public sealed class NoQuorumException(string message, Exception? innerException = null)
     : StoreException(message, innerException);
 
-/// <summary>The request was sent and not answered. It may have taken effect, or may still.</summary>
+/// <summary>
+/// The exception that is thrown when a request was sent but its outcome is unknown. It may have taken effect, or may do
+/// so later.
+/// </summary>
 /// <param name="message">The error message.</param>
 /// <param name="innerException">The cause, if known.</param>
 public sealed class OutcomeUnknownException(string message, Exception? innerException = null)
     : StoreException(message, innerException);
 
-/// <summary>The store no longer keeps the changes that a watch needs.</summary>
+/// <summary>The exception with which a watch fails when the changes that it needs have been compacted.</summary>
 /// <param name="requestedRevision">The first revision of the watch.</param>
 /// <param name="compactedRevision">The last revision that was compacted. A watch may begin at the next one.</param>
+/// <remarks>
+/// The embedded engine retains up to 65,536 changes or 16 MiB, and the PostgreSQL engine 50,000 revisions.
+/// </remarks>
 public sealed class CompactedException(long requestedRevision, long compactedRevision)
     : StoreException(
         $"The watch needs the changes from revision {requestedRevision}, but those up to {compactedRevision} have been "
@@ -36,7 +45,7 @@ public sealed class CompactedException(long requestedRevision, long compactedRev
     public long CompactedRevision => compactedRevision;
 }
 
-/// <summary>The lease does not exist: it has expired, was revoked, or was never granted.</summary>
+/// <summary>The exception that is thrown when a lease has expired, was revoked, or was never granted.</summary>
 /// <param name="lease">The lease.</param>
 public sealed class LeaseNotFoundException(LeaseId lease)
     : StoreException($"Lease {lease} does not exist. It has expired, was revoked, or was never granted.")
@@ -45,7 +54,7 @@ public sealed class LeaseNotFoundException(LeaseId lease)
     public LeaseId Lease => lease;
 }
 
-/// <summary>A lease with this id already exists.</summary>
+/// <summary>The exception that is thrown when a lease with the requested id already exists.</summary>
 /// <param name="lease">The lease.</param>
 public sealed class LeaseExistsException(LeaseId lease) : StoreException($"Lease {lease} already exists.")
 {
@@ -53,12 +62,17 @@ public sealed class LeaseExistsException(LeaseId lease) : StoreException($"Lease
     public LeaseId Lease => lease;
 }
 
-/// <summary>The request breaks a rule or exceeds a limit of the store. It did nothing.</summary>
+/// <summary>
+/// The exception that is thrown when a request violates a rule or exceeds a limit of the store. The request had no
+/// effect.
+/// </summary>
 /// <param name="message">The rule, or the limit and the value.</param>
 public class InvalidStoreRequestException(string message) : StoreException(message);
 
-/// <summary>The credential of this node does not allow the request. It did nothing.</summary>
-/// <param name="message">The request, and the role that may make it.</param>
+/// <summary>
+/// The exception that is thrown when this node's credential does not permit a request. The request had no effect.
+/// </summary>
+/// <param name="message">A message that names the request and the role it requires.</param>
 public sealed class PermissionDeniedException(string message) : InvalidStoreRequestException(message)
 {
     /// <summary>Whether the credential itself sets the limit, so that no operator can lift it on the server.</summary>

@@ -4,21 +4,21 @@ using System.Text;
 namespace Paxtor.Coordination;
 
 /// <summary>
-/// A key of the store: a sequence of bytes, ordered byte by byte. Requests must not name an empty key.
+/// A key in the store: a byte sequence, ordered lexicographically. Keys in requests must not be empty.
 /// </summary>
 [DebuggerDisplay("{ToString()}")]
 public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
 {
     private readonly byte[]? bytes;
 
-    /// <summary>Makes a key from an array, without a copy.</summary>
-    /// <param name="bytes">The bytes. They must never change.</param>
+    /// <summary>Creates a key that wraps an array without copying it.</summary>
+    /// <param name="bytes">The bytes, which must not be modified afterwards.</param>
     public StoreKey(byte[] bytes) => this.bytes = bytes;
 
-    /// <summary>The bytes.</summary>
+    /// <summary>The bytes of the key, as a span.</summary>
     public ReadOnlySpan<byte> Span => bytes;
 
-    /// <summary>The bytes.</summary>
+    /// <summary>The bytes of the key, as a memory region.</summary>
     public ReadOnlyMemory<byte> Memory => bytes;
 
     /// <summary>The number of bytes.</summary>
@@ -27,15 +27,15 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
     /// <summary>Whether the key has no bytes.</summary>
     public bool IsEmpty => Length == 0;
 
-    /// <summary>Makes a key from the UTF-8 bytes of a text.</summary>
+    /// <summary>Creates a key from the UTF-8 encoding of a string.</summary>
     /// <param name="text">The text.</param>
     public static StoreKey FromText(string text) => new(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Makes a key from a copy of the bytes.</summary>
+    /// <summary>Creates a key from a copy of the bytes.</summary>
     /// <param name="bytes">The bytes.</param>
     public static StoreKey Copy(ReadOnlySpan<byte> bytes) => new(bytes.ToArray());
 
-    /// <summary>Returns this key followed by more bytes.</summary>
+    /// <summary>Returns a new key with the given bytes appended.</summary>
     /// <param name="suffix">The bytes.</param>
     public StoreKey Append(ReadOnlySpan<byte> suffix)
     {
@@ -45,7 +45,7 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
         return new StoreKey(joined);
     }
 
-    /// <summary>Returns this key followed by the UTF-8 bytes of a text.</summary>
+    /// <summary>Returns a new key with the UTF-8 encoding of a string appended.</summary>
     /// <param name="suffix">The text.</param>
     public StoreKey Append(string suffix) => Append(Encoding.UTF8.GetBytes(suffix));
 
@@ -55,7 +55,7 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is StoreKey other && Equals(other);
 
-    /// <summary>Returns a hash that is the same on every node and in every run.</summary>
+    /// <summary>Returns a hash code that is stable across nodes and restarts.</summary>
     public override int GetHashCode()
     {
         uint hash = 2166136261;
@@ -67,7 +67,9 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
     /// <inheritdoc/>
     public int CompareTo(StoreKey other) => Span.SequenceCompareTo(other.Span);
 
-    /// <summary>Returns printable ASCII characters as they are, and other bytes as \xNN.</summary>
+    /// <summary>
+    /// Returns the key as text, escaping backslashes and all bytes outside printable ASCII as <c>\xNN</c>.
+    /// </summary>
     public override string ToString()
     {
         StringBuilder text = new(Length);
@@ -82,21 +84,21 @@ public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
         return text.ToString();
     }
 
-    /// <summary>Whether the bytes are equal.</summary>
+    /// <summary>Determines whether two keys are equal.</summary>
     public static bool operator ==(StoreKey left, StoreKey right) => left.Equals(right);
 
-    /// <summary>Whether the bytes differ.</summary>
+    /// <summary>Determines whether two keys differ.</summary>
     public static bool operator !=(StoreKey left, StoreKey right) => !left.Equals(right);
 
-    /// <summary>Order of the bytes.</summary>
+    /// <summary>Determines whether the left key sorts before the right key.</summary>
     public static bool operator <(StoreKey left, StoreKey right) => left.CompareTo(right) < 0;
 
-    /// <summary>Order of the bytes.</summary>
+    /// <summary>Determines whether the left key sorts after the right key.</summary>
     public static bool operator >(StoreKey left, StoreKey right) => left.CompareTo(right) > 0;
 
-    /// <summary>Order of the bytes.</summary>
+    /// <summary>Determines whether the left key sorts before or equals the right key.</summary>
     public static bool operator <=(StoreKey left, StoreKey right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Order of the bytes.</summary>
+    /// <summary>Determines whether the left key sorts after or equals the right key.</summary>
     public static bool operator >=(StoreKey left, StoreKey right) => left.CompareTo(right) >= 0;
 }

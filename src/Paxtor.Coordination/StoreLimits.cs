@@ -1,28 +1,30 @@
 namespace Paxtor.Coordination;
 
-/// <summary>The limits of requests to a store, and of its answers.</summary>
+/// <summary>The limits on the requests and responses of a store.</summary>
 public sealed record StoreLimits
 {
-    /// <summary>The maximum time to live of a lease, in seconds: one year.</summary>
+    /// <summary>The maximum TTL of a lease, in seconds: one year.</summary>
     public const long MaxTimeToLiveSeconds = 365 * 24 * 3600;
 
-    /// <summary>The maximum length of a key, in bytes. Default 4,096.</summary>
+    /// <summary>The maximum length of a key, in bytes. The default is 4,096.</summary>
     public int MaxKeyBytes { get; init; } = 4096;
 
-    /// <summary>The maximum length of a value, in bytes. Default 1 MiB.</summary>
+    /// <summary>The maximum length of a value, in bytes. The default is 1 MiB.</summary>
     public int MaxValueBytes { get; init; } = 1 << 20;
 
-    /// <summary>The maximum size of an encoded request, in bytes. Default 1.5 MiB, as in etcd.</summary>
+    /// <summary>The maximum size of an encoded request, in bytes. The default is 1.5 MiB, as in etcd.</summary>
     public int MaxRequestBytes { get; init; } = 3 << 19;
 
     /// <summary>
-    /// The maximum number of conditions of a transaction, and of operations of each branch. Default 128, as in etcd.
+    /// The maximum number of conditions in a transaction, and of operations in each branch. The default is 128, as in
+    /// etcd.
     /// </summary>
     public int MaxOperations { get; init; } = 128;
 
-    /// <summary>
-    /// The maximum size of an encoded answer, in bytes. Default 4 MiB. A read with a larger answer is refused; read
-    /// with a limit instead. A transaction that writes takes effect, and ends in <see cref="OutcomeUnknownException"/>.
-    /// </summary>
+    /// <summary>The maximum size of an encoded response, in bytes. The default is 4 MiB.</summary>
+    /// <remarks>
+    /// A read with a larger response is rejected; use <see cref="Operation.Limit"/> to read fewer keys. A transaction
+    /// that writes still takes effect, but throws <see cref="OutcomeUnknownException"/>.
+    /// </remarks>
     public int MaxResponseBytes { get; init; } = 4 << 20;
 }

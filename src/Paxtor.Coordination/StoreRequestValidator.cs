@@ -1,12 +1,15 @@
 namespace Paxtor.Coordination;
 
 /// <summary>
-/// Checks requests before an engine sends them. So an invalid request fails at once, also without a quorum, and the
-/// same way on every engine. Each method returns why the request is invalid, or null.
+/// Validates requests before an engine sends them. Each method returns an error message, or null if the request is
+/// valid.
 /// </summary>
+/// <remarks>
+/// An invalid request therefore fails immediately, even without a quorum, and in the same way on every engine.
+/// </remarks>
 public static class StoreRequestValidator
 {
-    /// <summary>Checks a transaction.</summary>
+    /// <summary>Validates a transaction.</summary>
     /// <param name="transaction">The transaction.</param>
     /// <param name="limits">The limits of the store.</param>
     public static string? Validate(Transaction transaction, StoreLimits limits)
@@ -28,7 +31,7 @@ public static class StoreRequestValidator
             ?? ValidateSize(bytes, limits);
     }
 
-    /// <summary>Checks a range of keys.</summary>
+    /// <summary>Validates a range of keys.</summary>
     /// <param name="range">The range.</param>
     /// <param name="limits">The limits of the store.</param>
     public static string? Validate(KeyRange range, StoreLimits limits)
@@ -39,14 +42,14 @@ public static class StoreRequestValidator
         return longest > limits.MaxKeyBytes ? $"A key has {longest} bytes; the limit is {limits.MaxKeyBytes}." : null;
     }
 
-    /// <summary>Checks the id of a lease that must exist.</summary>
+    /// <summary>Validates the id of an existing lease.</summary>
     /// <param name="lease">The id.</param>
     public static string? Validate(LeaseId lease) =>
         lease.Value > 0 ? null : $"The lease id {lease.Value} is not positive.";
 
-    /// <summary>Checks a new lease.</summary>
+    /// <summary>Validates the id and TTL of a new lease.</summary>
     /// <param name="lease">The id.</param>
-    /// <param name="timeToLive">The time to live.</param>
+    /// <param name="timeToLive">The TTL.</param>
     public static string? Validate(LeaseId lease, TimeSpan timeToLive)
     {
         if (Validate(lease) is { } error)
@@ -57,8 +60,8 @@ public static class StoreRequestValidator
             : null;
     }
 
-    /// <summary>Checks the size of a request.</summary>
-    /// <param name="bytes">The size in bytes, encoded.</param>
+    /// <summary>Validates the size of a request.</summary>
+    /// <param name="bytes">The encoded size, in bytes.</param>
     /// <param name="limits">The limits of the store.</param>
     public static string? ValidateSize(long bytes, StoreLimits limits) =>
         bytes > limits.MaxRequestBytes ? $"A request has {bytes} bytes; the limit is {limits.MaxRequestBytes}." : null;

@@ -3,41 +3,46 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Coordination;
 
-/// <summary>Conditions, and two branches of operations. One of the branches runs.</summary>
+/// <summary>
+/// An atomic if-then-else request: a list of conditions that selects one of two branches of operations.
+/// </summary>
 /// <param name="Compares">The conditions. They may be empty.</param>
 /// <param name="Then">The operations that run, in this order, if all conditions hold.</param>
 /// <param name="Else">The operations that run, in this order, if a condition does not hold.</param>
 /// <remarks>
-/// As in etcd, a branch may not put a key twice, or put and delete it. etcd 3.4 does not notice this if the deleted
-/// range has no end. So engines check it with <see cref="StoreRequestValidator"/> before they send the request.
+/// As in etcd, a branch must not put a key twice, or both put and delete it. etcd 3.4 misses this if the deleted range
+/// is unbounded, so engines check it with <see cref="StoreRequestValidator"/> before sending.
 /// </remarks>
 public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation[] Else)
 {
-    /// <summary>
-    /// The activity that the transaction belongs to, for traces. Usually null. It does not change what the transaction
-    /// does.
-    /// </summary>
+    /// <summary>The activity under which the transaction is traced, or null. It does not affect the outcome.</summary>
     public Activity? Trace { get; init; }
 
     /// <summary>
-    /// Completed when all later requests will see the changes of the transaction, although they are not durable yet. If
-    /// the leader fails at that moment, they may be lost, or come later. The result says what has happened. Null, the
-    /// default, if no caller needs this. Some engines never complete it.
+    /// An optional signal that completes once all later requests will see the transaction's changes, before they are
+    /// durable. The default is null.
     /// </summary>
+    /// <remarks>
+    /// If the leader fails at that point, the changes may be lost or take effect later, so only the transaction's
+    /// result is authoritative. Some engines never complete the signal.
+    /// </remarks>
     public LoopCompletion<bool>? Ordered { get; init; }
 
     /// <summary>
-    /// The prefix of a queue that the transaction changes. The leader may delay it by about 1 ms, so that it shares a
-    /// write to the disks with the next one. With <see cref="Ordered"/>, it does so if at most one key begins with
-    /// these bytes, since no one waits for the change then. Without, it does so if several do and stay, since the
-    /// caller has to wait anyway. Empty, the default: no delay.
+    /// The key prefix of a queue that the transaction modifies. Setting it allows the leader to delay the transaction
+    /// by about 1 ms, to share a disk write with the next one.
     /// </summary>
+    /// <remarks>
+    /// The default is empty, which means no delay. With <see cref="Ordered"/>, the transaction is delayed if at most
+    /// one key has the prefix, since nobody is waiting for the change. Without it, the transaction is delayed if
+    /// several keys remain in the queue, since the caller has to wait anyway.
+    /// </remarks>
     public StoreKey LazyUnderPrefix { get; init; }
 
     /// <summary>Whether it releases a lock that has passed on within the node, so no other node waits for it.</summary>
     internal bool IsPassedOn { get; init; }
 
-    /// <summary>Makes a transaction without conditions.</summary>
+    /// <summary>Creates a transaction without conditions.</summary>
     /// <param name="operations">The operations, in order.</param>
     public static Transaction Of(params Operation[] operations) => new([], operations, []);
 

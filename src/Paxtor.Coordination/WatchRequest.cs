@@ -1,17 +1,16 @@
 namespace Paxtor.Coordination;
 
-/// <summary>The keys to watch, and the first revision.</summary>
+/// <summary>Specifies the keys to watch and the revision to start from.</summary>
 public sealed record WatchRequest
 {
-    /// <summary>Makes a request.</summary>
+    /// <summary>Creates a watch request.</summary>
     /// <param name="range">The keys.</param>
     /// <param name="fromRevision">
-    /// The first revision whose changes are reported. To miss none, read the keys first, and take the revision of that
-    /// answer plus one.
+    /// The first revision to report. To avoid missing changes, read the keys first and pass the revision of that
+    /// response plus one.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// The range is the default value, which has no key, or begins at a key that cannot be watched, or the revision is
-    /// not positive.
+    /// The range is uninitialized or starts at a key that cannot be watched, or the revision is not positive.
     /// </exception>
     public WatchRequest(KeyRange range, long fromRevision)
     {
@@ -24,10 +23,10 @@ public sealed record WatchRequest
         FromRevision = fromRevision;
     }
 
-    /// <summary>The keys.</summary>
+    /// <summary>The keys to watch.</summary>
     public KeyRange Range { get; }
 
-    /// <summary>The first revision whose changes are reported. Positive; it may be a future one.</summary>
+    /// <summary>The first revision to report. It is positive, and may be in the future.</summary>
     public long FromRevision { get; }
 
     /// <summary>The error message for a watch of a key with <see cref="WellKnownKeys.IsUnwatched"/>.</summary>

@@ -1,28 +1,29 @@
 namespace Paxtor.Coordination;
 
-/// <summary>
-/// Keys that engines know. A single key begins with a zero byte, so that it is in no range of locks, names or sessions.
-/// </summary>
+/// <summary>Keys and key prefixes that have a special meaning to engines.</summary>
+/// <remarks>
+/// Standalone keys start with a zero byte, which keeps them outside the ranges of locks, virtual actors and sessions.
+/// </remarks>
 public static class WellKnownKeys
 {
-    /// <summary>
-    /// The key of the token base, which is added to a revision to make a fencing token. The value has 8 bytes,
-    /// big-endian; without the key it is 0. It is raised only when revisions begin again at lower numbers: when a
-    /// backup is restored, or when another engine takes over.
-    /// </summary>
+    /// <summary>The key of the token base, which is added to a revision to form a fencing token.</summary>
+    /// <remarks>
+    /// The value is an 8-byte big-endian integer, and a missing key means 0. It is raised when revisions restart from a
+    /// lower number, as after restoring a backup or switching engines.
+    /// </remarks>
     public static StoreKey TokenBase { get; } = StoreKey.FromText("\0paxtor/token-base");
 
     /// <summary>
-    /// The amount by which the token base is raised when the highest token is not known: 2^40. At 100,000 changes a
-    /// second, revisions reach it after four months.
+    /// The amount by which the token base is raised when the highest fencing token is unknown: 2^40, or four months of
+    /// revisions at 100,000 changes per second.
     /// </summary>
     public const long TokenBaseStep = 1L << 40;
 
-    /// <summary>The prefix of the keys of sessions. The embedded engine reserves space for them.</summary>
+    /// <summary>The prefix of session keys. The embedded engine reserves space for them.</summary>
     public static StoreKey Sessions { get; } = StoreKey.FromText("paxtor/sessions/");
 
     /// <summary>
-    /// The prefix of the keys of locks. The embedded engine reserves space for them when other keys fill its store.
+    /// The prefix of lock keys. The embedded engine reserves space for them, in case other keys fill the store.
     /// </summary>
     public static StoreKey Locks { get; } = StoreKey.FromText("paxtor/locks/");
 

@@ -1,18 +1,19 @@
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>
-/// Durable data of a voter is damaged or missing. Nothing was changed, and the voter must not use the data.
+/// The exception that is thrown when a voter's durable data is corrupt or missing. The data is left unchanged, and the
+/// voter must not use it.
 /// </summary>
 public sealed class StorageDamagedException : StorageException
 {
-    /// <summary>Makes an exception with .NET's default message.</summary>
+    /// <summary>Creates an exception with a default message.</summary>
     public StorageDamagedException() { }
 
-    /// <summary>Makes an exception.</summary>
+    /// <summary>Creates an exception with the specified message.</summary>
     public StorageDamagedException(string message)
         : base(message) { }
 
-    /// <summary>Makes an exception with a cause.</summary>
+    /// <summary>Creates an exception with the specified message and inner exception.</summary>
     public StorageDamagedException(string message, Exception innerException)
         : base(message, innerException) { }
 
@@ -23,7 +24,7 @@ public sealed class StorageDamagedException : StorageException
         Offset = offset;
     }
 
-    /// <summary>The name of the file without its directory; null if it is not known.</summary>
+    /// <summary>The name of the damaged file without its directory, or null if unknown.</summary>
     public string? File { get; internal init; }
 
     /// <summary>The offset in the file at which the damage was found, in bytes.</summary>

@@ -2,17 +2,20 @@ using Paxtor.Foundation.Text;
 
 namespace Paxtor.Quorum.Storage;
 
-/// <summary>The data directory of a voter cannot be used. The message has the reason and the remedy.</summary>
+/// <summary>
+/// The exception that is thrown when a voter's data directory cannot be used. The message explains the cause and how to
+/// fix it.
+/// </summary>
 public class StorageException : Exception
 {
-    /// <summary>Makes an exception with .NET's default message.</summary>
+    /// <summary>Creates an exception with a default message.</summary>
     public StorageException() { }
 
-    /// <summary>Makes an exception.</summary>
+    /// <summary>Creates an exception with the specified message.</summary>
     public StorageException(string message)
         : base(Secrets.Redact(message)) { }
 
-    /// <summary>Makes an exception with a cause.</summary>
+    /// <summary>Creates an exception with the specified message and inner exception.</summary>
     public StorageException(string message, Exception innerException)
         : base(Secrets.Redact(message), Secrets.SafeCause(innerException)) { }
 }

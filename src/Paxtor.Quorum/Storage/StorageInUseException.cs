@@ -1,16 +1,16 @@
 namespace Paxtor.Quorum.Storage;
 
-/// <summary>The data directory is in use by another process.</summary>
+/// <summary>The exception that is thrown when the data directory is in use by another process.</summary>
 public sealed class StorageInUseException : StorageException
 {
-    /// <summary>Makes an exception with .NET's default message.</summary>
+    /// <summary>Creates an exception with a default message.</summary>
     public StorageInUseException() { }
 
-    /// <summary>Makes an exception.</summary>
+    /// <summary>Creates an exception with the specified message.</summary>
     public StorageInUseException(string message)
         : base(message) { }
 
-    /// <summary>Makes an exception with a cause.</summary>
+    /// <summary>Creates an exception with the specified message and inner exception.</summary>
     public StorageInUseException(string message, Exception innerException)
         : base(message, innerException) { }
 }

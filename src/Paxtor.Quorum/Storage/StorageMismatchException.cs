@@ -1,16 +1,19 @@
 namespace Paxtor.Quorum.Storage;
 
-/// <summary>The data directory belongs to another node, or to another cluster, or was made for other voters.</summary>
+/// <summary>
+/// The exception that is thrown when the data directory belongs to another node or cluster, or was created for a
+/// different set of voters.
+/// </summary>
 public sealed class StorageMismatchException : StorageException
 {
-    /// <summary>Makes an exception with .NET's default message.</summary>
+    /// <summary>Creates an exception with a default message.</summary>
     public StorageMismatchException() { }
 
-    /// <summary>Makes an exception.</summary>
+    /// <summary>Creates an exception with the specified message.</summary>
     public StorageMismatchException(string message)
         : base(message) { }
 
-    /// <summary>Makes an exception with a cause.</summary>
+    /// <summary>Creates an exception with the specified message and inner exception.</summary>
     public StorageMismatchException(string message, Exception innerException)
         : base(message, innerException) { }
 }
