@@ -2,13 +2,11 @@ using System.ComponentModel;
 
 namespace Paxtor.Transport;
 
-/// <summary>
-/// The network of a node. It sends frames to named peers, over one connection for each pair of nodes.
-/// </summary>
+/// <summary>Sends frames between a node and its peers, over one connection per pair of nodes.</summary>
 /// <remarks>
-/// While a connection lives, its frames arrive at most once and in order. When it breaks, the queued frames are lost.
-/// Call all members on the node's event loop. <see cref="TcpNetwork"/> implements it for real nodes; the simulator has
-/// another implementation.
+/// Frames on a connection are delivered in order and at most once, and queued frames are lost if it breaks. Call all
+/// members on the node's event loop. <see cref="TcpNetwork"/> is the production implementation; the simulator has its
+/// own.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface INetwork
@@ -19,30 +17,26 @@ public interface INetwork
     /// <summary>The maximum size of a frame in bytes, head and body together.</summary>
     int MaxFrameBytes { get; }
 
-    /// <summary>
-    /// Keeps a connection to a peer until <see cref="Close"/>. If the connection is lost, the network dials again after
-    /// a random, growing pause. A second call only changes the endpoint. A peer that connects to this node needs no
-    /// call.
-    /// </summary>
+    /// <summary>Connects to a peer, and reconnects with jittered backoff until <see cref="Close"/> is called.</summary>
     /// <param name="name">The name that the peer must prove in the handshake, <c>name@host</c>.</param>
     /// <param name="endpoint">
-    /// The address of the peer, <c>host:port</c>. Several, separated by commas, are tried in turn.
+    /// The peer's address as <c>host:port</c>, or a comma-separated list of addresses to try in turn.
     /// </param>
     /// <returns>
-    /// The number of the peer. It stays the same until the peer is closed. The number of a peer that is closed, or that
-    /// only connected to this node, may be used for another peer after it has disconnected. So ask <see cref="NameOf"/>
-    /// at each <see cref="INetworkHandler.OnConnected"/>.
+    /// The peer's id, which is stable until the peer is closed. The id of a closed or inbound-only peer may be reused
+    /// after it disconnects, so call <see cref="NameOf"/> in each <see cref="INetworkHandler.OnConnected"/>.
     /// </returns>
+    /// <remarks>Calling it again only updates the endpoint. Incoming connections need no call.</remarks>
     PeerId Open(string name, string endpoint);
 
     /// <summary>
-    /// Ends the pause before the next attempt to dial a peer, if there is one. For callers that know that the peer is
-    /// back. A network without such pauses does nothing.
+    /// Skips the remaining backoff, if any, and dials a peer that is known to be available again. Does nothing on a
+    /// network without backoff.
     /// </summary>
     /// <param name="name">The name of the peer.</param>
     void DialNow(string name) { }
 
-    /// <summary>Ends the connection to a peer and stops dialing it. Frames queued for it are lost.</summary>
+    /// <summary>Closes the connection to a peer and stops dialing it. Queued frames are discarded.</summary>
     /// <param name="peer">A peer of this network.</param>
     void Close(PeerId peer);
 
@@ -50,11 +44,11 @@ public interface INetwork
     /// <param name="peer">A peer of this network.</param>
     string NameOf(PeerId peer);
 
-    /// <summary>Whether the peer is connected.</summary>
+    /// <summary>Determines whether a peer is connected.</summary>
     /// <param name="peer">A peer of this network.</param>
     bool IsConnected(PeerId peer);
 
-    /// <summary>Returns what this node learned about the peer when it connected.</summary>
+    /// <summary>Returns the information obtained about a peer during the handshake.</summary>
     /// <param name="peer">A connected peer.</param>
     PeerInfo InfoOf(PeerId peer);
 
@@ -65,17 +59,18 @@ public interface INetwork
     /// <param name="peer">A peer of this network.</param>
     /// <param name="head">The first part.</param>
     /// <param name="body">The second part; may be empty.</param>
-    /// <returns>False if the peer is not connected or its queue is full. Then the frame is not sent.</returns>
+    /// <returns>False if the frame was not queued because the peer is disconnected or its queue is full.</returns>
     /// <exception cref="ArgumentException">The frame is larger than <see cref="MaxFrameBytes"/>.</exception>
     bool TrySend(PeerId peer, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body = default);
 
     /// <summary>
-    /// Queues many frames at once, all or none. Each begins with its length in four bytes, little-endian. They are
-    /// copied. <see cref="Flush"/> sends them. For senders that gather frames on other threads.
+    /// Copies a batch of frames to the send queue, either all or none, for <see cref="Flush"/> to send. Intended for
+    /// senders that collect frames on other threads.
     /// </summary>
     /// <param name="peer">A peer of this network.</param>
     /// <param name="framed">
-    /// The frames. None may be larger than the peer's <see cref="PeerInfo.MaxFrameBytes"/>.
+    /// The frames, each prefixed with its length as a 4-byte little-endian integer. None may exceed the peer's
+    /// <see cref="PeerInfo.MaxFrameBytes"/>.
     /// </param>
     /// <param name="count">The number of frames.</param>
     /// <returns>

@@ -9,41 +9,41 @@ namespace Paxtor.Transport;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface INetworkHandler
 {
-    /// <summary>The peer has connected, and both sides have authenticated.</summary>
+    /// <summary>Called when a peer has connected and both sides have authenticated.</summary>
     /// <param name="peer">The peer.</param>
     void OnConnected(PeerId peer);
 
-    /// <summary>The connection has ended. Frames in both directions may be lost.</summary>
+    /// <summary>Called when a connection has closed. Frames in either direction may have been lost.</summary>
     /// <param name="peer">The peer.</param>
     void OnDisconnected(PeerId peer);
 
     /// <summary>
-    /// An attempt to connect to a peer has failed. The network tries again after a pause, unless the peer is closed.
+    /// Called when a connection attempt fails. The network retries with backoff unless the peer is closed.
     /// </summary>
     /// <param name="peer">The peer.</param>
-    /// <param name="reason">The reason, for people.</param>
+    /// <param name="reason">A human-readable description of the failure.</param>
     void OnDialFailed(PeerId peer, string reason)
     {
         // Most handlers do not wait for a connection.
     }
 
-    /// <summary>The queue of a peer was full, and has room again.</summary>
+    /// <summary>Called when a peer's full send queue has room again.</summary>
     /// <param name="peer">The peer.</param>
     void OnWritable(PeerId peer)
     {
         // Most handlers do not wait for room.
     }
 
-    /// <summary>A node has prepared a notice, which this node will get if the other one ends.</summary>
+    /// <summary>
+    /// Called when another node has prepared a crash notice, which this node will receive if that node's process exits.
+    /// </summary>
     void OnNoticePrepared()
     {
         // Most handlers own nothing that a crash would leave behind.
     }
 
-    /// <summary>
-    /// A notice has arrived that a node had prepared for its own end. The process of the node has certainly ended.
-    /// </summary>
-    /// <param name="node">The name that the node has proven.</param>
+    /// <summary>Called when a node's crash notice arrives, which proves that its process has exited.</summary>
+    /// <param name="node">The authenticated name of the node.</param>
     /// <param name="incarnation">The incarnation of the node.</param>
     /// <param name="notice">The notice. It is valid only during the call.</param>
     /// <remarks>If the notice is malformed, throw <see cref="Foundation.Wire.WireFormatException"/>.</remarks>
@@ -52,7 +52,7 @@ public interface INetworkHandler
         // Most handlers own nothing that a crash would leave behind.
     }
 
-    /// <summary>A frame has arrived.</summary>
+    /// <summary>Called when a frame arrives.</summary>
     /// <param name="peer">The peer that sent it.</param>
     /// <param name="frame">The frame. It is valid only during the call.</param>
     /// <remarks>

@@ -4,16 +4,16 @@ using System.Net;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// An <see cref="INetwork"/> that a node starts and ends. <see cref="TcpNetwork"/> implements it for real nodes. Nodes
-/// of a test cluster have another one, without sockets.
+/// An <see cref="INetwork"/> that a node starts and disposes. <see cref="TcpNetwork"/> is the production
+/// implementation; test clusters use one without sockets.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface INodeNetwork : INetwork, IAsyncDisposable
 {
-    /// <summary>The address and port on which it listens. Null if it only dials, or has not started.</summary>
+    /// <summary>The listening endpoint, or null if the network does not listen or has not started.</summary>
     IPEndPoint? LocalEndPoint { get; }
 
-    /// <summary>Begins to listen and to dial. Call it once.</summary>
+    /// <summary>Starts listening and dialing. Call it only once.</summary>
     /// <param name="handler">Receives connections and frames, on the loop.</param>
     /// <exception cref="TransportException">The port is in use, or this machine does not have the address.</exception>
     void Start(INetworkHandler handler);

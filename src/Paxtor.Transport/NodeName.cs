@@ -4,14 +4,14 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Paxtor.Transport;
 
-/// <summary>Checks the names of nodes (<c>name@host</c>) and of clusters (one word).</summary>
+/// <summary>Validates node names (<c>name@host</c>) and cluster names.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeName
 {
-    /// <summary>The maximum number of characters before the <c>@</c>, and of a cluster name.</summary>
+    /// <summary>The maximum length of a cluster name, and of the part of a node name before the <c>@</c>.</summary>
     public const int MaxNameChars = 64;
 
-    /// <summary>The maximum number of characters after the <c>@</c>, as in DNS.</summary>
+    /// <summary>The maximum length of the host part of a node name, as in DNS.</summary>
     public const int MaxHostChars = 253;
 
     private static readonly SearchValues<char> NameChars = SearchValues.Create(
@@ -22,10 +22,12 @@ public static class NodeName
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.:"
     );
 
-    /// <summary>
-    /// Whether a text is a node name: ASCII letters, digits and <c>-_.</c>, then <c>@</c>, then a host name or address.
-    /// </summary>
-    /// <param name="text">The text.</param>
+    /// <summary>Determines whether a string is a valid node name of the form <c>name@host</c>.</summary>
+    /// <param name="text">The string to validate.</param>
+    /// <remarks>
+    /// The name has 1 to 64 characters, and the host 1 to 253. Both consist of ASCII letters, digits and <c>-_.</c>,
+    /// and the host may also contain colons.
+    /// </remarks>
     public static bool IsValid([NotNullWhen(true)] string? text)
     {
         int at = text?.IndexOf('@') ?? -1;
@@ -39,8 +41,10 @@ public static class NodeName
             && !host.ContainsAnyExcept(HostChars);
     }
 
-    /// <summary>Whether a text is a cluster name: 1 to 64 ASCII letters, digits and <c>-_.</c>.</summary>
-    /// <param name="text">The text.</param>
+    /// <summary>
+    /// Determines whether a string is a valid cluster name: 1 to 64 ASCII letters, digits and <c>-_.</c>.
+    /// </summary>
+    /// <param name="text">The string to validate.</param>
     public static bool IsValidCluster([NotNullWhen(true)] string? text) =>
         text is { Length: > 0 and <= MaxNameChars } && !text.AsSpan().ContainsAnyExcept(NameChars);
 

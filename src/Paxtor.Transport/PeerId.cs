@@ -2,9 +2,7 @@ using System.ComponentModel;
 
 namespace Paxtor.Transport;
 
-/// <summary>
-/// The number of a peer in an <see cref="INetwork"/>. It is small, so it can be the index of an array.
-/// </summary>
-/// <param name="Index">The number, from zero, in the order in which peers became known.</param>
+/// <summary>Identifies a peer within an <see cref="INetwork"/> by a small number, suitable as an array index.</summary>
+/// <param name="Index">The zero-based index, assigned as peers become known. It may be reused for another peer.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PeerId(int Index);

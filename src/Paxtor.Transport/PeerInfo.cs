@@ -3,25 +3,25 @@ using System.ComponentModel;
 namespace Paxtor.Transport;
 
 /// <summary>Describes a connected peer.</summary>
-/// <param name="Incarnation">A number that differs for each start of the peer.</param>
+/// <param name="Incarnation">A number that changes each time the peer starts.</param>
 /// <param name="MaxFrameBytes">The maximum size of a frame to the peer, in bytes. Both nodes limit it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PeerInfo(ulong Incarnation, int MaxFrameBytes)
 {
-    /// <summary>The access that the certificates of the peer allow. Full access without TLS.</summary>
+    /// <summary>The permissions granted by the peer's certificates. Without TLS, the peer has full access.</summary>
     public PeerAccess Access { get; init; } = PeerAccess.Full;
 
-    /// <summary>The address and port from which the peer is connected; null if it is not known.</summary>
+    /// <summary>The peer's remote address and port, or null if unknown.</summary>
     public string? Remote { get; init; }
 
     /// <summary>The time at which the peer's certificate expires; null if the nodes use a secret.</summary>
     public DateTimeOffset? CertificateExpires { get; init; }
 
-    /// <summary>
-    /// A hash over the certificates of both ends of this connection. Both know it, and a connection between any other
-    /// two nodes has another one. So data that a node signs together with it proves nothing elsewhere. Empty without
-    /// TLS.
-    /// </summary>
+    /// <summary>The channel binding: a hash of both nodes' certificates, or empty without TLS.</summary>
+    /// <remarks>
+    /// Both nodes compute the same value, and any other pair computes a different one, so data signed together with it
+    /// cannot be replayed between other nodes.
+    /// </remarks>
     public ReadOnlyMemory<byte> Binding { get; init; }
 
     /// <summary>What the peer's certificates have proven; null without TLS.</summary>

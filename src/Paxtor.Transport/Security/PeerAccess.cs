@@ -3,31 +3,33 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Paxtor.Transport;
 
-/// <summary>The role of a node in the cluster. Its credential proves it.</summary>
+/// <summary>The role that a node's credential grants it in the cluster.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AccessRole
 {
-    /// <summary>May only read: status, locks and names.</summary>
+    /// <summary>Has read-only access to the cluster's status, locks, actors and states.</summary>
     Viewer = 1,
 
-    /// <summary>May use locks, names and processes, but not vote.</summary>
+    /// <summary>Can use locks, actors and singletons, but cannot vote.</summary>
     Member = 2,
 
-    /// <summary>May do everything, such as vote and raise fencing tokens.</summary>
+    /// <summary>Has full access, including voting and raising fencing tokens.</summary>
     Operator = 3,
 }
 
-/// <summary>The access of a node. Its certificates prove it.</summary>
+/// <summary>The permissions that a node's certificates grant: a role, and optional key prefixes.</summary>
 /// <remarks>
-/// <para>The voters enforce the access, whatever the client sends, and so does a node that receives a command. etcd
-/// does not enforce it. A member cannot acquire or release a lock for another node, but it can take over a virtual
-/// actor from one, because that is how actors move at a shutdown.</para>
-/// <para>For a tuple key, the first part must have one of the prefixes. Prefixes limit neither reads, nor starting
-/// actors without a key, nor calls by pid. Virtual actors with other keys are activated on other nodes.</para>
+/// <para>Permissions are enforced by the voters and by any node that receives a command, regardless of what the client
+/// sends. PostgreSQL and etcd do not enforce them. A member cannot acquire or release a lock for another node, but it
+/// can take over another node's virtual actor, because that is how actors move during a graceful shutdown.</para>
+/// <para>For a tuple key, the first part must match a prefix. Prefixes also limit which scheduled jobs a member can
+/// control. They do not limit reads, starting actors without a key, or calls by pid. Virtual actors with other keys are
+/// activated on other nodes.</para>
 /// </remarks>
 /// <param name="Role">The role.</param>
 /// <param name="KeyPrefixes">
-/// The node may change only locks and names whose key is a text with one of these prefixes. Null for all keys.
+/// Restricts the node to modifying locks, virtual actors and states whose key is a string with one of these prefixes.
+/// Null allows all keys.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PeerAccess(AccessRole Role, IReadOnlyList<string>? KeyPrefixes = null)
@@ -35,10 +37,10 @@ public sealed record PeerAccess(AccessRole Role, IReadOnlyList<string>? KeyPrefi
     internal const string RoleUri = "paxtor-role:";
     internal const string KeysUri = "paxtor-keys:";
 
-    /// <summary>The access of an operator to all keys.</summary>
+    /// <summary>The operator role with access to all keys.</summary>
     public static PeerAccess Full { get; } = new(AccessRole.Operator);
 
-    /// <summary>Returns the access in words, for messages.</summary>
+    /// <summary>Returns a human-readable description of the permissions.</summary>
     public override string ToString() =>
         KeyPrefixes is null
             ? NameOf(Role)

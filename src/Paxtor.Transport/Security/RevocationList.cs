@@ -6,9 +6,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// The revoked certificates, from a PEM file with one or more CRLs (RFC 5280, 5). The file is trusted: its signatures
-/// and dates are not checked. Thread-safe.
+/// A set of revoked certificates, loaded from a PEM file with one or more CRLs (RFC 5280, section 5).
 /// </summary>
+/// <remarks>The file is trusted, so CRL signatures and dates are not checked. This class is thread-safe.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RevocationList
 {
@@ -18,8 +18,8 @@ public sealed class RevocationList
 
     private RevocationList(HashSet<string> revoked) => this.revoked = revoked;
 
-    /// <summary>Reads a file.</summary>
-    /// <param name="path">The file.</param>
+    /// <summary>Loads the CRLs in a PEM file.</summary>
+    /// <param name="path">The path of the file.</param>
     /// <exception cref="TransportException">The file cannot be read, or has no CRL.</exception>
     public static RevocationList FromFile(string path)
     {

@@ -6,64 +6,66 @@ using System.Security.Cryptography.X509Certificates;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// The authentication and encryption between nodes: TLS with a shared secret or with certificates of the operator.
-/// Without either, only loopback addresses are allowed.
+/// Specifies how nodes authenticate and encrypt their connections: mutual TLS with either a shared secret or your own
+/// certificates. Without TLS, only loopback addresses are allowed.
 /// </summary>
 /// <remarks>
-/// With <see cref="None"/>, every user of the machine can connect with the rights of an operator. The system clock
-/// decides when a certificate expires.
+/// <para>Nodes use TLS 1.3 if both platforms support it, and otherwise TLS 1.2 with ECDHE and either AES-GCM or
+/// ChaCha20-Poly1305. macOS, Windows 10 and Windows Server 2019 are limited to TLS 1.2, which sends certificates
+/// unencrypted and so reveals node names, roles and key prefixes. Certificate expiry is checked against the system
+/// clock.</para>
+/// <para>On Linux, these versions and cipher suites take precedence over <c>openssl.cnf</c>. Windows chooses the suite
+/// itself, and the node closes the connection before sending data if it is a weak one. Windows also stores the node's
+/// private key in the user profile, which must be loaded.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class TransportSecurity : IDisposable
 {
     private protected TransportSecurity() { }
 
-    /// <summary>No authentication and no encryption. Only loopback addresses are allowed.</summary>
+    /// <summary>Disables authentication and encryption. Only loopback addresses are allowed.</summary>
+    /// <remarks>Every user of the machine can connect with operator rights.</remarks>
     public static TransportSecurity None { get; } = new NoSecurity();
 
     /// <summary>Whether this is <see cref="None"/>.</summary>
     public abstract bool IsNone { get; }
 
-    /// <summary>The access that this node's credential allows.</summary>
+    /// <summary>The permissions that this node's credential grants.</summary>
     public virtual PeerAccess Access => PeerAccess.Full;
 
     /// <summary>
-    /// The id of the authority that issued this node's certificate; null with a secret, or if the node does not accept
-    /// that authority.
+    /// The id of the CA that issued this node's certificate, or null if the node uses a secret or does not trust that
+    /// CA.
     /// </summary>
     public virtual string? Issuer => null;
 
-    /// <summary>
-    /// The time at which this node's certificate expires; null if the operator need not renew anything.
-    /// </summary>
+    /// <summary>The expiry time of this node's certificate, or null if there is no certificate to renew.</summary>
     public virtual DateTimeOffset? Expires => null;
 
     /// <summary>
-    /// Returns a sentence about a problem that the operator must solve, such as a certificate that expires soon. Null
-    /// if there is none.
+    /// Returns a description of a problem that needs an operator's attention, such as a certificate that expires within
+    /// 14 days, or null if there is none.
     /// </summary>
     /// <param name="now">The current time.</param>
     public virtual string? ProblemAt(DateTimeOffset now) => null;
 
-    /// <summary>
-    /// The ids of the secrets or authorities by which this node accepts others, in the order in which they were given.
-    /// An id has eight hexadecimal digits, and tells nothing about a secret.
-    /// </summary>
+    /// <summary>The ids of the secrets or root CAs that this node trusts, in the order they were configured.</summary>
     /// <remarks>
-    /// An id is 32 bits of a hash, and the same for everyone who has the secret. That is safe to publish, because a
-    /// secret has at least 128 random bits.
+    /// An id is 32 bits of a hash, written as eight hexadecimal digits, and is the same for all holders of a secret. It
+    /// is safe to publish, because a secret has at least 128 random bits.
     /// </remarks>
     public virtual IReadOnlyList<string> Accepted => [];
 
-    /// <summary>Uses TLS with a secret that all nodes share, or with a credential that was derived from it.</summary>
+    /// <summary>Uses mutual TLS with a shared secret, or with a role credential derived from it.</summary>
     /// <param name="secret">The secret; see <see cref="ClusterSecret.Parse"/>.</param>
+    /// <remarks>Each node issues its own certificate under a CA derived from the secret.</remarks>
     public static TransportSecurity FromSecret(ClusterSecret secret) => FromSecrets([secret]);
 
     /// <summary>
-    /// Uses a secret that nodes of one machine share. They prove to each other that they know it, and do not encrypt.
-    /// Only loopback addresses are allowed.
+    /// Authenticates nodes on the same machine with a shared secret, without encryption. Only loopback addresses are
+    /// allowed.
     /// </summary>
-    /// <param name="secret">The secret, not a credential that was derived from it.</param>
+    /// <param name="secret">The shared secret. Must not be a role credential.</param>
     public static TransportSecurity FromLoopbackSecret(ClusterSecret secret)
     {
         ArgumentNullException.ThrowIfNull(secret);
@@ -71,8 +73,7 @@ public abstract class TransportSecurity : IDisposable
     }
 
     /// <summary>
-    /// Uses TLS with several secrets, while the nodes change from one to the next. Two nodes use the newest secret that
-    /// both have.
+    /// Uses mutual TLS with several secrets, for secret rotation. Two nodes use the newest secret that they share.
     /// </summary>
     /// <param name="secrets">The secrets, the newest last; see <see cref="ClusterSecret.ParseAll"/>.</param>
     public static TransportSecurity FromSecrets(IReadOnlyList<ClusterSecret> secrets)
@@ -82,18 +83,25 @@ public abstract class TransportSecurity : IDisposable
         return new SecretSecurity(secrets);
     }
 
-    /// <summary>
-    /// Uses TLS with certificates of the operator. One of the authorities must have issued a peer's certificate. Its
-    /// subject alternative names must have the peer's name: as URI <c>paxtor:name@host</c>, or as e-mail name
-    /// <c>name@host</c>. For a node that is not a voter, the host is enough, as DNS name or IP address. The URI
-    /// <c>paxtor-role:viewer</c> or <c>paxtor-role:member</c> limits the node's access.
-    /// </summary>
+    /// <summary>Uses mutual TLS with your own certificates.</summary>
     /// <param name="certificate">
     /// This node's certificate with its private key. It must allow both server and client authentication.
     /// </param>
-    /// <param name="authorities">The trusted authorities. Those of the operating system are not trusted.</param>
+    /// <param name="authorities">
+    /// The trusted CAs, including at least one self-signed root. The system trust store is not used.
+    /// </param>
     /// <param name="revoked">The revoked certificates, or null.</param>
-    /// <exception cref="TransportException">The certificate has no private key, or there is no authority.</exception>
+    /// <exception cref="TransportException">
+    /// The certificate has no private key or has an invalid <c>paxtor-</c> URI, or there is no root CA.
+    /// </exception>
+    /// <remarks>
+    /// <para>A peer's certificate must be issued by one of the given CAs, and identify the peer in a subject
+    /// alternative name: the URI <c>paxtor:name@host</c> or the email address <c>name@host</c>. For a node that is not
+    /// a voter, the host's DNS name or IP address is sufficient.</para>
+    /// <para>The URI <c>paxtor-role:viewer</c> or <c>paxtor-role:member</c> limits the node's role, and URIs such as
+    /// <c>paxtor-keys:orders%2F</c> limit it to key prefixes. In a CA certificate, they limit all certificates below
+    /// it. Use a dedicated CA, because a chain without these URIs grants operator rights.</para>
+    /// </remarks>
     public static TransportSecurity FromCertificates(
         X509Certificate2 certificate,
         X509Certificate2Collection authorities,
@@ -105,18 +113,16 @@ public abstract class TransportSecurity : IDisposable
         return new CertificateSecurity(certificate, authorities, revoked);
     }
 
-    /// <summary>Uses TLS with certificates of the operator, none of which is revoked.</summary>
+    /// <summary>Uses mutual TLS with your own certificates and no revocation list.</summary>
     /// <param name="certificate">This node's certificate with its private key.</param>
-    /// <param name="authorities">The trusted authorities.</param>
+    /// <param name="authorities">The trusted CAs.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static TransportSecurity FromCertificates(
         X509Certificate2 certificate,
         X509Certificate2Collection authorities
     ) => FromCertificates(certificate, authorities, revoked: null);
 
-    /// <summary>
-    /// Checks an endpoint, before anything is opened. Without authentication it must be a loopback address.
-    /// </summary>
+    /// <summary>Validates an endpoint without opening it. Without TLS, it must be a loopback address.</summary>
     /// <param name="endpoint">The endpoint to listen on or to dial, <c>host:port</c>.</param>
     /// <exception cref="TransportException">The endpoint is malformed or not allowed.</exception>
     public void CheckEndpoint(string endpoint)

@@ -4,13 +4,13 @@ using System.Net.Sockets;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// A connection on which a notice is prepared but not sent. Another process inherits the socket, and sends the notice
-/// when this process has ended. Thread-safe.
+/// A connection with a crash notice that is prepared but not yet sent. Another process inherits the socket, and sends
+/// the notice after this process exits.
 /// </summary>
 /// <remarks>
-/// This process must write nothing more, because the notice may be encrypted, and its encryption depends on all bytes
-/// before it. It reads only to notice the end of the connection. It has read all that the other node has sent.
-/// Otherwise the socket would be reset when the other process closes it, and the notice could be lost.
+/// This process must not write to the socket again, because the notice may be encrypted, and its encryption depends on
+/// all preceding bytes. It reads only to detect that the connection has closed. All incoming data has been consumed;
+/// otherwise, closing the socket would reset the connection and could lose the notice. This class is thread-safe.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NoticeConnection : IDisposable
@@ -26,16 +26,16 @@ public sealed class NoticeConnection : IDisposable
         Ended = WaitForEndAsync();
     }
 
-    /// <summary>The socket. It does not block.</summary>
+    /// <summary>The handle of the non-blocking socket.</summary>
     public SafeSocketHandle Handle => socket.SafeHandle;
 
     /// <summary>The bytes that must be written to the socket.</summary>
     public ReadOnlyMemory<byte> Notice { get; }
 
-    /// <summary>Completes when the connection has ended. Does not fail.</summary>
+    /// <summary>A task that completes when the connection closes. It never faults.</summary>
     public Task Ended { get; }
 
-    /// <summary>Closes the connection, also for the process that has inherited it.</summary>
+    /// <summary>Closes the connection, including for the process that inherited it.</summary>
     public void Dispose()
     {
         socket.Dispose();

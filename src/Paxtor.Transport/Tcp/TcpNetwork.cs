@@ -7,12 +7,12 @@ using Paxtor.Foundation.Loop;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// The network of a real node, over TCP and TLS. Without a secret or certificates there is no TLS, and only
-/// loopback addresses are allowed. A node has one port, and one connection to each other node.
+/// The production <see cref="INetwork"/>, which uses TCP and TLS with one port per node and one connection per peer.
 /// </summary>
 /// <remarks>
-/// Connecting and authentication run on the thread pool, everything else on the node's loop. The handler gets frames
-/// directly from the receive buffer, without a copy or an allocation.
+/// <para>Without a secret or certificates there is no TLS, and only loopback addresses are allowed.</para>
+/// <para>Connecting and authenticating run on the thread pool, and everything else on the node's event loop. The
+/// handler reads frames directly from the receive buffer, without copying or allocating.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TcpNetwork : INodeNetwork
@@ -31,10 +31,10 @@ public sealed class TcpNetwork : INodeNetwork
     private int started;
     private int disposed;
 
-    /// <summary>Makes the network. It opens nothing before <see cref="Start"/>.</summary>
+    /// <summary>Creates the network. No sockets are opened until <see cref="Start"/> is called.</summary>
     /// <param name="loop">The node's loop. All calls to and from the network are made on it.</param>
     /// <param name="options">The settings.</param>
-    /// <param name="logger">The log.</param>
+    /// <param name="logger">The logger.</param>
     /// <exception cref="TransportException">A setting is invalid. The message names it.</exception>
     public TcpNetwork(EventLoop loop, TcpNetworkOptions options, ILogger logger)
     {
@@ -60,7 +60,7 @@ public sealed class TcpNetwork : INodeNetwork
     /// <inheritdoc/>
     public int MaxFrameBytes => options.MaxFrameBytes;
 
-    /// <summary>The address and port on which it listens; null if it only dials, or has not started.</summary>
+    /// <summary>The listening endpoint, or null if the network does not listen or has not started.</summary>
     public IPEndPoint? LocalEndPoint => listener?.LocalEndPoint;
 
     /// <summary>The number of incoming connections that have not authenticated yet.</summary>
@@ -82,7 +82,7 @@ public sealed class TcpNetwork : INodeNetwork
     /// <summary>Whether a peer is dialed, and a pause would explain that it has not answered. On the loop.</summary>
     internal bool AwaitsAnswer(string name) => peers.AwaitsAnswer(name);
 
-    /// <summary>Begins to listen and to dial. Thread-safe; call it once.</summary>
+    /// <summary>Starts listening and dialing. Thread-safe; call it only once.</summary>
     /// <param name="handler">Receives connections and frames, on the loop.</param>
     /// <exception cref="TransportException">The port is in use, or this machine does not have the address.</exception>
     public void Start(INetworkHandler handler)
@@ -111,13 +111,13 @@ public sealed class TcpNetwork : INodeNetwork
             work.Run(() => open.RunAsync(gate, work, handshaker.AcceptAsync, loop.Time, stopping.Token));
     }
 
-    /// <summary>
-    /// Uses other secrets, or another certificate and other authorities, from now on. Peers that have proven what this
-    /// node no longer accepts must prove the new credential. Their connections go on. Those of the others are closed.
-    /// Thread-safe. Takes some milliseconds, so do not call it on the loop.
-    /// </summary>
+    /// <summary>Replaces the secrets, or the certificate and CAs, of a running network.</summary>
     /// <param name="security">The credentials. They must be of the same kind as before.</param>
     /// <exception cref="TransportException">The certificate does not name this node. Nothing has changed.</exception>
+    /// <remarks>
+    /// Peers whose credential is no longer accepted must authenticate again, and stay connected only if they succeed.
+    /// This method is thread-safe, but takes several milliseconds, so do not call it on the event loop.
+    /// </remarks>
     public void Use(TransportSecurity security)
     {
         ArgumentNullException.ThrowIfNull(security);
@@ -161,14 +161,15 @@ public sealed class TcpNetwork : INodeNetwork
     }
 
     /// <summary>
-    /// Prepares a notice that another process will send when this one has ended. The other node gets it by
-    /// <see cref="INetworkHandler.OnNotice"/>. Thread-safe.
+    /// Prepares a crash notice for another process to send after this one exits. The target node receives it through
+    /// <see cref="INetworkHandler.OnNotice"/>.
     /// </summary>
     /// <param name="name">The name of the other node.</param>
     /// <param name="endpoint">The address, as for <see cref="Open"/>.</param>
     /// <param name="notice">The notice, at most 1 KiB.</param>
-    /// <param name="cancellationToken">Ends the attempt.</param>
-    /// <exception cref="TransportException">There is no connection. The message says why.</exception>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <exception cref="TransportException">The connection could not be established.</exception>
+    /// <remarks>This method is thread-safe.</remarks>
     public async Task<NoticeConnection> PrepareNoticeAsync(
         string name,
         string endpoint,
@@ -201,11 +202,12 @@ public sealed class TcpNetwork : INodeNetwork
         peers.Close(peers[peer]);
     }
 
-    /// <summary>
-    /// Ends the connection to a node, if there is one, as <see cref="Close(PeerId)"/> does. Call it when the node is
-    /// known to have ended, before the network notices. Until then a new start of the node would be refused.
-    /// </summary>
+    /// <summary>Closes the connection to a node, if there is one, like <see cref="Close(PeerId)"/>.</summary>
     /// <param name="name">The node's name.</param>
+    /// <remarks>
+    /// Call it when the node is known to have stopped. Otherwise, the restarted node is rejected until the network
+    /// detects that the old connection is dead.
+    /// </remarks>
     public void Close(string name)
     {
         loop.AssertCurrent();
@@ -252,8 +254,8 @@ public sealed class TcpNetwork : INodeNetwork
     }
 
     /// <summary>
-    /// Stops dialing and listening, sends the queued frames for at most <see cref="TcpNetworkOptions.DrainTimeout"/>,
-    /// and closes all connections. The handler is not called after this has begun on the loop.
+    /// Stops dialing and listening, drains queued frames for up to <see cref="TcpNetworkOptions.DrainTimeout"/>, and
+    /// closes all connections. The handler is not called once the shutdown has started on the event loop.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
