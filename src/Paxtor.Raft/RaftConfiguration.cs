@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Paxtor.Raft;
 
 /// <summary>
-/// The members of a group. Voters form quorums. Learners receive entries, but do not count in elections, and do not
-/// become leader. Immutable; the ids are sorted.
+/// The immutable membership of a Raft group. Voters form quorums; learners receive entries, but neither count in
+/// elections nor become leader.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
@@ -15,12 +15,12 @@ public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
     private readonly ulong[] voters;
     private readonly ulong[] learners;
 
-    /// <summary>Makes a configuration without data.</summary>
+    /// <summary>Creates a configuration without data.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public RaftConfiguration(IEnumerable<ulong> voters, IEnumerable<ulong>? learners)
         : this(voters, learners, default) { }
 
-    /// <summary>Makes a configuration of voters and, if given, learners and data.</summary>
+    /// <summary>Creates a configuration from voters, and optionally learners and data.</summary>
     /// <exception cref="ArgumentException">
     /// There is no voter, there are too many members, or an id is 0 or repeated.
     /// </exception>
@@ -45,28 +45,28 @@ public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
         }
     }
 
-    /// <summary>The voters, in order of id.</summary>
+    /// <summary>The ids of the voters, in ascending order.</summary>
     public ReadOnlySpan<ulong> Voters => voters;
 
-    /// <summary>The learners, in order of id.</summary>
+    /// <summary>The ids of the learners, in ascending order.</summary>
     public ReadOnlySpan<ulong> Learners => learners;
 
     /// <summary>
-    /// The driver's data about the members, such as their addresses: the data of the entry that holds this
-    /// configuration. Empty in the first configuration of a group. The core does not read it.
+    /// The payload of the log entry that holds this configuration, in which the driver keeps details such as member
+    /// addresses. It is opaque to the Raft core, and empty in a group's initial configuration.
     /// </summary>
     public ReadOnlyMemory<byte> Data { get; }
 
-    /// <summary>The number of voters that a decision needs.</summary>
+    /// <summary>The number of voters that form a quorum.</summary>
     public int QuorumSize => (voters.Length / 2) + 1;
 
-    /// <summary>Whether the node is a voter.</summary>
+    /// <summary>Determines whether a node is a voter.</summary>
     public bool IsVoter(ulong id) => Array.BinarySearch(voters, id) >= 0;
 
-    /// <summary>Whether the node is a learner.</summary>
+    /// <summary>Determines whether a node is a learner.</summary>
     public bool IsLearner(ulong id) => Array.BinarySearch(learners, id) >= 0;
 
-    /// <summary>Whether the node is a voter or a learner.</summary>
+    /// <summary>Determines whether a node is a voter or a learner.</summary>
     public bool IsMember(ulong id) => IsVoter(id) || IsLearner(id);
 
     /// <inheritdoc/>

@@ -4,20 +4,22 @@ using System.Diagnostics.CodeAnalysis;
 namespace Paxtor.Raft;
 
 /// <summary>
-/// An invariant of Raft does not hold. The cause is a bug, damaged state, or a peer that breaks the protocol. The node
-/// must stop, because its next steps could break more.
+/// The exception that is thrown when a bug, corrupt state or a misbehaving peer violates a Raft invariant. The node
+/// must stop to avoid further damage.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftInvariantException : InvalidOperationException
 {
-    /// <summary>Makes an exception with .NET's default message.</summary>
+    /// <summary>Creates an exception with a default message.</summary>
     public RaftInvariantException() { }
 
-    /// <summary>Makes an exception whose message is the invariant.</summary>
+    /// <summary>Creates an exception with a message that states the violated invariant.</summary>
     public RaftInvariantException(string message)
         : base(message) { }
 
-    /// <summary>Makes an exception whose message is the invariant, with its cause.</summary>
+    /// <summary>
+    /// Creates an exception with a message that states the violated invariant, and an inner exception.
+    /// </summary>
     public RaftInvariantException(string message, Exception innerException)
         : base(message, innerException) { }
 

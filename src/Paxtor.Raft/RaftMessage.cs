@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Paxtor.Raft;
 
-/// <summary>The kinds of message. The numbers are part of the wire format.</summary>
+/// <summary>The kinds of message. The numeric values are part of the wire format.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftMessageType : byte
 {
@@ -20,8 +20,8 @@ public enum RaftMessageType : byte
     AppendResponse = 2,
 
     /// <summary>
-    /// Leader to follower: the leader still leads. Context is the latest read round. Commit is not above the index that
-    /// is known to match.
+    /// Leader to follower: asserts leadership. Context is the latest read round, and Commit is at most the follower's
+    /// match index.
     /// </summary>
     Heartbeat = 3,
 
@@ -51,19 +51,19 @@ public enum RaftMessageType : byte
     /// </summary>
     InstallSnapshot = 9,
 
-    /// <summary>Leader to the voter that shall lead next: campaign at once.</summary>
+    /// <summary>Leader to the target of a leadership transfer: start an election immediately.</summary>
     TimeoutNow = 10,
 
     /// <summary>
-    /// Leader to follower: the entries up to Commit are committed. Commit is not above the index that is known to
-    /// match. There is no reply.
+    /// Leader to follower: entries up to Commit, which is at most the follower's match index, are committed. There is
+    /// no reply.
     /// </summary>
     CommitNotice = 11,
 }
 
 /// <summary>
-/// A message between two nodes. Fields that its type does not use are zero. The entries are a slice of the sender's
-/// log, which never changes after it was handed out.
+/// A Raft protocol message. Fields that its type does not use are zero, and its entries are an immutable slice of the
+/// sender's log.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftMessage
@@ -77,13 +77,15 @@ public readonly record struct RaftMessage
     /// <summary>The receiver.</summary>
     public ulong To { get; init; }
 
-    /// <summary>The sender's term. For a pre-vote and its grant, the term of the possible election.</summary>
+    /// <summary>The sender's term or, for a pre-vote and its grant, the term of the prospective election.</summary>
     public ulong Term { get; init; }
 
-    /// <summary>An index of the log; see <see cref="RaftMessageType"/>.</summary>
+    /// <summary>A log index, whose meaning depends on the <see cref="RaftMessageType"/>.</summary>
     public ulong LogIndex { get; init; }
 
-    /// <summary>The term of the entry at that index. In a rejection, the term of the entry at the hint.</summary>
+    /// <summary>
+    /// The term of the entry at <see cref="LogIndex"/> or, in a rejection, at <see cref="RejectHint"/>.
+    /// </summary>
     public ulong LogTerm { get; init; }
 
     /// <summary>The commit index that the receiver may rely on.</summary>
@@ -99,7 +101,8 @@ public readonly record struct RaftMessage
     public bool Reject { get; init; }
 
     /// <summary>
-    /// In a vote request: the leader itself asked for this election. So voters answer it although they hear the leader.
+    /// Whether a vote request is part of a leadership transfer, in which case voters consider it even though they have
+    /// an active leader.
     /// </summary>
     public bool Transfer { get; init; }
 
@@ -109,7 +112,7 @@ public readonly record struct RaftMessage
     /// <summary>The snapshot of an <see cref="RaftMessageType.InstallSnapshot"/>.</summary>
     public RaftSnapshot? Snapshot { get; init; }
 
-    /// <summary>Returns one line for logs.</summary>
+    /// <summary>Returns a one-line description for logging.</summary>
     public override string ToString()
     {
         var text = new StringBuilder().Append($"{From}->{To} {Type} term:{Term}");

@@ -4,15 +4,17 @@ using System.Runtime.InteropServices;
 namespace Paxtor.Raft;
 
 /// <summary>
-/// The work that a node has for its driver. <see cref="RaftNode.TakeOutput"/> fills it. The driver owns the object and
-/// passes it again in the next turn; until then its content is valid. Each turn, the driver must:
-/// <list type="number">
-/// <item>send <see cref="Messages"/> at once, since none of them depends on a write that is not yet durable;</item>
-/// <item>begin to write <see cref="Persist"/>, and call <see cref="RaftNode.Persisted"/> when it is durable;</item>
-/// <item>restore <see cref="RestoreSnapshot"/> into the state machine, then apply <see cref="Committed"/>;</item>
-/// <item>answer <see cref="ReadStates"/>.</item>
-/// </list>
+/// The work that a <see cref="RaftNode"/> hands to its driver through <see cref="RaftNode.TakeOutput"/>.
 /// </summary>
+/// <remarks>
+/// The driver owns and reuses this object, whose contents are valid until the next turn. In each turn, it must:
+/// <list type="number">
+/// <item>send <see cref="Messages"/> immediately, since none of them depends on a pending write;</item>
+/// <item>start writing <see cref="Persist"/>, and call <see cref="RaftNode.Persisted"/> when it is durable;</item>
+/// <item>restore <see cref="RestoreSnapshot"/> into the state machine, then apply <see cref="Committed"/>;</item>
+/// <item>complete the reads in <see cref="ReadStates"/>.</item>
+/// </list>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftOutput
 {
@@ -32,8 +34,8 @@ public sealed class RaftOutput
     public RaftSnapshot? RestoreSnapshot { get; internal set; }
 
     /// <summary>
-    /// The entries to apply, in order, including <see cref="RaftEntryKind.Empty"/> ones. Each entry comes exactly once.
-    /// All are committed, and durable on this node.
+    /// The entries to apply, in order, including <see cref="RaftEntryKind.Empty"/> ones. Each is committed, durable on
+    /// this node, and delivered exactly once.
     /// </summary>
     public ReadOnlyMemory<RaftEntry> Committed { get; internal set; }
 

@@ -2,14 +2,14 @@ using System.ComponentModel;
 
 namespace Paxtor.Raft;
 
-/// <summary>The way in which a leader replicates to a follower.</summary>
+/// <summary>The replication state of a follower.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftPeerState
 {
     /// <summary>The leader does not know where the logs match. It sends one append at a time.</summary>
     Probe,
 
-    /// <summary>The logs match. The leader sends appends before earlier ones are answered, within a window.</summary>
+    /// <summary>The logs match. The leader pipelines appends, up to the in-flight limits.</summary>
     Replicate,
 
     /// <summary>The follower needs entries that the leader no longer has. It receives a snapshot.</summary>
@@ -18,12 +18,12 @@ public enum RaftPeerState
 
 /// <summary>The replication progress of a follower, as its leader knows it.</summary>
 /// <param name="Id">The id of the follower.</param>
-/// <param name="State">The way in which the leader replicates to it.</param>
+/// <param name="State">The replication state.</param>
 /// <param name="Match">The last index known to be durable there. Always below <paramref name="Next"/>.</param>
 /// <param name="Next">The next index to send.</param>
-/// <param name="InflightMessages">The number of appends that are not answered yet.</param>
+/// <param name="InflightMessages">The number of unacknowledged appends.</param>
 /// <param name="InflightBytes">The size of their data in bytes.</param>
-/// <param name="Active">Whether the leader heard it within the last election timeout.</param>
+/// <param name="Active">Whether the leader has heard from it within the last election timeout.</param>
 /// <param name="IsLearner">Whether it is a learner.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftPeerProgress(

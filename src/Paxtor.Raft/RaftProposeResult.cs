@@ -2,11 +2,13 @@ using System.ComponentModel;
 
 namespace Paxtor.Raft;
 
-/// <summary>The result of a proposal. A proposal that was refused is never in the log.</summary>
+/// <summary>The result of a proposal. A rejected proposal is never in the log.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftProposeResult
 {
-    /// <summary>The entry is in the leader's log. Whether it commits is seen from the committed entries.</summary>
+    /// <summary>
+    /// The entry was appended to the leader's log. If it commits, it appears in <see cref="RaftOutput.Committed"/>.
+    /// </summary>
     Accepted,
 
     /// <summary>This node is not the leader.</summary>

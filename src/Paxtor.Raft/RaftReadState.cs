@@ -17,7 +17,7 @@ public readonly record struct RaftReadState(ulong Context, ulong Index, bool Con
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftReadResult
 {
-    /// <summary>Exactly one <see cref="RaftReadState"/> will answer it.</summary>
+    /// <summary>The request was accepted, and will produce exactly one <see cref="RaftReadState"/>.</summary>
     Accepted,
 
     /// <summary>This node is not the leader.</summary>

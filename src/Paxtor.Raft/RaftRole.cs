@@ -9,10 +9,10 @@ public enum RaftRole
     /// <summary>The node follows a leader, or waits for one.</summary>
     Follower,
 
-    /// <summary>The node asks whether it could win an election. No term changes (thesis 9.6).</summary>
+    /// <summary>The node asks whether it could win an election. No term changes (Raft thesis, section 9.6).</summary>
     PreCandidate,
 
-    /// <summary>The node has raised its term, and requests votes.</summary>
+    /// <summary>The node has incremented its term and is requesting votes.</summary>
     Candidate,
 
     /// <summary>The node is the leader of its term.</summary>

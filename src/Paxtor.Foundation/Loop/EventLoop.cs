@@ -4,13 +4,13 @@ using System.Globalization;
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>
-/// The single logical thread of a node. It runs work items one at a time, in the order in which they were posted. Only
-/// they use the state of the node.
+/// The single logical thread of a node, which runs work items one at a time in the order they were posted. Only these
+/// items may access the node's state.
 /// </summary>
 /// <remarks>
-/// <see cref="SerialLoop"/> implements it on the thread pool. In the simulator, the loops of a whole cluster share one
-/// thread and virtual time. There is no synchronization context. So async methods that await a
-/// <see cref="LoopCompletion{T}"/> continue on the loop.
+/// <see cref="SerialLoop"/> implements it on the thread pool. In the simulator, all loops of a cluster share one thread
+/// and a virtual clock. There is no synchronization context; async methods stay on the loop by awaiting a
+/// <see cref="LoopCompletion{T}"/>.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class EventLoop
@@ -18,11 +18,11 @@ public abstract class EventLoop
     internal const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";
 
     /// <summary>
-    /// The clock of the node. If the platform allows it, its timestamps include time in which the machine sleeps.
+    /// The node's clock. Where the platform supports it, timestamps keep advancing while the machine is suspended.
     /// </summary>
     public abstract TimeProvider Time { get; }
 
-    /// <summary>The random numbers of the node. On the loop.</summary>
+    /// <summary>The node's random number generator. Use it only on the loop.</summary>
     public abstract Random Random { get; }
 
     /// <summary>Whether the calling code runs on this loop.</summary>
@@ -43,31 +43,35 @@ public abstract class EventLoop
             ? TimeSpan.FromSeconds(seconds)
             : TimeSpan.Zero;
 
-    /// <summary>Queues an item. Thread-safe. In the simulator, other threads must not call it.</summary>
-    /// <param name="item">The item. It must not be in the queue. It may be posted again when it runs.</param>
+    /// <summary>Queues a work item. Thread-safe, except in the simulator.</summary>
+    /// <param name="item">
+    /// The item, which must not be queued already. It can be posted again once it starts running.
+    /// </param>
     public abstract void Post(LoopItem item);
 
     /// <summary>
-    /// Queues an item like <see cref="Post(LoopItem)"/>. If the loop is idle, it may run on the calling thread. So call
-    /// it only from Paxtor's own threads, such as the log thread, never from a thread of the application.
+    /// Queues a work item like <see cref="Post(LoopItem)"/>, but may run an idle loop on the calling thread.
     /// </summary>
-    /// <param name="item">The item. It must not be in the queue.</param>
+    /// <param name="item">The item, which must not be queued already.</param>
+    /// <remarks>
+    /// Call it only from Paxtor's own threads, such as the log thread, and never from an application thread.
+    /// </remarks>
     public virtual void PostInline(LoopItem item) => Post(item);
 
-    /// <summary>Makes a timer, which is not armed. On the loop.</summary>
+    /// <summary>Creates a disarmed timer. Must be called on the loop.</summary>
     /// <param name="callback">Called on the loop when the timer is due.</param>
     /// <param name="state">Passed to <paramref name="callback"/>.</param>
     public abstract LoopTimer CreateTimer(Action<object?> callback, object? state);
 
     /// <summary>
-    /// Adds a hook that runs at the end of each turn, when all queued items have run. There, code completes a batch or
-    /// sends the gathered frames. A hook may post new items.
+    /// Registers a hook that runs at the end of each turn, after the queued items, for example to complete a batch or
+    /// flush frames. A hook may post new items.
     /// </summary>
     /// <param name="hook">Called in the order of registration.</param>
     public abstract void AtEndOfTurn(Action hook);
 
-    /// <summary>Queues a delegate. It allocates an item; fast code uses its own <see cref="LoopItem"/>.</summary>
-    /// <param name="action">Called on the loop.</param>
+    /// <summary>Queues a delegate. This allocates, so hot paths should post their own <see cref="LoopItem"/>.</summary>
+    /// <param name="action">Called on the event loop.</param>
     /// <param name="state">Passed to <paramref name="action"/>.</param>
     /// <typeparam name="TState">The type of the state.</typeparam>
     public void Post<TState>(Action<TState> action, TState state) => Post(new DelegateItem<TState>(action, state));

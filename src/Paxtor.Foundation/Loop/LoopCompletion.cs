@@ -4,7 +4,7 @@ using System.Threading.Tasks.Sources;
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>
-/// A completion source for code on an event loop. Its continuation is posted to the loop. So it does not run within the
+/// A completion source for code on an event loop. The continuation is posted to the loop, and never runs inline in the
 /// call that completes the source.
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
@@ -18,7 +18,7 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
     private Action<object?>? continuation;
     private object? continuationState;
 
-    /// <summary>Makes a completion source.</summary>
+    /// <summary>Creates a completion source.</summary>
     /// <param name="loop">The loop on which it is completed and awaited.</param>
     public LoopCompletion(EventLoop loop) => this.loop = loop;
 
@@ -28,7 +28,7 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
     /// <summary>The task. Await it once, on the loop.</summary>
     public ValueTask<T> Task => new(this, 0);
 
-    /// <summary>Sets the result, if the source is not completed.</summary>
+    /// <summary>Sets the result, unless the source has already completed.</summary>
     /// <param name="value">The result.</param>
     /// <returns>Whether this call completed it.</returns>
     public bool TrySetResult(T value)
@@ -41,7 +41,7 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
         return true;
     }
 
-    /// <summary>Sets an error, if the source is not completed.</summary>
+    /// <summary>Sets an exception, unless the source has already completed.</summary>
     /// <param name="exception">The exception that the await throws.</param>
     /// <returns>Whether this call completed it.</returns>
     public bool TrySetException(Exception exception)

@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>
-/// A work item of an <see cref="EventLoop"/>. The queue links the items themselves, so posting allocates nothing.
+/// A work item for an <see cref="EventLoop"/>. The queue is an intrusive list, so posting does not allocate.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class LoopItem
@@ -18,6 +18,6 @@ public abstract class LoopItem
     /// </summary>
     internal virtual bool IsPaced => false;
 
-    /// <summary>Does the work, on the loop. If it throws, the loop fails, and the node ends.</summary>
+    /// <summary>Runs the item on the loop. An exception is fatal to the loop and stops the node.</summary>
     public abstract void Run();
 }

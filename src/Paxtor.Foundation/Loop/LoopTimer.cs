@@ -2,17 +2,17 @@ using System.ComponentModel;
 
 namespace Paxtor.Foundation.Loop;
 
-/// <summary>A timer of an <see cref="EventLoop"/> that fires once. On the loop.</summary>
+/// <summary>A one-shot timer of an <see cref="EventLoop"/>. Use it only on that loop.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class LoopTimer : IDisposable
 {
-    /// <summary>Arms the timer. If it was armed, only the new time counts.</summary>
+    /// <summary>Arms the timer, replacing any previous due time.</summary>
     /// <param name="dueTime">
-    /// The time from now. If it is not positive, the timer fires when all queued items have run.
+    /// The delay. If it is zero or negative, the timer fires after all queued items have run.
     /// </param>
     public abstract void Arm(TimeSpan dueTime);
 
-    /// <summary>Disarms the timer. Its callback does not run after that, even if it was due.</summary>
+    /// <summary>Disarms the timer. The callback will not run, even if it is already due.</summary>
     public abstract void Cancel();
 
     /// <summary>Disarms the timer. Do not use it again.</summary>

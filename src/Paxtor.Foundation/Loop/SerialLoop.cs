@@ -3,11 +3,11 @@ using Paxtor.Foundation.Pool;
 
 namespace Paxtor.Foundation.Loop;
 
-/// <summary>
-/// The event loop of a real node. It runs on the thread pool, on one thread at a time. If it is idle, the caller of
-/// <see cref="PostInline"/> runs it, or the thread that waits for its sockets. While all threads of the pool are
-/// blocked, a separate thread runs it and its timers.
-/// </summary>
+/// <summary>The production <see cref="EventLoop"/>, which runs on the thread pool, on one thread at a time.</summary>
+/// <remarks>
+/// An idle loop is run inline by the caller of <see cref="PostInline"/> or by the thread that polls its sockets. During
+/// thread pool starvation, a separate thread runs the loop and its timers.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
 {
@@ -42,7 +42,7 @@ public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
 
     private volatile bool failed;
 
-    /// <summary>Makes a loop.</summary>
+    /// <summary>Creates a loop.</summary>
     /// <param name="time">The clock; see <see cref="EventLoop.Time"/>.</param>
     /// <param name="seed">The seed of <see cref="EventLoop.Random"/>.</param>
     /// <param name="onFatal">Called once, if an item throws. The loop runs nothing after that.</param>
@@ -150,7 +150,9 @@ public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
             || !ReferenceEquals(Interlocked.CompareExchange(ref head, Idle, Running), Running);
     }
 
-    /// <summary>Runs turns until the queue is empty, or the maximum number is reached.</summary>
+    /// <summary>
+    /// Runs the loop until its queue is empty. After 64 turns, it yields the thread and reschedules itself.
+    /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public void Execute()
     {

@@ -3,14 +3,12 @@ using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Foundation.Time;
 
-/// <summary>
-/// A clock whose timestamps include the time in which the machine sleeps. On Linux it uses CLOCK_BOOTTIME, on macOS
-/// CLOCK_MONOTONIC_RAW, and elsewhere the default of .NET, which on Windows includes that time. The date and the timers
-/// are those of the system.
-/// </summary>
+/// <summary>A <see cref="TimeProvider"/> whose timestamps keep advancing while the machine is suspended.</summary>
 /// <remarks>
-/// A lease may expire while its owner sleeps. The default clock stands still in that time, so the owner would think
-/// that the lease is valid. The timers of the system also stand still. So a lease is checked at each use, too.
+/// <para>A lease can expire while its owner is suspended, and a clock that stops meanwhile would still report it as
+/// valid. System timers stop too, so a lease is also checked on each use.</para>
+/// <para>Timestamps come from <c>CLOCK_BOOTTIME</c> on Linux, <c>CLOCK_MONOTONIC_RAW</c> on macOS, and elsewhere from
+/// .NET's default clock, which includes suspended time on Windows. Wall-clock time and timers are the system's.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BootTimeProvider : TimeProvider
@@ -21,7 +19,7 @@ public sealed class BootTimeProvider : TimeProvider
 
     private BootTimeProvider() { }
 
-    /// <summary>The clock.</summary>
+    /// <summary>The shared instance.</summary>
     public static BootTimeProvider Instance { get; } = new();
 
     /// <inheritdoc/>

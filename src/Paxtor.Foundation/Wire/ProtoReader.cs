@@ -5,8 +5,8 @@ using System.Text;
 namespace Paxtor.Foundation.Wire;
 
 /// <summary>
-/// Reads a protobuf message from a span, field by field. It is safe for bytes from the network: it checks every length,
-/// and throws only <see cref="WireFormatException"/>.
+/// Reads a protobuf message from a span, field by field. It is safe for untrusted input: it checks every length, and
+/// throws only <see cref="WireFormatException"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct ProtoReader
@@ -15,7 +15,7 @@ public ref struct ProtoReader
     private int position;
     private int wireType;
 
-    /// <summary>Makes a reader of a message.</summary>
+    /// <summary>Creates a reader for a message.</summary>
     /// <param name="data">The bytes of the message.</param>
     public ProtoReader(ReadOnlySpan<byte> data)
     {
@@ -30,11 +30,9 @@ public ref struct ProtoReader
     /// <summary>The wire type of the current field: 0 varint, 1 fixed64, 2 bytes, 5 fixed32.</summary>
     public readonly int WireType => wireType;
 
-    /// <summary>
-    /// Moves to the next field. Returns false at the end. After that, read the value of the field, or
-    /// <see cref="Skip"/> it.
-    /// </summary>
+    /// <summary>Advances to the next field. The caller must then read its value or call <see cref="Skip"/>.</summary>
     /// <param name="field">The field number.</param>
+    /// <returns>False at the end of the message.</returns>
     public bool Next(out int field)
     {
         if (position >= data.Length)
@@ -80,7 +78,7 @@ public ref struct ProtoReader
         return BinaryPrimitives.ReadUInt64LittleEndian(Take(8));
     }
 
-    /// <summary>Reads the value of a bytes or message field. It is a slice of the message.</summary>
+    /// <summary>Reads the value of a bytes or message field, without copying it.</summary>
     public ReadOnlySpan<byte> Bytes()
     {
         Expect(2);

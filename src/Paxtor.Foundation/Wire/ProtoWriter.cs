@@ -8,13 +8,11 @@ using System.Text;
 
 namespace Paxtor.Foundation.Wire;
 
-/// <summary>
-/// Writes protobuf messages (protobuf.dev, "Encoding") into a growing buffer, without an object for each message.
-/// </summary>
+/// <summary>Writes the protobuf wire format into a growable buffer, without allocating an object per message.</summary>
 /// <remarks>
-/// Write a nested message between <see cref="BeginMessage"/> and <see cref="EndMessage"/>. They reserve five bytes for
-/// its length, so that the message need not be measured before. A short message is moved, and its length takes one
-/// byte. The length of a longer one is a padded varint, which protobuf allows.
+/// Write a nested message between <see cref="BeginMessage"/> and <see cref="EndMessage"/>. Five bytes are reserved for
+/// its length, so it need not be measured first. A message under 128 bytes is then moved so that its length takes one
+/// byte; a longer one keeps a padded varint, which protobuf allows.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProtoWriter : IBufferWriter<byte>
@@ -32,11 +30,11 @@ public sealed class ProtoWriter : IBufferWriter<byte>
     private int position;
     private long refusedBytes;
 
-    /// <summary>Makes a writer.</summary>
+    /// <summary>Creates a writer.</summary>
     /// <param name="capacityBytes">The initial size of its buffer in bytes.</param>
     public ProtoWriter(int capacityBytes = 1024) => buffer = new byte[capacityBytes];
 
-    /// <summary>The number of written bytes.</summary>
+    /// <summary>The number of bytes written.</summary>
     public int Length => position;
 
     /// <summary>The written bytes. They are valid until the next write.</summary>
@@ -63,7 +61,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
     /// <summary>The size of the buffer.</summary>
     internal int CapacityBytes => buffer.Length;
 
-    /// <summary>Removes the written bytes, and keeps the buffer.</summary>
+    /// <summary>Discards the written bytes and keeps the buffer for reuse.</summary>
     public void Clear()
     {
         position = 0;
@@ -77,15 +75,15 @@ public sealed class ProtoWriter : IBufferWriter<byte>
             Refuse(NeededBytes);
     }
 
-    /// <summary>Removes the last bytes.</summary>
-    /// <param name="length">The new length, not above <see cref="Length"/>.</param>
+    /// <summary>Discards the bytes beyond the given length.</summary>
+    /// <param name="length">The new length, at most <see cref="Length"/>.</param>
     public void Truncate(int length)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan((uint)length, (uint)position, nameof(length));
         position = length;
     }
 
-    /// <summary>Writes a varint field. Omits it if it is zero, as in proto3.</summary>
+    /// <summary>Writes a varint field, unless it is zero, as in proto3.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The value.</param>
     public void UInt64(int field, ulong value)
@@ -94,7 +92,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
             UInt64Always(field, value);
     }
 
-    /// <summary>Writes a varint field, also if it is zero. For members of a oneof, and elements of a list.</summary>
+    /// <summary>Writes a varint field, even if it is zero. Use it for oneof members and repeated fields.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The value.</param>
     public void UInt64Always(int field, ulong value)
@@ -104,17 +102,17 @@ public sealed class ProtoWriter : IBufferWriter<byte>
         Varint(value);
     }
 
-    /// <summary>Writes an int64 field. Omits it if it is zero.</summary>
+    /// <summary>Writes an int64 field, unless it is zero.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The value.</param>
     public void Int64(int field, long value) => UInt64(field, (ulong)value);
 
-    /// <summary>Writes a bool field. Omits it if it is false.</summary>
+    /// <summary>Writes a bool field, unless it is false.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The value.</param>
     public void Bool(int field, bool value) => UInt64(field, value ? 1UL : 0UL);
 
-    /// <summary>Writes a fixed64 field. Omits it if it is zero.</summary>
+    /// <summary>Writes a fixed64 field, unless it is zero.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The value.</param>
     public void Fixed64(int field, ulong value)
@@ -123,7 +121,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
             Fixed64Always(field, value);
     }
 
-    /// <summary>Writes a fixed64 field, also if it is zero.</summary>
+    /// <summary>Writes a fixed64 field, even if it is zero.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The value.</param>
     public void Fixed64Always(int field, ulong value)
@@ -134,7 +132,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
         position += 8;
     }
 
-    /// <summary>Writes a bytes field. Omits it if it is empty.</summary>
+    /// <summary>Writes a bytes field, unless it is empty.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The bytes.</param>
     public void Bytes(int field, ReadOnlySpan<byte> value)
@@ -143,7 +141,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
             BytesAlways(field, value);
     }
 
-    /// <summary>Writes a bytes field, also if it is empty.</summary>
+    /// <summary>Writes a bytes field, even if it is empty.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The bytes.</param>
     public void BytesAlways(int field, ReadOnlySpan<byte> value)
@@ -155,7 +153,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
         position += value.Length;
     }
 
-    /// <summary>Writes a string field. Omits it if it is empty.</summary>
+    /// <summary>Writes a string field, unless it is empty.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The text.</param>
     public void String(int field, string value)
@@ -164,7 +162,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
             StringAlways(field, value);
     }
 
-    /// <summary>Writes a string field, also if it is empty.</summary>
+    /// <summary>Writes a string field, even if it is empty.</summary>
     /// <param name="field">The field number.</param>
     /// <param name="value">The text.</param>
     public void StringAlways(int field, string value)
@@ -179,7 +177,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
         position += Encoding.UTF8.GetBytes(value, buffer.AsSpan(position));
     }
 
-    /// <summary>Begins a nested message. Call <see cref="EndMessage"/> at its end.</summary>
+    /// <summary>Begins a nested message, which must be completed with <see cref="EndMessage"/>.</summary>
     /// <param name="field">The field number.</param>
     /// <returns>A mark for <see cref="EndMessage"/>.</returns>
     public int BeginMessage(int field)
@@ -190,7 +188,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
         return position;
     }
 
-    /// <summary>Ends a nested message.</summary>
+    /// <summary>Completes a nested message by writing its length.</summary>
     /// <param name="mark">The result of <see cref="BeginMessage"/>.</param>
     public void EndMessage(int mark)
     {
@@ -213,7 +211,7 @@ public sealed class ProtoWriter : IBufferWriter<byte>
         target[LengthBytes - 1] = (byte)length;
     }
 
-    /// <summary>Appends encoded bytes without a change.</summary>
+    /// <summary>Appends bytes that are already encoded.</summary>
     /// <param name="value">The bytes.</param>
     public void Raw(ReadOnlySpan<byte> value)
     {
