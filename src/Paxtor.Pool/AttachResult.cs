@@ -3,9 +3,9 @@ namespace Paxtor;
 /// <summary>The result of <see cref="IPool.AttachAsync"/>.</summary>
 public enum AttachResult
 {
-    /// <summary>The node is a member now.</summary>
+    /// <summary>The node has joined the pool.</summary>
     Attached = 0,
 
-    /// <summary>The node was a member already.</summary>
+    /// <summary>The node was already a member of the pool.</summary>
     AlreadyAttached = 1,
 }

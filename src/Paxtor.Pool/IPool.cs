@@ -3,16 +3,24 @@ using Paxtor.Foundation;
 
 namespace Paxtor;
 
-/// <summary>A pool of nodes, as seen from one of its members. Thread-safe.</summary>
+/// <summary>Runs jobs on the members of a worker pool. Thread-safe.</summary>
 /// <remarks>
-/// <para>A job's method can be static or an instance method. The instance is sent with the job, unless it is
-/// <c>JobContext.Service&lt;T&gt;()</c> or a variable of an interface type: both stand for a service of the worker.
-/// Static fields are not sent, and each worker has its own.</para>
-/// <para>A job runs in a read-only copy of the culture, and in the UI culture, of the code that starts it. A member
-/// that does not have them keeps only the formats of numbers, short dates and times.</para>
+/// <para>A job is a lambda with a single call of a public or internal method, synchronous or async. Its arguments are
+/// evaluated by the caller and, like the result, must be serializable. The target of an instance method is sent with
+/// the job, unless it is <c>JobContext.Service&lt;T&gt;()</c> or a variable of an interface type: both resolve to a
+/// service on the worker. Static fields are not sent, and <c>Main</c> does not run on workers.</para>
+/// <para>A job runs on the member with the lowest expected load. If it has been queued there for a second while other
+/// workers are idle, it is placed again, once.</para>
+/// <para>A job gets a read-only copy of its caller's culture, including customized formats, and the caller's UI
+/// culture. A member that lacks the culture, for example without ICU, keeps only the formats of numbers, short dates
+/// and times; the caller logs one warning unless the culture is English. Other code on a worker has the cultures of the
+/// code that started the pool. The time zone is the host's.</para>
 /// <para>Output of a job's child processes and of native code is forwarded like its console output, unless jobs with
-/// different outputs are running on that worker. Then it goes to <c>~/.paxtor.worker.out.HOST</c> there, like all
-/// that is printed outside jobs. Further workers on a host add <c>.2</c> and so on to that name.</para>
+/// different outputs are running on that worker. In that case it goes to <c>~/.paxtor.worker.out.HOST</c> on the
+/// worker's host, like all output outside jobs. Further workers on a host append <c>.2</c> and so on to that
+/// name.</para>
+/// <para>An argument or result is limited to 2 GiB, a customized culture to 16 KiB, nesting in the lambda to 1,000
+/// levels, and nesting of generic types to 32.</para>
 /// </remarks>
 public partial interface IPool
 {
@@ -25,42 +33,43 @@ public partial interface IPool
     /// <summary>The name of the master's node in the pool.</summary>
     string Master { get; }
 
-    /// <summary>The processes of the pool's nodes. Use them to monitor, link or end jobs by their pids.</summary>
+    /// <summary>The actor API of the pool's nodes. Use it to monitor, link or stop jobs by pid.</summary>
     IProcesses Processes { get; }
 
     /// <summary>
     /// Adds a running node of the application's cluster to the pool. That node must have been started with
     /// <c>AddPaxtorPoolMember()</c>.
     /// </summary>
-    /// <param name="node">The node's name in that cluster. If it is a member already, its name in the pool.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="node">The node's name in that cluster, or in the pool if it is already a member.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="PoolException">The node cannot be attached. The message says why.</exception>
     Task<AttachResult> AttachAsync(string node, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Drains a worker or an attached node: it gets no new jobs, finishes those that run or wait there, and then leaves
-    /// the pool. Returns when it has left; a job that drains its own member does not wait. A worker has also ended
-    /// then, and is not started again unless <see cref="WorkerPool.StartWorkersAsync"/> names its host. An attached
-    /// node goes on running.
+    /// Drains a worker or an attached node: it accepts no new jobs, finishes its running and queued jobs, and leaves
+    /// the pool.
     /// </summary>
     /// <remarks>
-    /// A job that is pinned to the node by <see cref="JobOptions.Node"/> is rejected with a
+    /// <para>The call completes once the member has left; a job that drains its own member does not wait. By then a
+    /// worker has exited, and it is not restarted unless you pass its host to
+    /// <see cref="WorkerPool.StartWorkersAsync"/>. An attached node keeps running.</para>
+    /// <para>A new job that is pinned to the node by <see cref="JobOptions.Node"/> is rejected with a
     /// <see cref="PoolException"/>. After a master failover, the next master completes the drain. If the worker crashes
-    /// meanwhile, its jobs fail or are rerun as usual.
+    /// meanwhile, its jobs fail or are rerun as usual.</para>
     /// </remarks>
     /// <param name="node">The name of the node in the pool.</param>
-    /// <param name="cancellationToken">Ends the wait. The node is drained all the same.</param>
+    /// <param name="cancellationToken">Cancels the wait. The node is still drained.</param>
     /// <exception cref="PoolException">
-    /// The node cannot be drained. It is no member, or the master, or the last member that could run its jobs.
+    /// The node is not a member, is the master, or is the last member that could run its jobs.
     /// </exception>
     Task DrainAsync(string node, CancellationToken cancellationToken = default) =>
         throw DefaultMember.NotSupported(this, nameof(DrainAsync));
 
     /// <summary>
-    /// Stops the pool. Running jobs end, and so do all workers that the master started. Attached nodes leave the pool
-    /// and go on running.
+    /// Stops the pool. Running jobs are cancelled and workers exit, while attached nodes leave the pool and keep
+    /// running.
     /// </summary>
-    /// <param name="cancellationToken">Ends the wait, not the stop.</param>
+    /// <param name="cancellationToken">Cancels the wait. The pool still stops.</param>
     Task StopAsync(CancellationToken cancellationToken = default);
 
     // A job is one method call, written as a lambda: () => Frames.Render(42). The method and the values of its
@@ -69,19 +78,19 @@ public partial interface IPool
     // worker (JobContext.Service{T}, or a variable whose type is an interface), or on a copy of an object that can be
     // sent.
 
-    /// <summary>Starts a job on the member with the least expected load.</summary>
+    /// <summary>Starts a job on the least loaded member, without waiting for it to complete.</summary>
     /// <remarks>
     /// A spawned job is never rerun: <see cref="JobOptions.RunAgainWhenLost"/> and
     /// <see cref="JobOptions.RunAgainWhenFailed"/> have no effect.
     /// </remarks>
     /// <param name="job">The method call.</param>
-    /// <param name="options">The options. Null for the defaults.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the wait for the start. If the job has started, or still starts, its exit is requested.
+    /// Cancels the wait for the start. If the job has started or starts later, it is asked to exit.
     /// </param>
     /// <returns>
-    /// The job's process. It can be monitored, linked and ended. An exception of the job is in its exit reason, and in
-    /// its error output.
+    /// The job's pid, with which you can monitor, link or stop it. If the job throws, the exception appears in its exit
+    /// reason and its error output.
     /// </returns>
     /// <exception cref="JobCaptureException">The call cannot be sent.</exception>
     /// <exception cref="JobCodeException">No member has the job's code, or can load it.</exception>
@@ -107,28 +116,29 @@ public partial interface IPool
     );
 
     /// <summary>
-    /// Starts a job that is linked to a process from its first moment on. When one of them ends, the other ends too, or
-    /// handles the exit (<see cref="ProcessContext.Link"/>).
+    /// Starts a job and atomically links it to an actor. When either exits, the other exits too or handles the exit;
+    /// see <see cref="ProcessContext.Link"/>.
     /// </summary>
     /// <remarks>
-    /// The process may belong to the application's own cluster. When the job ends, it gets the job's pid and reason, as
-    /// with any link. The reason is <see cref="ExitReason.NoConnection"/> if the job's member or the pool has ended.
-    /// <see cref="ProcessContext.Unlink"/> removes the link. That cluster can use the pid for nothing else: monitor or
-    /// end the job by <see cref="Processes"/>. In the job, <see cref="ProcessContext.Parent"/> is a process of the
-    /// pool's network that stands for the caller.
+    /// <para>The actor may belong to the application's own cluster. When the job exits, the actor receives the job's
+    /// pid and exit reason, as with any link. The reason is <see cref="ExitReason.NoConnection"/> if the job's member
+    /// or the pool has stopped.</para>
+    /// <para>In the application's cluster, the pid works only with <see cref="ProcessContext.Unlink"/>; monitor or stop
+    /// the job through <see cref="Processes"/>. Inside the job, <see cref="ProcessContext.Parent"/> is an actor in the
+    /// pool that represents the caller.</para>
     /// </remarks>
     /// <param name="caller">
-    /// A process whose node runs in this program. It belongs to the application's cluster, is a job
-    /// (<see cref="JobContext.Process"/>), or was started through <see cref="Processes"/>.
+    /// An actor in this process: one of the application's cluster, a job (<see cref="JobContext.Process"/>), or one
+    /// started through <see cref="Processes"/>.
     /// </param>
     /// <param name="job">The method call.</param>
-    /// <param name="options">The options. Null for the defaults.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the wait for the start. If the job has started, or still starts, its exit is requested.
+    /// Cancels the wait for the start. If the job has started or starts later, it is asked to exit.
     /// </param>
-    /// <returns>The job's process.</returns>
+    /// <returns>The job's pid.</returns>
     /// <exception cref="JobCaptureException">
-    /// The call cannot be sent. If its code cannot be loaded, the job ends instead.
+    /// The call cannot be sent. If its code cannot be loaded, the job exits instead.
     /// </exception>
     /// <exception cref="JobLostException">The member was lost before it replied.</exception>
     ValueTask<Pid> SpawnLinkAsync(
@@ -155,22 +165,23 @@ public partial interface IPool
     );
 
     /// <summary>
-    /// Runs a job on the member with the least expected load, and waits for its end. By then all its output was shown.
+    /// Runs a job on the least loaded member, and waits until it has completed and all its output has been written.
     /// </summary>
     /// <remarks>
-    /// Cancelling <c>cancellationToken</c> ends the call at once, while the job may still be running. Cancelling a
-    /// token that is only an argument in the lambda makes the call wait until the job has stopped, or until the pool
-    /// gives up on it (<see cref="PoolOptions.JobExitTimeout"/>). A job that a member has certainly not started goes to
-    /// another member.
+    /// If <c>cancellationToken</c> is cancelled, the call returns immediately, while the job may still be running. If
+    /// you cancel a token that is only an argument in the lambda, the call waits until the job has stopped or the pool
+    /// gives up on it (<see cref="PoolOptions.JobExitTimeout"/>). A job that a member has certainly not started is sent
+    /// to another member.
     /// </remarks>
     /// <param name="job">The method call.</param>
-    /// <param name="options">The options. Null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the wait, and requests the job's exit.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait, and asks the job to exit.</param>
     /// <exception cref="JobCaptureException">The call cannot be sent.</exception>
     /// <exception cref="JobCodeException">No member has the job's code, or can load it.</exception>
     /// <exception cref="JobFaultedException">The job threw an exception.</exception>
-    /// <exception cref="JobEndedException">The job's exit was requested before it had a result.</exception>
-    /// <exception cref="JobLostException">The member was lost. It is unknown how far the job came.</exception>
+    /// <exception cref="JobEndedException">The job was asked to exit before it had a result.</exception>
+    /// <exception cref="JobLostException">The member was lost, and the job's progress is unknown.</exception>
+    /// <exception cref="JobTimeoutException">The job exceeded <see cref="JobOptions.Timeout"/>.</exception>
     Task RunAsync(Expression<Action> job, JobOptions? options = null, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="RunAsync(Expression{Action}, JobOptions?, CancellationToken)"/>
@@ -211,14 +222,18 @@ public partial interface IPool
     );
 
     /// <summary>
-    /// Runs a job for each input: <c>pool.MapAsync(frames, frame => Frames.Render(frame))</c>. Gives the results in the
-    /// order in which the jobs end. A member gets a job only when it has a free processor. A failed job does not end
-    /// the others. Leaving the loop, or cancelling, requests the exit of all running jobs.
+    /// Runs a job for each input and yields the results in completion order:
+    /// <c>pool.MapAsync(frames, frame =&gt; Frames.Render(frame))</c>.
     /// </summary>
     /// <remarks>
-    /// <para>An argument that does not depend on the input is serialized once, when the map starts, and a large one is
-    /// sent once per worker. Each job deserializes its own copy, unless the parameter's type is read-only. Then the
-    /// jobs of a worker share one copy of a large argument.</para>
+    /// <para>A failed job does not stop the others. Leaving the loop or cancelling asks all running jobs to exit. By
+    /// default, the jobs of a lost worker are rerun, so make them idempotent.</para>
+    /// <para>An input is read when a slot is free, and a few more if jobs take only milliseconds. No jobs start while
+    /// 128 MiB of results are unread, and no inputs are read while 128 MiB of jobs await a retry.</para>
+    /// <para>An argument that does not depend on the input is serialized once, when the map starts. A large one is sent
+    /// once per worker, which caches such values in up to an eighth of its memory and evicts the least recently used.
+    /// The worker's jobs share one copy of it if the parameter's type is read-only. Otherwise each job deserializes its
+    /// own, and the caller logs one warning if 10 consecutive jobs get the same value of 1 MB or more.</para>
     /// <para>Read-only types are strings, <c>ReadOnlyMemory&lt;T&gt;</c>, immutable collections and interfaces such as
     /// <c>IReadOnlyList&lt;T&gt;</c> whose elements are read-only, and classes with only read-only fields of such
     /// types. For any other type that jobs only read, mark the type or the parameter with
@@ -227,13 +242,12 @@ public partial interface IPool
     /// <typeparam name="TIn">The type of the inputs.</typeparam>
     /// <typeparam name="TOut">The type of the results.</typeparam>
     /// <param name="inputs">
-    /// The inputs. They are read one at a time, when a slot is free, on any thread. They may block: results arrive
-    /// meanwhile. If the map ends while they block, it waits at most 200 ms; the input that comes then is dropped, and
-    /// the enumerator is disposed of.
+    /// The inputs, which are read one at a time, on any thread. The enumerator may block; results arrive meanwhile. A
+    /// map that stops waits at most 200 ms for a blocked enumerator, whose next input is dropped before it is disposed.
     /// </param>
     /// <param name="job">The method call.</param>
-    /// <param name="options">The options. Null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the enumeration and the running jobs.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the enumeration and the running jobs.</param>
     /// <exception cref="JobCaptureException">The call cannot be sent.</exception>
     IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         IEnumerable<TIn> inputs,
@@ -259,19 +273,17 @@ public partial interface IPool
     ) => throw DefaultMember.NotSupported(this, "MapAsync for jobs that return a ValueTask");
 
     /// <summary>
-    /// All nodes of the pool with their loads, as this member knows them. The master is the first. The others follow in
-    /// the order of joining.
+    /// The pool's members and their loads, as known to this member: first the master, then the others in the order in
+    /// which they joined.
     /// </summary>
     IReadOnlyList<PoolMember> Members { get; }
 
-    /// <summary>
-    /// Returns the node with the least expected load. This is the load that it last reported, plus the jobs that were
-    /// placed there since, minus the work that it should have done since. The call counts as a job that is placed
-    /// there. It uses only what this member knows, and not the network.
-    /// The node can be the master or an attached node. They run only marked jobs of other members
-    /// (<see cref="PoolJobAttribute"/>).
-    /// </summary>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Returns the name of the member with the lowest expected load, without a network round trip.</summary>
+    /// <remarks>
+    /// The call counts as a job placed on that member; see <see cref="PoolMember.ExpectedLoad"/>. The result can be the
+    /// master or an attached node, which restrict the jobs they accept; see <see cref="PoolJobAttribute"/>.
+    /// </remarks>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="PoolException">No member takes jobs.</exception>
     ValueTask<string> GetNodeAsync(CancellationToken cancellationToken = default);
 }

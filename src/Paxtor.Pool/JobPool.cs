@@ -11,7 +11,9 @@ using Paxtor.Pools;
 
 namespace Paxtor;
 
-/// <summary>The pool as one of its members sees it.</summary>
+/// <summary>
+/// Implements <see cref="IPool"/> for one member. To start a pool, use <see cref="WorkerPool.StartAsync"/>.
+/// </summary>
 public class JobPool : Pooling.Jobs.JobPool, IPool
 {
     private static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(1);

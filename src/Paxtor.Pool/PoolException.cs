@@ -2,7 +2,7 @@ using Paxtor.Foundation.Text;
 
 namespace Paxtor;
 
-/// <summary>A pool, or one of its members, cannot do what was requested. The message says why.</summary>
+/// <summary>Thrown when a worker pool operation fails. Also the base class of the exceptions for jobs.</summary>
 /// <param name="message">The problem, and what to do.</param>
 /// <param name="innerException">The cause, if known.</param>
 public class PoolException(string message, Exception? innerException = null)

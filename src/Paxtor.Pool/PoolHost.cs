@@ -4,44 +4,48 @@ using Paxtor.Pool.Workers;
 
 namespace Paxtor;
 
-/// <summary>A host for workers.</summary>
-/// <param name="Name">Its name or address. No remote shell is used if it is this machine.</param>
+/// <summary>A machine on which a pool starts workers.</summary>
+/// <param name="Name">
+/// The host name or address, optionally as <c>user@host</c>. No remote shell is used for this machine.
+/// </param>
 /// <param name="Slots">
-/// How many jobs may run there at the same time. Null, the default, for as many as it has processors.
+/// The number of jobs that may run there concurrently, from 1 to 100,000. The default is null, for one per processor.
 /// </param>
 public sealed record PoolHost(string Name, int? Slots = null)
 {
     /// <summary>Creates a host with several workers: <c>new PoolHost("render1", Workers: 2)</c>.</summary>
     /// <remarks>
-    /// Without a parameter between, it would capture <c>new PoolHost("render1", 2)</c>. With an <c>int</c>, F# could
-    /// not choose between it and the property in <c>PoolHost("render1", Workers = 2)</c>.
+    /// The unused parameter keeps <c>new PoolHost("render1", 2)</c> from binding to this overload. The count is a
+    /// <c>long</c> so that F# can tell it from the property in <c>PoolHost("render1", Workers = 2)</c>.
     /// </remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public PoolHost(string Name, [Optional] ValueTuple unused, long Workers)
         : this(Name) => this.Workers = checked((int)Workers);
 
-    /// <summary>
-    /// Creates a host whose name is still to be set. Configuration binding and JSON cannot choose between the other
-    /// constructors.
-    /// </summary>
+    /// <summary>Creates a host with an empty name, for configuration binding and JSON deserialization.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public PoolHost()
         : this(string.Empty) { }
 
     /// <summary>
-    /// The number of worker processes. They divide the slots and the memory. The default is 1. A job that ends its
-    /// process ends only those that run beside it there.
+    /// The number of worker processes, from 1 to 1,000 and at most <see cref="Slots"/> if that is set. The default is
+    /// 1.
     /// </summary>
+    /// <remarks>
+    /// The workers divide the host's slots and memory. A job that crashes its process affects only the jobs on that
+    /// worker.
+    /// </remarks>
     public int Workers { get; init; } = 1;
 
     /// <summary>
-    /// The memory for jobs that say how much they need, in bytes. Null, the default, for all that the host has.
+    /// The memory available to jobs that set <see cref="JobOptions.MemoryBytes"/>, in bytes, zero or more. The default
+    /// is null, for all of the host's memory.
     /// </summary>
     public long? MemoryBytes { get; init; }
 
     /// <summary>
-    /// What the host has, in words of your choice, such as <c>gpu</c>. Jobs ask for it by
-    /// <see cref="JobOptions.Labels"/>.
+    /// Labels of your choice, such as <c>gpu</c>, that jobs can require with <see cref="JobOptions.Labels"/>. The
+    /// default is none.
     /// </summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 

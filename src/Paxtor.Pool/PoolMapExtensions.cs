@@ -3,9 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace Paxtor;
 
-/// <summary>Maps over inputs that arrive asynchronously.</summary>
+/// <summary>Provides <c>MapAsync</c> for asynchronous sequences of inputs.</summary>
 /// <remarks>
-/// As methods of <see cref="IPool"/>, they would make calls ambiguous whose inputs are both kinds of sequence.
+/// These are extension methods so that a call is not ambiguous if its inputs implement both kinds of sequence.
 /// </remarks>
 public static class PoolMapExtensions
 {
@@ -16,10 +16,10 @@ public static class PoolMapExtensions
     /// <typeparam name="TIn">The type of the inputs.</typeparam>
     /// <typeparam name="TOut">The type of the results.</typeparam>
     /// <param name="pool">The pool.</param>
-    /// <param name="inputs">The inputs. The token of their enumerator is cancelled when the map ends.</param>
+    /// <param name="inputs">The inputs. Their enumerator's token is cancelled when the map stops.</param>
     /// <param name="job">The method call.</param>
-    /// <param name="options">The options. Null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the enumeration and the running jobs.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the enumeration and the running jobs.</param>
     /// <exception cref="JobCaptureException">The call cannot be sent.</exception>
     public static IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         this IPool pool,

@@ -1,14 +1,14 @@
 namespace Paxtor;
 
-/// <summary>A node of a pool, as one of its members knows it.</summary>
-/// <param name="Node">Its name, <c>name@host</c>.</param>
-/// <param name="Kind">The way in which it joined the pool.</param>
+/// <summary>A snapshot of a pool member and its load, as known to the local member.</summary>
+/// <param name="Node">The member's name, <c>name@host</c>.</param>
+/// <param name="Kind">The member's role in the pool.</param>
 /// <param name="Load">
-/// The run queue in its last report: jobs that are ready to run, but not running. Null until the first report.
+/// The last reported run queue length: jobs that are ready to run, but not running. Null until the first report.
 /// </param>
 /// <param name="ExpectedLoad">
-/// The run queue that is expected there now: the last report, plus the jobs that were placed there since, minus the
-/// work that it should have done since. Null until the first report. Until then, the node counts as loaded.
+/// The estimated run queue length: the last report, plus the jobs placed since, minus those probably completed. Until
+/// the first report it is null, and the member counts as loaded.
 /// </param>
 /// <param name="Reported">The time of the last report. Null until the first one.</param>
 public sealed record PoolMember(

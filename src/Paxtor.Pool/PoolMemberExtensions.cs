@@ -7,14 +7,13 @@ namespace Paxtor;
 public static class PoolMemberExtensions
 {
     /// <summary>
-    /// Allows the master of a pool to attach the application's node. Both must be in the same cluster
-    /// (<see cref="IPool.AttachAsync"/>).
+    /// Allows a pool master in the same cluster to attach this application's node with <see cref="IPool.AttachAsync"/>.
     /// </summary>
     /// <param name="services">The application's services. <c>AddPaxtor</c> must be called as well.</param>
     /// <param name="acceptCode">
-    /// Whether the node runs any code that a member of the pool sends, with all rights of the application's process, as
-    /// a worker does. Every node of the cluster can attach it to a pool. The default is false: the node runs only
-    /// methods of its own program that are marked with <see cref="PoolJobAttribute"/>.
+    /// Whether the node runs any code that a pool member sends, with the privileges of the application's process. Every
+    /// cluster member that may start actors can then run code on it. The default is false: the node runs only
+    /// <see cref="PoolJobAttribute"/> methods of its own build.
     /// </param>
     public static IServiceCollection AddPaxtorPoolMember(this IServiceCollection services, bool acceptCode = false) =>
         acceptCode ? services.AddProcess<CodeAcceptingMember>() : services.AddProcess<AttachedMember>();

@@ -1,25 +1,22 @@
 namespace Paxtor;
 
-/// <summary>The way in which a node joined a pool.</summary>
+/// <summary>The role of a member in a pool.</summary>
 public enum PoolMemberKind
 {
     /// <summary>
-    /// The node that started the pool. The pool ends with it, unless <see cref="PoolOptions.MasterFailover"/> is set.
-    /// Then it is the standby that has taken its place.
+    /// The node that started the pool, or the standby that has taken over. The pool stops with it unless
+    /// <see cref="PoolOptions.MasterFailover"/> is set.
     /// </summary>
     Master = 0,
 
-    /// <summary>A worker that the master started. It ends with the pool.</summary>
+    /// <summary>A worker process that the master started. It exits when the pool stops.</summary>
     Worker = 1,
 
-    /// <summary>
-    /// An attached node of the application's cluster. When the pool ends, the node leaves it and goes on running.
-    /// </summary>
+    /// <summary>An attached node of the application's cluster. It keeps running when the pool stops.</summary>
     Attached = 2,
 
     /// <summary>
-    /// A process that takes no jobs, and takes the master's place when that is lost
-    /// (<see cref="PoolOptions.MasterFailover"/>).
+    /// A process that runs no jobs and takes over if the master is lost; see <see cref="PoolOptions.MasterFailover"/>.
     /// </summary>
     Standby = 3,
 }

@@ -1,48 +1,68 @@
 namespace Paxtor;
 
-/// <summary>The settings of a pool. They are read once, at its start.</summary>
+/// <summary>Options for a <see cref="WorkerPool"/>. They are read once, when the pool starts.</summary>
+/// <example>
+/// <code>
+/// PoolOptions options = new()
+/// {
+///     Name = "render",
+///     Hosts =
+///     [
+///         new PoolHost("render1.example"),
+///         new PoolHost("render2.example", 16) { Workers = 4, Labels = ["gpu"] },
+///     ],
+///     FilesDirectory = "/srv/frames",
+/// };
+/// await using WorkerPool pool = await WorkerPool.StartAsync(options);
+/// </code>
+/// </example>
 public sealed class PoolOptions
 {
     private TimeSpan? masterGrace;
 
     /// <summary>
-    /// The first part of the names of the pool's nodes. A worker is called <c>name@host</c>. Further workers on the
-    /// same host are called <c>name-2@host</c> and so on. The default is <c>pool</c>.
+    /// The pool's name: 1 to 40 ASCII letters, digits, <c>-</c>, <c>_</c> or <c>.</c>. The default is <c>pool</c>.
     /// </summary>
+    /// <remarks>A host's first worker is called <c>name@host</c>, the next <c>name-2@host</c>, and so on.</remarks>
     public string Name { get; set; } = "pool";
 
     /// <summary>
-    /// The file with the hosts for workers. By default this is the first file called <c>.hosts.paxtor</c> or
-    /// <c>.hosts.erlang</c> in the working directory, then in the home directory, then beside the program.
+    /// The path of the file that lists the worker hosts. The default is the first <c>.hosts.paxtor</c> or
+    /// <c>.hosts.erlang</c> in the working directory, the home directory or the program's directory.
     /// </summary>
-    /// <remarks>A host that is listed twice gets the workers of both lines, and the slots that they state.</remarks>
+    /// <remarks>
+    /// <para>Each line has a host and optionally its slots and other resources, such as
+    /// <c>user@render3.example 16 workers=4 memory=64G labels=gpu,ssd</c>. A number after a colon is a slot count,
+    /// never a port. The file is limited to 1 MiB.</para>
+    /// <para>A host that is listed twice with the same user gets the workers of both lines, and the sum of the slot
+    /// counts that they state.</para>
+    /// </remarks>
     public string? HostsFile { get; set; }
 
-    /// <summary>
-    /// The hosts for workers. Null, the default, for the hosts in the file. An empty list starts no workers, for a pool
-    /// of attached nodes.
-    /// </summary>
+    /// <summary>The worker hosts. The default is null, which reads them from the hosts file.</summary>
+    /// <remarks>
+    /// An empty list starts no workers, for a pool of attached nodes. Cannot be combined with <see cref="HostsFile"/>.
+    /// </remarks>
     public IReadOnlyList<PoolHost>? Hosts { get; set; }
 
     /// <summary>
     /// Extra command-line arguments for the workers. Jobs read them from
     /// <see cref="System.Environment.GetCommandLineArgs"/>. The default is none.
     /// </summary>
+    /// <remarks>Other users of a host can read arguments, so put secrets into <see cref="Environment"/>.</remarks>
     public IReadOnlyList<string> Arguments { get; set; } = [];
 
     /// <summary>
-    /// The directory in which the workers start, an absolute path that exists on each host. Null, the default, for the
-    /// master's directory on this machine, and for the home directory on others.
+    /// The workers' working directory: an absolute path that exists on every host. The default is null, which uses the
+    /// master's working directory on this machine and the home directory on others.
     /// </summary>
     public string? WorkingDirectory { get; set; }
 
-    /// <summary>
-    /// Environment variables of the workers, by name. They are sent over standard input, so values may be secret. They
-    /// are added to the environment that the remote shell gives, or on this machine to the master's. The default is
-    /// none.
-    /// </summary>
+    /// <summary>Additional environment variables for the workers. The default is none.</summary>
     /// <remarks>
-    /// Workers on this machine do not inherit <c>DOTNET_STARTUP_HOOKS</c> or variables that start with <c>PAXTOR</c>.
+    /// They are sent over standard input, so they may contain secrets. They are added to the remote shell's
+    /// environment, or to the master's for workers on this machine, which do not inherit <c>DOTNET_STARTUP_HOOKS</c> or
+    /// variables that start with <c>PAXTOR</c>. Names consist of ASCII letters, digits and <c>_</c>.
     /// </remarks>
     public IReadOnlyDictionary<string, string> Environment { get; set; } = new Dictionary<string, string>();
 
@@ -51,22 +71,22 @@ public sealed class PoolOptions
     /// and the command. The default is <c>ssh</c>.
     /// </summary>
     /// <remarks>
-    /// Each worker's connection stays open, so that the master sees the worker exit at once. A worker keeps running if
-    /// only that connection breaks.
+    /// Each worker's connection stays open, so that the master notices the worker's exit immediately. A worker keeps
+    /// running if only that connection breaks. Login scripts may print anything, but must not read standard input.
     /// </remarks>
     public string RemoteShell { get; set; } = "ssh";
 
     /// <summary>
-    /// The arguments of the remote shell before the host. The default are the options that make ssh fail instead of
-    /// asking (<c>-T -o BatchMode=yes -o ConnectTimeout=10</c>), and keep its connection alive while the worker runs
+    /// The remote shell's arguments that precede the host. By default, ssh fails instead of prompting
+    /// (<c>-T -o BatchMode=yes -o ConnectTimeout=10</c>) and keeps its connection alive
     /// (<c>-o ServerAliveInterval=15</c>).
     /// </summary>
     public IReadOnlyList<string> RemoteShellArguments { get; set; } =
     ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"];
 
     /// <summary>
-    /// The path of <c>dotnet</c> on the hosts. Null, the default, for the one in the path there, or in the usual
-    /// places.
+    /// The path of <c>dotnet</c> on the hosts. The default is null, which searches each host's <c>PATH</c> and the
+    /// usual install locations.
     /// </summary>
     /// <remarks>
     /// Workers need an installed runtime even if the program is self-contained, including those on this machine.
@@ -74,57 +94,75 @@ public sealed class PoolOptions
     public string? DotNet { get; set; }
 
     /// <summary>
-    /// The name or address by which workers reach the master. The default is <c>localhost</c> if all workers are on
-    /// this machine, and otherwise this machine's host name. A worker that cannot connect to that default tries the
-    /// address that its ssh connection comes from.
+    /// The host name or address at which workers reach the master. The default is <c>localhost</c> if all initial
+    /// workers are on this machine and <see cref="Node"/> is not set, and otherwise this machine's host name.
     /// </summary>
     /// <remarks>
-    /// If all workers are on this machine and neither this nor <see cref="Node"/> is set, members authenticate with the
-    /// pool's secret but do not encrypt, since only root can read or change loopback traffic. Set it to
-    /// <c>127.0.0.1</c> to use TLS there too.
+    /// <para>Set it if you add remote hosts to a local pool later. A worker that cannot connect to the default name
+    /// tries the address that its ssh connection comes from.</para>
+    /// <para>If all workers are on this machine and neither this nor <see cref="Node"/> is set, members authenticate
+    /// with the pool's secret but do not encrypt, since only root can read or change loopback traffic. Set it to
+    /// <c>127.0.0.1</c> to use TLS there too.</para>
     /// </remarks>
     public string? Host { get; set; }
 
     /// <summary>
-    /// The node of the application's cluster, for <see cref="IPool.AttachAsync"/>. It sends the pool's secret to the
-    /// node that is attached. If a node of that cluster has the name of a worker, it is attached, and the worker is not
-    /// started. Null, the default, if no node is attached.
+    /// This process's node in the application's cluster, which <see cref="IPool.AttachAsync"/> requires. The default is
+    /// null.
     /// </summary>
+    /// <remarks>
+    /// The pool's secret reaches attached nodes through this node. If a node of that cluster has the name of a worker,
+    /// it is attached instead of starting that worker.
+    /// </remarks>
     public PaxtorNode? Node { get; set; }
 
     /// <summary>
-    /// Shows what jobs print that the master's program starts outside of jobs. The default is standard output.
+    /// Receives the console output of jobs that the master's program starts from outside any job. The default is null,
+    /// which uses standard output.
     /// </summary>
     public TextWriter? Output { get; set; }
 
     /// <summary>
-    /// The directory on the master in which jobs may read, write and delete files (<see cref="JobContext.Files"/>).
-    /// Every member of the pool can do so. Null, the default, shares no files. Only if all workers are on this machine,
-    /// and neither <see cref="Host"/> nor <see cref="Node"/> is set, it shares the working directory, with a warning.
+    /// An existing directory on the master in which every member's jobs may read, write and delete files through
+    /// <see cref="JobContext.Files"/>. The default is null, which shares no files except in a local-only pool.
     /// </summary>
+    /// <remarks>
+    /// If all workers are on this machine and neither <see cref="Host"/> nor <see cref="Node"/> is set, the pool falls
+    /// back to the working directory, with a warning.
+    /// </remarks>
     public string? FilesDirectory { get; set; }
 
     /// <summary>
-    /// The maximum length of a file that a job writes on the master, in bytes. The default is 16 GiB.
+    /// The maximum size of a file that a job writes on the master, in bytes, zero or more. The default is 16 GiB.
     /// </summary>
+    /// <remarks>A write beyond the limit throws an <see cref="IOException"/>.</remarks>
     public long FileBytesMax { get; set; } = 16L << 30;
 
     /// <summary>
-    /// Whether the master's own node runs jobs: those that its own program starts, and for other members methods that
-    /// are marked with <see cref="PoolJobAttribute"/>. A job that ends its process then ends this program. Null, the
-    /// default, only if the pool starts without workers; otherwise it runs only the single jobs that its own program
-    /// pins to it with <see cref="JobOptions.Node"/>, with a warning.
+    /// Whether jobs are placed on the master. The default is null: only if the pool starts without workers, because a
+    /// job could crash the master's process.
     /// </summary>
+    /// <remarks>
+    /// The master runs any job of its own program, but only <see cref="PoolJobAttribute"/> methods for other members.
+    /// With null, a master that has workers still runs single jobs that its own program pins to it with
+    /// <see cref="JobOptions.Node"/>, with a warning.
+    /// </remarks>
     public bool? MasterTakesJobs { get; set; }
 
-    /// <summary>The time between two load reports of a member whose load changes. The default is 2 s.</summary>
+    /// <summary>
+    /// The interval at which a member reports a changing load, from 10 ms to 1 hour. The default is 2 s.
+    /// </summary>
     public TimeSpan ReportInterval { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How long a worker may be without contact with the master before it ends itself, with all its child processes. At
-    /// least 1 s. The default is 10 s. A worker that sees that the master's process is gone ends at once. With
-    /// <see cref="MasterFailover"/>, it is the time to find the next master: at least 10 s, and 20 s by default.
+    /// How long a worker may be out of contact with the master before it exits and kills its child processes, from 1 s
+    /// to 1 hour. The default is 10 s, or 20 s with <see cref="MasterFailover"/>.
     /// </summary>
+    /// <remarks>
+    /// A worker exits immediately if it detects that the master's process is gone. With <see cref="MasterFailover"/>,
+    /// this is the time to find the next master, and must be at least 10 s. If a worker's machine fails, its jobs are
+    /// rerun no sooner than this time plus 2 s.
+    /// </remarks>
     public TimeSpan MasterGrace
     {
         get => masterGrace ?? TimeSpan.FromSeconds(MasterFailover ? 20 : 10);
@@ -132,36 +170,39 @@ public sealed class PoolOptions
     }
 
     /// <summary>
-    /// Whether the pool goes on when its master is lost. Then the pool starts two more processes, which take no jobs:
-    /// standbys, on the first two hosts if there are as many. When the master is lost, one of them takes its place.
-    /// Running jobs go on, except those that the lost master awaits. The pool then ends when no job runs and no node is
-    /// attached. Two of the three processes must work: if two are lost at once, the pool ends. The default is false:
-    /// the pool ends with its master.
+    /// Whether a standby takes over if the master is lost. The default is false: the pool stops with its master.
     /// </summary>
     /// <remarks>
-    /// <para>A standby starts workers through the remote shell from its own host, which therefore needs the keys. Lost
-    /// standbys are replaced, and those that fail at startup are listed in <see cref="WorkerPool.Report"/>.</para>
-    /// <para>A master that was only paused or partitioned stops when it learns that it was deposed, and
-    /// <see cref="WorkerPool.Stopped"/> completes. A longer <see cref="MasterGrace"/> tolerates longer pauses, but
-    /// slows the failover. Jobs that ran on the lost master fail, and attached nodes stay in the pool.</para>
+    /// <para>The pool starts two standbys, which take no jobs, on the first two hosts if there are two. It survives the
+    /// loss of one of these three processes at a time. A standby takes over immediately after a crash, or about 7 s
+    /// after a machine failure. It starts workers through the remote shell from its own host, which therefore needs the
+    /// keys. Lost standbys are replaced, and those that fail at startup are listed in
+    /// <see cref="WorkerPool.Report"/>.</para>
+    /// <para>Jobs that ran on the lost master fail, jobs that it awaited are cancelled, and all others continue. Its
+    /// files become unavailable. Attached nodes stay, but no more can attach. The pool stops once it has no jobs or
+    /// attached nodes.</para>
+    /// <para>By default, a 5 s pause, such as a breakpoint, can depose a master. A master that was only paused or
+    /// partitioned stops when it learns of this, and <see cref="WorkerPool.Stopped"/> completes. A longer
+    /// <see cref="MasterGrace"/> tolerates longer pauses, but slows the failover.</para>
     /// </remarks>
     public bool MasterFailover { get; set; }
 
     /// <summary>
-    /// The maximum time for the start of one worker. This includes sending the program to its host. The default is 60
-    /// s.
+    /// The timeout for starting one worker, including copying the program to its host: positive and at most 1 day. The
+    /// default is 60 s.
     /// </summary>
     /// <remarks>A worker that takes longer is not admitted to the pool, and exits.</remarks>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Whether <see cref="WorkerPool.StartAsync"/> waits until every worker runs or has failed. The default is true. If
-    /// false, it returns 1 s after the first worker has started, or up to 5 s while other hosts that have answered are
-    /// still starting. The rest join later, and <see cref="WorkerPool.Report"/> grows.
+    /// Whether <see cref="WorkerPool.StartAsync"/> waits until every worker has started or failed. The default is true.
     /// </summary>
     /// <remarks>
-    /// Jobs do not wait for a late worker, even if only it has their <see cref="JobOptions.Labels"/>. With
-    /// <see cref="MasterFailover"/>, the start still waits for the standbys.
+    /// <para>If false, it returns at most 1 s after the first worker has started, or 5 s while hosts that have
+    /// responded are still starting. The other workers join later, and are added to
+    /// <see cref="WorkerPool.Report"/>.</para>
+    /// <para>Jobs do not wait for a late worker, even if only it has their <see cref="JobOptions.Labels"/>. With
+    /// <see cref="MasterFailover"/>, the start still waits for the standbys.</para>
     /// </remarks>
     public bool WaitForAllWorkers { get; set; } = true;
 
@@ -169,13 +210,13 @@ public sealed class PoolOptions
     internal Action<PoolStartFailure>? StartFailed { get; set; }
 
     /// <summary>
-    /// The time that a job has to end after its token was cancelled, by its caller or by its
-    /// <see cref="JobOptions.Timeout"/>. After it, the programs that the job has started are killed. If the job still
-    /// does not end, its worker is replaced when the other jobs there have ended. The default is 5 s.
+    /// How long a job has to stop after it is cancelled or exceeds its <see cref="JobOptions.Timeout"/>, from zero to 1
+    /// day. The default is 5 s.
     /// </summary>
     /// <remarks>
-    /// <para>On the master and on attached nodes, only the token is cancelled. A job that ignores it there keeps
-    /// running and holds its slots.</para>
+    /// <para>After this time, the job's child processes are killed. If that does not stop the job, its worker is
+    /// drained and replaced. On the master and on attached nodes, only the token is cancelled: a job that ignores it
+    /// keeps running and holds its slots.</para>
     /// <para>A job's child processes are killed on Linux only. In a container that blocks the <c>personality</c> system
     /// call, as Docker does by default, they are killed only if no other job is running on the worker.</para>
     /// </remarks>

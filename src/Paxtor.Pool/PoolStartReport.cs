@@ -1,9 +1,9 @@
 namespace Paxtor;
 
 /// <summary>The result of starting workers.</summary>
-/// <param name="Started">The names of the workers that were started, and are members now.</param>
-/// <param name="TakenIn">The names of nodes that ran already, and are members now.</param>
-/// <param name="Failures">The workers that could not be started. The rest of the pool runs.</param>
+/// <param name="Started">The names of the workers that were started and have joined.</param>
+/// <param name="TakenIn">The names of the nodes that were already running and are now members.</param>
+/// <param name="Failures">The workers that failed to start. The pool runs without them.</param>
 public sealed record PoolStartReport(
     IReadOnlyList<string> Started,
     IReadOnlyList<string> TakenIn,

@@ -10,19 +10,36 @@ using Paxtor.Processes;
 namespace Paxtor;
 
 /// <summary>
-/// A pool of workers that this program starts. This program is the pool's master. The workers end with it, however it
-/// ends. Dispose of the pool to stop it. Thread-safe.
+/// A pool of worker processes that run methods of your program on this and other machines. The process that starts the
+/// pool is its master.
 /// </summary>
 /// <remarks>
+/// <para>Dispose of the pool to stop it. Workers also exit if the master exits or crashes, unless
+/// <see cref="PoolOptions.MasterFailover"/> is set. This class is thread-safe.</para>
 /// <para>A lost worker is restarted under the same name for as long as the pool runs. The first restart is immediate.
-/// If it is lost again within a minute, the delay doubles from 1 s to 4 s, and while it cannot be started, up to a
-/// minute. Workers that failed in <see cref="StartAsync"/> are not retried.</para>
+/// If it is lost again within a minute, the backoff doubles from 1 s to 4 s, or up to a minute while it cannot be
+/// started. Workers that failed in <see cref="StartAsync"/> are not retried.</para>
 /// <para>A worker exits even if its jobs spin or block every thread, and its child processes are killed. A child that
 /// has left the worker's process group is found by the variable <c>PAXTOR_WORKER</c>, on Linux only. It survives if it
 /// has removed that variable, or is in <c>exec</c> during the last search.</para>
 /// <para>These guarantees depend on clocks: after its whole machine was paused, a worker keeps running jobs until its
 /// watchdog next checks.</para>
 /// </remarks>
+/// <example>
+/// <code>
+/// PoolOptions options = new() { Hosts = [new PoolHost("localhost", 2)] };
+/// await using WorkerPool pool = await WorkerPool.StartAsync(options);
+///
+/// long sum = await pool.RunAsync(() =&gt; Sums.UpTo(1_000));
+/// await foreach (var each in pool.MapAsync(Enumerable.Range(1, 100), n =&gt; Sums.UpTo(n)))
+///     Console.WriteLine($"{each.Input}: {each.Result}");
+///
+/// public static class Sums
+/// {
+///     public static long UpTo(int n) =&gt; Enumerable.Range(1, n).Sum(i =&gt; (long)i);
+/// }
+/// </code>
+/// </example>
 [DebuggerDisplay("{Name}: {Report}")]
 public sealed partial class WorkerPool : JobPool, IAsyncDisposable
 {
@@ -55,17 +72,29 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
     internal JoinCredentials Credentials => master.Credentials;
 
     /// <summary>
-    /// Starts a pool, with a worker on each host in the hosts file. Returns when every worker runs, or has failed.
-    /// Those that failed are in <see cref="Report"/>, and the others run all the same. To return sooner, see
-    /// <see cref="PoolOptions.WaitForAllWorkers"/>.
+    /// Starts a pool with workers on the configured hosts, and waits until each has started or failed.
     /// </summary>
-    /// <param name="options">The settings. Null for the defaults.</param>
-    /// <param name="loggerFactory">Creates the loggers of the master. Null to log nothing.</param>
-    /// <param name="cancellationToken">Cancels the start. Workers that were started end.</param>
+    /// <remarks>
+    /// <para>The pool runs without the workers that failed, which <see cref="Report"/> lists. To return sooner, see
+    /// <see cref="PoolOptions.WaitForAllWorkers"/>.</para>
+    /// <para>A host needs <c>sh</c>, <c>tar</c>, the master's .NET runtime version and, if remote, <c>ssh</c> access
+    /// without a prompt. The program is copied to <c>~/.cache/paxtor</c> there. All members must reach each other over
+    /// TCP. Workers on Windows and pools that mix platforms are not supported.</para>
+    /// <para>Workers get the <c>configProperties</c> of your <c>runtimeconfig.json</c>, except startup hooks, paths,
+    /// app-local ICU, thread counts, and the GC's heap limits, counts and affinity. Repeat calls of
+    /// <c>AppContext.SetSwitch</c> in a module initializer. Unless you set them, <c>System.Runtime.TieredPGO</c> is
+    /// false and <c>System.Runtime.TieredCompilation.CallCountThreshold</c> is 5000. Attached nodes keep their own
+    /// settings.</para>
+    /// <para>Publishing with trimming or Native AOT fails with PAXTORPOOL1; a program that starts no pool can set the
+    /// MSBuild property <c>PaxtorStartsPool</c> to false.</para>
+    /// </remarks>
+    /// <param name="options">The options, or null for the defaults.</param>
+    /// <param name="loggerFactory">The master's logger factory, or null to disable logging.</param>
+    /// <param name="cancellationToken">Cancels the start, and stops the workers that have started.</param>
     /// <exception cref="PoolException">
-    /// Nothing was started. A setting is wrong, or the hosts file does not exist or cannot be read. Or this program has
-    /// no files to send to workers, because it is published as a single file or compiled ahead of time. Or workers
-    /// would run on this machine, and this user has no home directory.
+    /// Nothing was started, because an option is invalid; the hosts file is missing or unreadable; the program is
+    /// published with Native AOT, or as a single file without <c>IncludeAllContentForSelfExtract</c>; or local workers
+    /// are configured and the user has no home directory.
     /// </exception>
     public static async Task<WorkerPool> StartAsync(
         PoolOptions? options = null,
@@ -132,15 +161,15 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
     }
 
     /// <summary>
-    /// Attaches a running node of the application's cluster to the pool with the name in the options, if this process
-    /// is its master. Otherwise starts that pool, without workers, and attaches the node to it.
+    /// Attaches a running node of the application's cluster to the pool called <see cref="PoolOptions.Name"/>. If this
+    /// process is not the master of such a pool, starts one without workers first.
     /// </summary>
     /// <param name="node">The node's name.</param>
     /// <param name="options">
-    /// The settings of the pool. <see cref="PoolOptions.Node"/> is required. A new pool ignores
-    /// <see cref="PoolOptions.Hosts"/>.
+    /// The pool's options. <see cref="PoolOptions.Node"/> is required. If a pool is started,
+    /// <see cref="PoolOptions.Hosts"/> and <see cref="PoolOptions.HostsFile"/> are cleared.
     /// </param>
-    /// <param name="loggerFactory">Creates the loggers of the master. Null to log nothing.</param>
+    /// <param name="loggerFactory">The master's logger factory, or null to disable logging.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="PoolException">
     /// The node cannot be attached. A pool that was started for it is stopped.
@@ -169,7 +198,7 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
         }
     }
 
-    /// <summary>Starts workers on more hosts. Workers that run there already are kept.</summary>
+    /// <summary>Starts workers on more hosts. Workers that are already running there are kept.</summary>
     /// <param name="hosts">The hosts, each with the total number of its workers.</param>
     /// <param name="cancellationToken">Cancels the starts that are not complete.</param>
     /// <exception cref="PoolException">A host cannot be used, or the pool is stopping.</exception>

@@ -4,8 +4,7 @@ using System.Linq.Expressions;
 namespace Paxtor.Pooling.Jobs;
 
 /// <summary>
-/// The jobs of a pool, under the name by which programs of the first release know them. Use <see cref="IPool"/>, which
-/// documents the members.
+/// A base class that exists for backward compatibility. Use <see cref="IPool"/>, which documents the members.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class JobPool
@@ -35,7 +34,7 @@ public abstract class JobPool
         CancellationToken cancellationToken = default
     ) => Pool.SpawnAsync(job, options, cancellationToken);
 
-    /// <summary>Starts a job that is linked to a process.</summary>
+    /// <summary>Starts a job that is linked to an actor.</summary>
     public ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Action> job,
@@ -43,7 +42,7 @@ public abstract class JobPool
         CancellationToken cancellationToken = default
     ) => Pool.SpawnLinkAsync(caller, job, options, cancellationToken);
 
-    /// <summary>Starts a job that is linked to a process.</summary>
+    /// <summary>Starts a job that is linked to an actor.</summary>
     public ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Func<Task>> job,
@@ -51,7 +50,7 @@ public abstract class JobPool
         CancellationToken cancellationToken = default
     ) => Pool.SpawnLinkAsync(caller, job, options, cancellationToken);
 
-    /// <summary>Starts a job that is linked to a process.</summary>
+    /// <summary>Starts a job that is linked to an actor.</summary>
     public ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Func<ValueTask>> job,

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Paxtor;
 
-/// <summary>Keeps calls compiling that name a parameter as the first release did.</summary>
+/// <summary>Provides source compatibility for calls with named arguments.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JobPoolExtensions
 {

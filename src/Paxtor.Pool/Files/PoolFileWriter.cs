@@ -3,8 +3,8 @@ using Paxtor.Pool.Files;
 namespace Paxtor;
 
 /// <summary>
-/// Writes a file on the master for a job. The file appears under its name when <see cref="CompleteAsync"/> returns.
-/// Without that call, nothing changes on the master.
+/// A write-only stream to a file on the master. The file appears atomically on <see cref="CompleteAsync"/>; without
+/// that call, the written data is discarded.
 /// </summary>
 public sealed class PoolFileWriter : Stream
 {
@@ -43,8 +43,8 @@ public sealed class PoolFileWriter : Stream
         set => throw new NotSupportedException("A file on the master can only be written sequentially.");
     }
 
-    /// <summary>Moves the complete file to its name.</summary>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Commits the file by moving it atomically to its path.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="IOException">The file cannot be moved, or the master cannot be reached.</exception>
     public async Task CompleteAsync(CancellationToken cancellationToken = default)
     {
@@ -84,9 +84,9 @@ public sealed class PoolFileWriter : Stream
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     /// <summary>
-    /// Writes, and blocks the thread. Prefer <see cref="WriteAsync(ReadOnlyMemory{byte}, CancellationToken)"/>.
+    /// Writes bytes, blocking the thread. Prefer <see cref="WriteAsync(ReadOnlyMemory{byte}, CancellationToken)"/>.
     /// </summary>
-    /// <param name="buffer">Contains the bytes.</param>
+    /// <param name="buffer">The bytes to write.</param>
     /// <param name="offset">The index of the first byte.</param>
     /// <param name="count">The number of bytes.</param>
 #pragma warning disable VSTHRD002 // A stream has blocking members too.

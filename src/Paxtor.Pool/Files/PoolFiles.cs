@@ -4,12 +4,12 @@ using Paxtor.Pool.Files;
 
 namespace Paxtor;
 
-/// <summary>
-/// The files of the master, for jobs on every member. Paths are relative to the directory that the pool shares
-/// (<c>PoolOptions.FilesDirectory</c>). Paths that lead out of it are refused with an
-/// <see cref="UnauthorizedAccessException"/>. Other errors are those of <see cref="File"/>. If the master cannot be
-/// reached, an <see cref="IOException"/> is thrown.
-/// </summary>
+/// <summary>Gives jobs on any member access to the master's files.</summary>
+/// <remarks>
+/// Paths are relative to <see cref="PoolOptions.FilesDirectory"/>, and paths outside it are rejected with an
+/// <see cref="UnauthorizedAccessException"/>. An <see cref="IOException"/> is thrown if the master is unreachable, or a
+/// written file exceeds <see cref="PoolOptions.FileBytesMax"/>. Other errors are those of <see cref="File"/>.
+/// </remarks>
 public sealed class PoolFiles
 {
     private readonly IProcesses processes;
@@ -28,25 +28,25 @@ public sealed class PoolFiles
         );
     }
 
-    /// <summary>Tells whether a file exists.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Checks whether a file exists.</summary>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public async Task<bool> ExistsAsync(string path, CancellationToken cancellationToken = default) =>
         await LengthAsync(path, cancellationToken).ConfigureAwait(false) is not null;
 
     /// <summary>Returns the length of a file, in bytes.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>
     public async Task<long> GetLengthAsync(string path, CancellationToken cancellationToken = default) =>
         await LengthAsync(path, cancellationToken).ConfigureAwait(false)
         ?? throw new FileNotFoundException($"The file '{path}' does not exist on the master.", path);
 
     /// <summary>
-    /// Opens a file for reading. Some megabytes are read ahead. A change of the position begins a new request.
+    /// Opens a file for reading. The stream reads a few megabytes ahead, and seeking starts a new request.
     /// </summary>
-    /// <param name="path">The file.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>
     public async Task<Stream> OpenReadAsync(string path, CancellationToken cancellationToken = default) =>
         new MasterFileStream(
@@ -55,8 +55,8 @@ public sealed class PoolFiles
         );
 
     /// <summary>Reads a whole file.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>
     public async Task<byte[]> ReadAllBytesAsync(string path, CancellationToken cancellationToken = default)
     {
@@ -67,8 +67,8 @@ public sealed class PoolFiles
     }
 
     /// <summary>Reads a whole text file, in UTF-8 unless a byte order mark says otherwise.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="FileNotFoundException">The file does not exist.</exception>
     public async Task<string> ReadAllTextAsync(string path, CancellationToken cancellationToken = default)
     {
@@ -80,14 +80,15 @@ public sealed class PoolFiles
     }
 
     /// <summary>
-    /// Begins to write a file. It replaces the existing file, or continues it if <paramref name="append"/> is true.
-    /// Missing directories are created. The complete file appears under its name when
-    /// <see cref="PoolFileWriter.CompleteAsync"/> returns. Without that call, or if the job ends earlier, no file
-    /// changes.
+    /// Opens a file for writing, to create, replace or append to it. Missing directories are created.
     /// </summary>
-    /// <param name="path">The file.</param>
-    /// <param name="append">Whether to keep the existing content, and write after it.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <remarks>
+    /// The file appears atomically on <see cref="PoolFileWriter.CompleteAsync"/>. Without that call, or if the job
+    /// exits first, no file changes.
+    /// </remarks>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
+    /// <param name="append">Whether to append to the existing content instead of replacing it.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public async Task<PoolFileWriter> CreateAsync(
         string path,
         bool append = false,
@@ -107,9 +108,9 @@ public sealed class PoolFiles
     }
 
     /// <summary>Writes a whole file.</summary>
-    /// <param name="path">The file.</param>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
     /// <param name="bytes">The content.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public async Task WriteAllBytesAsync(
         string path,
         ReadOnlyMemory<byte> bytes,
@@ -125,15 +126,15 @@ public sealed class PoolFiles
     }
 
     /// <summary>Writes a whole text file, in UTF-8.</summary>
-    /// <param name="path">The file.</param>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
     /// <param name="text">The content.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public Task WriteAllTextAsync(string path, string text, CancellationToken cancellationToken = default) =>
         WriteAllBytesAsync(path, Encoding.UTF8.GetBytes(text), cancellationToken);
 
     /// <summary>Deletes a file.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="path">The file's path, relative to the shared directory.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>False if the file did not exist.</returns>
     public Task<bool> DeleteAsync(string path, CancellationToken cancellationToken = default) =>
         FileErrors.CallAsync(path, () => files.DeleteAsync(path), cancellationToken);
@@ -143,7 +144,7 @@ public sealed class PoolFiles
     /// <param name="pattern">
     /// The pattern for file names, as in <see cref="Directory.EnumerateFiles(string, string)"/>.
     /// </param>
-    /// <param name="cancellationToken">Ends the listing.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
     public async IAsyncEnumerable<string> ListAsync(
         string directory = ".",
         string pattern = "*",

@@ -1,7 +1,7 @@
 namespace Paxtor;
 
 /// <summary>
-/// A lambda cannot be run as a job. The message says which rule it breaks and what to write instead. Nothing was sent.
+/// Thrown when a lambda cannot be run as a job. Nothing was sent; the message says what to write instead.
 /// </summary>
 /// <param name="message">The rule, and what to write instead.</param>
 /// <param name="innerException">The cause, if known.</param>

@@ -1,10 +1,10 @@
 namespace Paxtor;
 
-/// <summary>
-/// No member runs a job. Its code could not be sent there, or it is another version. Or only members are left that run
-/// marked methods (<see cref="PoolJobAttribute"/>). Or no host has the slots, the memory or the labels that
-/// it needs. The job did not run.
-/// </summary>
+/// <summary>Thrown when no member can run a job. The job did not run.</summary>
+/// <remarks>
+/// The job's code could not be sent or is a different build, the remaining members accept only
+/// <see cref="PoolJobAttribute"/> methods, or no host has the required slots, memory or labels.
+/// </remarks>
 /// <param name="message">The missing code, and what to do.</param>
 /// <param name="innerException">The cause, if known.</param>
 public sealed class JobCodeException(string message, Exception? innerException = null)

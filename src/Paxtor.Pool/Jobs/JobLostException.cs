@@ -1,13 +1,14 @@
 namespace Paxtor;
 
-/// <summary>
-/// The member that ran a job ended, or its connection was lost, before the result came. It is unknown how far the job
-/// came. The job does not run again unless <see cref="JobOptions.RunAgainWhenLost"/> allows it.
-/// </summary>
+/// <summary>Thrown when the member that ran a job exited or became unreachable before the result arrived.</summary>
+/// <remarks>
+/// The job's progress is unknown, and it may still be running. To retry idempotent jobs, set
+/// <see cref="JobOptions.RunAgainWhenLost"/>.
+/// </remarks>
 /// <param name="node">The member.</param>
-/// <param name="pid">The job's process. Null if it is unknown.</param>
-/// <param name="job">The method.</param>
-/// <param name="why">The reason of the loss, as far as it is known.</param>
+/// <param name="pid">The job's pid, or null if it is unknown.</param>
+/// <param name="job">The name of the job's method.</param>
+/// <param name="why">Why the member was lost, as far as it is known.</param>
 public sealed class JobLostException(string node, Pid? pid, string job, string why)
     : PoolException(
         $"{node} was lost while it may have been running the job {job} ({why}), so the job's progress is unknown. Set "
@@ -18,8 +19,7 @@ public sealed class JobLostException(string node, Pid? pid, string job, string w
     internal long Number { get; init; }
 
     /// <summary>
-    /// The last lines that the member printed, with those of the programs that its jobs had started. Empty if they are
-    /// not known.
+    /// The member's last lines of output, including those of its jobs' child processes. Empty if unknown.
     /// </summary>
     public IReadOnlyList<string> LastLines { get; internal init; } = [];
 
@@ -46,6 +46,6 @@ public sealed class JobLostException(string node, Pid? pid, string job, string w
     /// <summary>The member that was lost.</summary>
     public string Node { get; } = node;
 
-    /// <summary>The job's process. Null if it is unknown.</summary>
+    /// <summary>The job's pid, or null if it is unknown.</summary>
     public Pid? Pid { get; } = pid;
 }

@@ -2,7 +2,7 @@ using System.Runtime.ExceptionServices;
 
 namespace Paxtor;
 
-/// <summary>The result for one input of a map.</summary>
+/// <summary>The outcome of the job for one input of <c>MapAsync</c>.</summary>
 /// <typeparam name="TIn">The type of the inputs.</typeparam>
 /// <typeparam name="TOut">The type of the results.</typeparam>
 public sealed class JobResult<TIn, TOut>
@@ -19,23 +19,23 @@ public sealed class JobResult<TIn, TOut>
         Error = error;
     }
 
-    /// <summary>The index of the input, from 0.</summary>
+    /// <summary>The zero-based index of the input.</summary>
     public int Index { get; }
 
     /// <summary>The input.</summary>
     public TIn Input { get; }
 
-    /// <summary>The member that ran the job last. Null if no member got it.</summary>
+    /// <summary>The member that ran the last attempt, or null if no member received the job.</summary>
     public string? Node { get; }
 
-    /// <summary>How often the job was started.</summary>
+    /// <summary>The number of times the job was started.</summary>
     public int Attempts { get; }
 
-    /// <summary>The reason why there is no result. Null if there is one.</summary>
+    /// <summary>The exception with which the job failed, or null if it succeeded.</summary>
     public Exception? Error { get; }
 
-    /// <summary>The result.</summary>
-    /// <exception cref="Exception">There is no result: see <see cref="Error"/>.</exception>
+    /// <summary>The job's return value.</summary>
+    /// <exception cref="Exception">The job failed; <see cref="Error"/> is rethrown.</exception>
     public TOut Result
     {
         get

@@ -1,19 +1,19 @@
 namespace Paxtor;
 
-/// <summary>Options for <c>MapAsync</c> of an <see cref="IPool"/>. Those of a single job hold for each job.</summary>
+/// <summary>Options for <c>MapAsync</c>. The inherited <see cref="JobOptions"/> apply to each job.</summary>
 public sealed record MapOptions : JobOptions
 {
-    /// <summary>
-    /// Creates the defaults. Unlike a single job, the jobs of a map run again if their worker is lost.
-    /// </summary>
+    /// <summary>Creates the default options, in which <see cref="JobOptions.RunAgainWhenLost"/> is true.</summary>
     public MapOptions() => RunAgainWhenLost = true;
 
     /// <summary>
-    /// The maximum number of jobs that members have at the same time. Null, the default, for as many as the members
-    /// have slots, and a few more if jobs take only milliseconds.
+    /// The maximum number of jobs in flight, at least 1. The default is null, which allows as many as fit into the
+    /// members' slots, and a few more if jobs take only milliseconds.
     /// </summary>
     public int? MaxConcurrency { get; init; }
 
-    /// <summary>Gets a report for each job that has ended, in order, while the results are read.</summary>
+    /// <summary>
+    /// Receives a report for each completed job, in order, while the results are read. The default is null.
+    /// </summary>
     public IProgress<MapProgress>? Progress { get; init; }
 }

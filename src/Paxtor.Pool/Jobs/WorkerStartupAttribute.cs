@@ -1,9 +1,10 @@
 namespace Paxtor;
 
-/// <summary>
-/// Marks the method of the entry assembly that registers services for jobs: <c>public static void
-/// Any(IServiceCollection services)</c>. It is called once on each member that runs jobs. Without this attribute, a
-/// method <c>ConfigureWorker</c> of a public class is used.
-/// </summary>
+/// <summary>Marks the method in the entry assembly that registers services for jobs.</summary>
+/// <remarks>
+/// The signature must be <c>public static void AnyName(IServiceCollection services)</c>. Each member calls it once,
+/// when a job first needs a service. Without this attribute, the <c>ConfigureWorker</c> method of a public class is
+/// used.
+/// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class WorkerStartupAttribute : Attribute;

@@ -5,8 +5,7 @@ using Paxtor.Pool.Output;
 namespace Paxtor;
 
 /// <summary>
-/// The context of a running job. <see cref="Current"/> flows with the job's code, over awaits and into tasks that it
-/// starts.
+/// The context of a running job. <see cref="Current"/> flows across awaits and into tasks that the job starts.
 /// </summary>
 public sealed class JobContext
 {
@@ -31,48 +30,48 @@ public sealed class JobContext
         this.services = services;
     }
 
-    /// <summary>The job that the calling code belongs to. Null outside of jobs.</summary>
+    /// <summary>The context of the calling job, or null outside a job.</summary>
     public static JobContext? Current
     {
         get => Ambient.Value;
         internal set => Ambient.Value = value;
     }
 
-    /// <summary>The job's process.</summary>
+    /// <summary>The job's pid.</summary>
     public Pid Pid => Process.Self;
 
-    /// <summary>The job as a process. Use it for links, and for locks and names of the pool's own network.</summary>
+    /// <summary>The job's actor context. Use it for links, and for locks and virtual actors within the pool.</summary>
     public ProcessContext Process { get; }
 
     /// <summary>
-    /// The processes of the pool's nodes. What the job starts through it with a link is linked to the job.
+    /// The actor API of the pool's nodes. An actor started through it with a link is linked to the job.
     /// </summary>
     public IProcesses Processes => Process.Processes;
 
-    /// <summary>The pool. A job can start other jobs.</summary>
+    /// <summary>The pool, through which the job can start other jobs.</summary>
     public IPool Pool => runner.Pool;
 
-    /// <summary>The files of the master.</summary>
+    /// <summary>The master's files under <see cref="PoolOptions.FilesDirectory"/>.</summary>
     public PoolFiles Files { get; }
 
     /// <summary>
-    /// Cancelled when the job must end: its exit was requested, the caller that awaits its result is gone, or its
-    /// member stops.
+    /// Cancelled when the job must stop: it was asked to exit, the caller that awaits its result is gone, or its member
+    /// is stopping.
     /// </summary>
     public CancellationToken Stopping => Process.Stopping;
 
     /// <summary>
-    /// The services that <c>ConfigureWorker</c> registered. Each job has its own scope. It is created on first use, and
-    /// disposed of at the job's end.
+    /// The services that <c>ConfigureWorker</c> registered. Each job has its own scope, which is created on first use
+    /// and disposed when the job completes.
     /// </summary>
     public IServiceProvider Services => services();
 
-    /// <summary>
-    /// Frees the job's slots for other jobs, until the returned object is disposed of. Use it around a wait for another
-    /// job, such as <see cref="IProcesses.WaitForExitAsync(ProcessRef, CancellationToken)"/>. Otherwise the other job
-    /// might never get a slot. <see cref="IPool.RunAsync(System.Linq.Expressions.Expression{Action}, JobOptions?,
-    /// CancellationToken)"/> and <c>MapAsync</c> do it themselves.
-    /// </summary>
+    /// <summary>Frees the job's slots for other jobs until the returned object is disposed.</summary>
+    /// <remarks>
+    /// Use it around a wait for another job, which might otherwise never get a slot, as with
+    /// <see cref="IProcesses.WaitForExitAsync(ProcessRef, CancellationToken)"/>. <c>RunAsync</c> and <c>MapAsync</c> do
+    /// this automatically.
+    /// </remarks>
     public IDisposable FreeSlots()
     {
         runner.Slots.Pause(ticket);
@@ -88,10 +87,11 @@ public sealed class JobContext
     /// <summary>Returns the context for the member's start-up code, which this job runs.</summary>
     internal JobContext ForStartup() => new(runner, ticket, Process, Output, services) { IsStartup = true };
 
-    /// <summary>
-    /// Returns a service of the running job. In the lambda of a job it stands for the worker's service: <c>() =>
-    /// JobContext.Service&lt;IRenderer&gt;().Render(42)</c>. It can also be an argument.
-    /// </summary>
+    /// <summary>Resolves a service from the current job's scope.</summary>
+    /// <remarks>
+    /// In a job's lambda, as the call's target or an argument, it is resolved on the worker:
+    /// <c>() =&gt; JobContext.Service&lt;IRenderer&gt;().Render(42)</c>.
+    /// </remarks>
     /// <typeparam name="T">The type of the service.</typeparam>
     /// <exception cref="InvalidOperationException">There is no such service, or the caller is not a job.</exception>
     public static T Service<T>()
