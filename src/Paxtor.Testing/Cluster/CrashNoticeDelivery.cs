@@ -1,21 +1,17 @@
 namespace Paxtor.Testing;
 
 /// <summary>
-/// How other nodes learn that the process of a node has ended. They then revoke its session, so its locks and names are
-/// free.
+/// How other nodes learn that a simulated node's process has crashed. They then revoke its session, which releases its
+/// locks and virtual actors.
 /// </summary>
 public enum CrashNoticeDelivery
 {
-    /// <summary>
-    /// At once, as in a real cluster on Linux. The locks and names of a killed node are free after some milliseconds.
-    /// </summary>
+    /// <summary>Immediately, as in a real cluster on Linux. Failover takes milliseconds.</summary>
     AtOnce,
 
-    /// <summary>Each notice arrives at once, late, twice or never, as the seed decides.</summary>
+    /// <summary>Each notice arrives immediately, late, twice or never, depending on the seed.</summary>
     Unreliable,
 
-    /// <summary>
-    /// Never, as on Windows and macOS. The locks and names of a killed node are free after the session's time to live.
-    /// </summary>
+    /// <summary>Never, as on Windows and macOS. Failover waits for the session's TTL.</summary>
     Never,
 }

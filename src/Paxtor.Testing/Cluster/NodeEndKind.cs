@@ -1,16 +1,16 @@
 namespace Paxtor.Testing;
 
-/// <summary>How a simulated node ends.</summary>
+/// <summary>The kind of failure that <see cref="SimulatedNode.Kill"/> simulates.</summary>
 public enum NodeEndKind
 {
     /// <summary>
-    /// The program ends, as by SIGKILL. The operating system closes its connections. All bytes that were written to
-    /// files stay.
+    /// The process is killed, as by SIGKILL. The operating system closes its connections, and all data written to files
+    /// survives.
     /// </summary>
     Process,
 
     /// <summary>
-    /// The machine loses power. The peers notice only silence. A random part of the data that was not synced is lost.
+    /// The machine loses power. Peers are not notified, and a random part of the unsynced data is lost.
     /// </summary>
     Machine,
 }

@@ -13,25 +13,38 @@ using Paxtor.Testing.Tracing;
 namespace Paxtor.Testing;
 
 /// <summary>
-/// A whole cluster in memory, on one thread and in virtual time. It runs the real code of consensus, storage, client
-/// and locks on a simulated network and simulated disks. Faults happen when the test says so. The same seed with the
-/// same calls gives the same run.
+/// A deterministic simulation of a cluster, on one thread and in virtual time. The same seed and the same calls produce
+/// the same run.
 /// </summary>
+/// <remarks>
+/// The real consensus, storage, client and lock code runs on a simulated network, disks and clocks, into which the test
+/// injects faults. See <see cref="SimulatedNode.Run"/> for the rules that your code must follow.
+/// </remarks>
 /// <example>
 /// <code>
-/// var cluster = new SimulatedCluster(new Simulation(seed: 1));
+/// using Paxtor.Testing;
+///
+/// SimulatedCluster cluster = new(new Simulation(seed: 1));
 /// cluster.Start();
-/// Task work = cluster["c1@sim"].Run(async () => { … });
-/// cluster.Simulation.RunUntil(() => work.IsCompleted, TimeSpan.FromMinutes(1));
+/// SimulatedNode node = cluster["c1@sim"];
+/// Task work = node.Run(async () =&gt;
+/// {
+///     await using LockHandle handle = await node.Locks.AcquireAsync("report");
+///     while (handle.IsHeld)
+///         await node.Delay(TimeSpan.FromSeconds(1));
+/// });
+/// cluster.Simulation.RunFor(TimeSpan.FromSeconds(5));
+/// cluster.Partition(["c1@sim"], ["v1@sim", "v2@sim", "v3@sim"]);
+/// Assert.True(cluster.Simulation.RunUntil(() =&gt; work.IsCompleted, TimeSpan.FromMinutes(1)));
 /// </code>
 /// </example>
 public sealed class SimulatedCluster
 {
     private readonly List<SimulatedNode> nodes = [];
 
-    /// <summary>Makes the nodes. None runs yet.</summary>
+    /// <summary>Creates the cluster and its nodes, without starting them.</summary>
     /// <param name="simulation">The simulation in which the nodes run.</param>
-    /// <param name="options">The size and the times of the cluster. Null for the defaults.</param>
+    /// <param name="options">The options, or null for the defaults.</param>
     public SimulatedCluster(Simulation simulation, SimulatedClusterOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(simulation);
@@ -55,13 +68,13 @@ public sealed class SimulatedCluster
     /// <summary>The simulation in which the nodes run.</summary>
     public Simulation Simulation { get; }
 
-    /// <summary>The size and the times of the cluster.</summary>
+    /// <summary>The options with which the cluster was created.</summary>
     public SimulatedClusterOptions Options { get; }
 
-    /// <summary>All nodes, running or not: first the voters, then the clients.</summary>
+    /// <summary>All nodes, running or not: the voters, then the clients, then the spares.</summary>
     public IReadOnlyList<SimulatedNode> Nodes => nodes;
 
-    /// <summary>The quality of the network. It can be changed at any time.</summary>
+    /// <summary>The network's latency and fault rates. They can be changed at any time.</summary>
     public NetworkConditions Network
     {
         get => Fabric.Conditions;
@@ -117,7 +130,7 @@ public sealed class SimulatedCluster
         nodes.Find(n => string.Equals(n.Name, name, StringComparison.Ordinal))
         ?? throw new ArgumentException($"Unknown node {name}.", nameof(name));
 
-    /// <summary>Starts all nodes that do not run.</summary>
+    /// <summary>Starts all nodes that are not running.</summary>
     public void Start()
     {
         foreach (SimulatedNode node in nodes)
@@ -128,8 +141,8 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>
-    /// Divides the network. Nodes of different groups cannot reach each other. The connections of a node that is in no
-    /// group do not change.
+    /// Partitions the network, so that nodes in different groups cannot reach each other. Nodes that are in no group
+    /// are unaffected.
     /// </summary>
     /// <param name="groups">The names of the nodes in each group.</param>
     public void Partition(params IReadOnlyCollection<string>[] groups)
@@ -142,12 +155,12 @@ public sealed class SimulatedCluster
         }
     }
 
-    /// <summary>Blocks one direction between two nodes.</summary>
+    /// <summary>Blocks traffic in one direction between two nodes.</summary>
     /// <param name="from">The name of the sender.</param>
     /// <param name="to">The name of the receiver.</param>
     public void Block(string from, string to) => Fabric.SetWay(from, to, open: false);
 
-    /// <summary>Opens all blocked directions.</summary>
+    /// <summary>Removes all partitions and blocks.</summary>
     public void Heal() => Fabric.OpenAll();
 
     /// <summary>

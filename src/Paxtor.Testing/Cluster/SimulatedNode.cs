@@ -20,8 +20,8 @@ using Paxtor.Testing.Tracing;
 namespace Paxtor.Testing;
 
 /// <summary>
-/// A node of a <see cref="SimulatedCluster"/>. It consists of the same classes as a real node, except for its clock,
-/// network and disk. It can be paused, killed and started again. A voter then continues with the data on its disk.
+/// A node of a <see cref="SimulatedCluster"/>: real node code with a simulated clock, network and disk. It can be
+/// paused, killed and restarted; a restarted voter recovers from its disk.
 /// </summary>
 public sealed class SimulatedNode
 {
@@ -46,19 +46,21 @@ public sealed class SimulatedNode
             Disk = new SimulatedDisk($"/{name}", cluster.Simulation.CreateRandom());
     }
 
-    /// <summary>Its name, <c>name@host</c>.</summary>
+    /// <summary>The node's name, <c>name@host</c>.</summary>
     public string Name { get; }
 
     /// <summary>Whether the node is a voter, or can become one.</summary>
     public bool Votes { get; }
 
-    /// <summary>Whether the node runs. True for a paused node.</summary>
+    /// <summary>Whether the node is running. Also true while it is paused.</summary>
     public bool IsRunning => Loop is { IsAlive: true };
 
     /// <summary>Whether the node is leaving in order. See <see cref="Leave"/>.</summary>
     internal bool IsLeaving => IsRunning && ReferenceEquals(leavingLoop, Loop);
 
-    /// <summary>Why the node ended by itself or could not start. Null when it runs or was killed.</summary>
+    /// <summary>
+    /// The error that stopped the node or kept it from starting. Null if it is running or was killed.
+    /// </summary>
     public Exception? Problem { get; private set; }
 
     /// <summary>Whether the cluster has removed this node from its voters since it was started.</summary>
@@ -100,20 +102,20 @@ public sealed class SimulatedNode
     /// <summary>The store that the node's recipes use.</summary>
     internal ICoordinationStore? Store { get; private set; }
 
-    /// <summary>The locks of this node, for code in <see cref="Run"/>. They work until the node ends.</summary>
+    /// <summary>The node's lock API, for code in <see cref="Run"/>. Valid until the node stops.</summary>
     public ILocks Locks => locks ?? throw NotRunning();
 
     /// <summary>The service behind <see cref="Locks"/>. On the loop.</summary>
     internal LockService? LockService => services?.LockService;
 
     /// <summary>
-    /// The processes of this node, for code in <see cref="Run"/>. Needs
-    /// <see cref="SimulatedClusterOptions.Processes"/>.
+    /// The node's actor API, for code in <see cref="Run"/>. Requires <see cref="SimulatedClusterOptions.Processes"/>.
     /// </summary>
     public IProcesses Processes => ProcessRuntime?.Processes ?? throw NoActors();
 
     /// <summary>
-    /// The names of the cluster, for code in <see cref="Run"/>. Needs <see cref="SimulatedClusterOptions.Processes"/>.
+    /// The node's virtual actor API, for code in <see cref="Run"/>. Requires
+    /// <see cref="SimulatedClusterOptions.Processes"/>.
     /// </summary>
     public INames Names => NameService?.Public ?? throw NoActors();
 
@@ -135,8 +137,7 @@ public sealed class SimulatedNode
     private SimulatedLogWorker? Worker { get; set; }
 
     /// <summary>
-    /// Starts the node, for the first time or again. A voter with a damaged disk does not start. See
-    /// <see cref="Problem"/>.
+    /// Starts or restarts the node. A voter with a corrupt disk does not start; see <see cref="Problem"/>.
     /// </summary>
     public void Start()
     {
@@ -158,8 +159,8 @@ public sealed class SimulatedNode
         loop.RunNow(Assemble);
     }
 
-    /// <summary>Ends the node at once, as a crash would.</summary>
-    /// <param name="kind">Whether only the program ends, or the whole machine.</param>
+    /// <summary>Crashes the node immediately.</summary>
+    /// <param name="kind">Whether only the process fails, or the whole machine.</param>
     public void Kill(NodeEndKind kind = NodeEndKind.Process)
     {
         if (!IsRunning)
@@ -169,8 +170,8 @@ public sealed class SimulatedNode
     }
 
     /// <summary>
-    /// Lets the node leave in order. It releases its locks and names, hands over leadership, closes its connections and
-    /// ends. This needs a moment of virtual time. After five seconds the node ends anyway.
+    /// Begins a graceful shutdown: the node releases its locks and virtual actors, transfers leadership and closes its
+    /// connections. It stops after at most 5 s of virtual time.
     /// </summary>
     public void Leave()
     {
@@ -185,19 +186,23 @@ public sealed class SimulatedNode
     /// <summary>
     /// Pauses the node. Afterwards it continues without noticing the pause. See <see cref="SimulatedLoop.Pause"/>.
     /// </summary>
-    /// <param name="span">The length of the pause, in true time.</param>
+    /// <param name="span">The duration of the pause, measured by <see cref="Simulation.Now"/>.</param>
     public void Pause(TimeSpan span) => Loop?.Pause(span);
 
-    /// <summary>Ends a pause.</summary>
+    /// <summary>Resumes a paused node.</summary>
     public void Resume() => Loop?.Resume();
 
     /// <summary>
-    /// Runs code of a test as the application of this node, on the node's loop and in virtual time. Do not use
-    /// <c>ConfigureAwait(false)</c> there. Take the time only from <see cref="Clock"/> or <see cref="Delay"/>. The code
-    /// stops when the node is killed.
+    /// Runs test code as this node's application, on the node's loop and in virtual time. The code stops when the node
+    /// is killed.
     /// </summary>
+    /// <remarks>
+    /// The code must take time only from <see cref="Clock"/>, <see cref="Delay"/> or <c>ProcessContext.Time</c>. It
+    /// must not use <c>ConfigureAwait(false)</c> or be compiled for runtime async, since both resume on the thread
+    /// pool.
+    /// </remarks>
     /// <param name="code">The code.</param>
-    /// <returns>Completes with the code. Never completes if the node is killed before.</returns>
+    /// <returns>A task that completes with the code, or never if the node is killed first.</returns>
     public Task Run(Func<Task> code)
     {
         ArgumentNullException.ThrowIfNull(code);
@@ -206,8 +211,10 @@ public sealed class SimulatedNode
         return done.Task;
     }
 
-    /// <summary>Completes after a time by the node's clock. For code in <see cref="Run"/>.</summary>
-    /// <param name="span">The time.</param>
+    /// <summary>
+    /// Returns a task that completes after a delay on the node's clock, for code in <see cref="Run"/>.
+    /// </summary>
+    /// <param name="span">The delay.</param>
     public Task Delay(TimeSpan span) => Task.Delay(span, Clock);
 
     /// <summary>Replaces the disk, as after a loss or for a restored backup. The node must not run.</summary>

@@ -11,23 +11,31 @@ using Paxtor.Transport;
 namespace Paxtor.Testing;
 
 /// <summary>
-/// A cluster in memory, for tests of applications that use Paxtor. Hosts and nodes join it by name. They run as in
-/// production, on the thread pool, but without ports, files and other processes. Thread-safe.
+/// An in-memory cluster for testing applications that use Paxtor. Its nodes run on the thread pool as in production,
+/// but need no ports, files or other processes.
 /// </summary>
 /// <remarks>
-/// <para>The cluster always has a quorum, and a slow machine costs no node its session. Only <see cref="Kill"/>,
-/// <see cref="CutOff"/> and <see cref="Pause"/> do. Their effects come at once, not after the time to live.</para>
+/// <para>The cluster always has a quorum, and sessions do not expire on a slow machine. Only <see cref="Kill"/>,
+/// <see cref="CutOff"/> and <see cref="Pause"/> expire them, immediately rather than after the TTL. Consensus, disks
+/// and TLS are not exercised. This class is thread-safe.</para>
 /// <para>A node that joins as <c>web1</c> is named <c>web1@test</c>. Its settings for sessions, locks and actors apply.
 /// Where a real node would terminate the process, as for <see cref="OnLost.FailFast"/>, only the node stops and logs
-/// why.</para>
+/// why. To add a whole application, call <c>AddTestCluster</c> on its services.</para>
 /// </remarks>
 /// <example>
 /// <code>
+/// using Paxtor.Testing;
+///
 /// await using TestCluster cluster = new();
-/// await using WebApplicationFactory&lt;Program&gt; web1 = new WebApplicationFactory&lt;Program&gt;()
-///     .WithWebHostBuilder(web => web.ConfigureServices(s => s.AddTestCluster(cluster, "web1")));
-/// using HttpClient client = web1.CreateClient();
-/// cluster.Kill("web1");
+/// PaxtorNode n1 = await cluster.StartNodeAsync("n1");
+/// PaxtorNode n2 = await cluster.StartNodeAsync("n2");
+///
+/// await using LockHandle held = await n1.Locks.AcquireAsync("import");
+/// cluster.CutOff("n1");
+///
+/// await using LockHandle next = await n2.Locks.AcquireAsync("import");
+/// Assert.True(held.Lost.IsCancellationRequested);
+/// Assert.True(next.Token &gt; held.Token);
 /// </code>
 /// </example>
 public sealed class TestCluster : IAsyncDisposable
@@ -46,9 +54,9 @@ public sealed class TestCluster : IAsyncDisposable
     private int unnamed;
     private bool disposed;
 
-    /// <summary>Makes a cluster without nodes.</summary>
+    /// <summary>Creates a cluster without nodes.</summary>
     /// <param name="start">
-    /// The date and time at which the cluster's clock begins, for tests of schedules. Null for the present.
+    /// The initial time of the cluster's clock, for testing schedules, or null for the current time.
     /// </param>
     public TestCluster(DateTimeOffset? start = null)
     {
@@ -58,17 +66,17 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// The clock of the cluster. It runs like a real one, and <see cref="AdvanceAsync"/> sets it ahead. Hosts that join
-    /// get it as their <see cref="TimeProvider"/>.
+    /// The cluster's clock, which runs in real time and skips ahead on <see cref="AdvanceAsync"/>. Hosts that join get
+    /// it as their <see cref="TimeProvider"/>.
     /// </summary>
     public TimeProvider Time => clock;
 
     /// <summary>Starts a node without a host.</summary>
-    /// <param name="name">Its name, such as <c>n1</c>. Null for any.</param>
-    /// <param name="configure">Changes its settings, for example to declare process classes.</param>
-    /// <param name="loggerFactory">Receives its log. Null for no log.</param>
-    /// <returns>The node. It ends when it is disposed, or with the cluster.</returns>
-    /// <exception cref="PaxtorConfigurationException">A node with this name runs already.</exception>
+    /// <param name="name">The node's name, such as <c>n1</c>, or null to generate one.</param>
+    /// <param name="configure">Configures the node, for example to register actor classes.</param>
+    /// <param name="loggerFactory">The node's logger factory, or null to disable logging.</param>
+    /// <returns>The node. It stops when it or the cluster is disposed.</returns>
+    /// <exception cref="PaxtorConfigurationException">A node with this name is already running.</exception>
     public Task<PaxtorNode> StartNodeAsync(
         string? name = null,
         Action<PaxtorOptions>? configure = null,
@@ -81,12 +89,13 @@ public sealed class TestCluster : IAsyncDisposable
         return PaxtorNode.StartAsync(options, loggerFactory ?? NullLoggerFactory.Instance);
     }
 
-    /// <summary>
-    /// Ends a node as a crash does. Other nodes get its locks and names at once. Its host goes on without a node, and
-    /// its code gets the lost signals. A new node may join with the same name.
-    /// </summary>
-    /// <param name="node">The name with which it joined.</param>
-    /// <exception cref="ArgumentException">No node with this name runs.</exception>
+    /// <summary>Simulates a node's crash. Other nodes can take over its locks and virtual actors immediately.</summary>
+    /// <remarks>
+    /// The node's host keeps running, and its owners' <c>Lost</c> tokens are cancelled. A new node may join under the
+    /// same name.
+    /// </remarks>
+    /// <param name="node">The name under which the node joined.</param>
+    /// <exception cref="ArgumentException">No node with this name is running.</exception>
     public void Kill(string node)
     {
         lock (gate)
@@ -97,12 +106,13 @@ public sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Cuts a node off from all others and from the quorum, until <see cref="Heal"/>. Its code gets the lost signals.
-    /// Then other nodes get its locks and names. In production, this takes the time to live of a session.
-    /// </summary>
-    /// <param name="node">The name with which it joined.</param>
-    /// <exception cref="ArgumentException">No node with this name runs.</exception>
+    /// <summary>Partitions a node from all other nodes and the quorum until <see cref="Heal"/>.</summary>
+    /// <remarks>
+    /// Its owners' <c>Lost</c> tokens are cancelled, and then other nodes can take over its locks and virtual actors.
+    /// In production, this takes the session's TTL.
+    /// </remarks>
+    /// <param name="node">The name under which the node joined.</param>
+    /// <exception cref="ArgumentException">No node with this name is running.</exception>
     public void CutOff(string node)
     {
         lock (gate)
@@ -114,12 +124,15 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Lets a node miss the end of its session, as a machine does that was suspended for too long. Other nodes get its
-    /// locks and names, but its code still believes that it owns them, until <see cref="Heal"/>. So a test can check
-    /// that old fencing tokens are refused.
+    /// Expires a node's session without the node noticing, as if its machine had been suspended. Use it to test that
+    /// stale fencing tokens are rejected.
     /// </summary>
-    /// <param name="node">The name with which it joined.</param>
-    /// <exception cref="ArgumentException">No node with this name runs.</exception>
+    /// <remarks>
+    /// Other nodes can take over its locks and virtual actors, while its code believes that it owns them until
+    /// <see cref="Heal"/>.
+    /// </remarks>
+    /// <param name="node">The name under which the node joined.</param>
+    /// <exception cref="ArgumentException">No node with this name is running.</exception>
     public void Pause(string node)
     {
         lock (gate)
@@ -131,8 +144,8 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends what <see cref="CutOff"/> and <see cref="Pause"/> did. The nodes reach each other and the quorum again.
-    /// Those that were paused notice what they have lost.
+    /// Reconnects all nodes after <see cref="CutOff"/> or <see cref="Pause"/>. Paused nodes then cancel their owners'
+    /// <c>Lost</c> tokens.
     /// </summary>
     public void Heal()
     {
@@ -145,18 +158,20 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sets the clock ahead, on all nodes. Timers, schedules, reminders and time-outs that are due then take effect,
-    /// but no session ends. What was due several times since happens once.
+    /// Advances the clock on all nodes, triggering the timers, scheduled jobs, reminders, idle deactivations and
+    /// timeouts that become due. No session expires.
     /// </summary>
-    /// <param name="span">The time, not negative. At most 10,000 days in all.</param>
+    /// <param name="span">The time to skip: zero or more, and at most 10,000 days over all calls.</param>
     /// <returns>
-    /// Completes when the nodes have handled what was due. They have then begun to run your code, which may still run.
+    /// A task that completes when the nodes have dispatched what was due. Your code may still be running, so wait for
+    /// its effect.
     /// </returns>
-    /// <exception cref="TimeoutException">The nodes were busy for 30 s without a pause.</exception>
+    /// <exception cref="TimeoutException">The nodes did not become idle within 30 s.</exception>
     /// <remarks>
-    /// It also drives code that uses the injected <see cref="TimeProvider"/>, but not <c>DateTime.UtcNow</c>, nor
-    /// <c>Task.Delay</c> or <c>PeriodicTimer</c> without a provider. To observe each run of a schedule, advance from
-    /// one due time to the next.
+    /// <para>Something that was due several times happens once. To observe each run of a schedule, advance from one due
+    /// time to the next.</para>
+    /// <para>It also drives code that uses the injected <see cref="TimeProvider"/>, but not <c>DateTime.UtcNow</c>, nor
+    /// <c>Task.Delay</c> or <c>PeriodicTimer</c> without a provider.</para>
     /// </remarks>
     public async Task AdvanceAsync(TimeSpan span)
     {
@@ -167,7 +182,7 @@ public sealed class TestCluster : IAsyncDisposable
         await SettleAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Ends all nodes that still run. Nothing is left in the background.</summary>
+    /// <summary>Kills all nodes that are still running, and leaves no background work behind.</summary>
     public async ValueTask DisposeAsync()
     {
         Task[] ends;

@@ -3,16 +3,26 @@ using Paxtor.Testing;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Lets the hosts of an application's tests join a <see cref="TestCluster"/>.</summary>
+/// <summary>Extension methods that add an application under test to a <see cref="TestCluster"/>.</summary>
 public static class TestClusterServiceCollectionExtensions
 {
     /// <summary>
-    /// Lets the node of this application join a test cluster. Call it in the test, in addition to the application's own
-    /// <c>AddPaxtor</c>. The settings for the quorum, another engine, secrets and files are not used then.
+    /// Adds the application's node to a test cluster, overriding its quorum, engine, security and file settings. Call
+    /// it in the test, in addition to the application's own <c>AddPaxtor</c>.
     /// </summary>
     /// <param name="services">The services of the application.</param>
-    /// <param name="cluster">The cluster. The host also gets its clock, as <see cref="TimeProvider"/>.</param>
-    /// <param name="node">The name of the node, such as <c>web1</c>. Null for any.</param>
+    /// <param name="cluster">The cluster, whose clock is registered as the <see cref="TimeProvider"/>.</param>
+    /// <param name="node">The node's name, such as <c>web1</c>, or null to generate one.</param>
+    /// <example>
+    /// <code>
+    /// using Paxtor.Testing;
+    ///
+    /// await using TestCluster cluster = new();
+    /// await using WebApplicationFactory&lt;Program&gt; web1 = new WebApplicationFactory&lt;Program&gt;()
+    ///     .WithWebHostBuilder(web =&gt; web.ConfigureServices(s =&gt; s.AddTestCluster(cluster, "web1")));
+    /// using HttpClient client = web1.CreateClient();
+    /// </code>
+    /// </example>
     public static IServiceCollection AddTestCluster(
         this IServiceCollection services,
         TestCluster cluster,

@@ -6,12 +6,12 @@ using Paxtor.Quorum.Wire;
 namespace Paxtor.Testing.Stores;
 
 /// <summary>
-/// A coordination store in memory, for tests of code that uses one. It runs the state machine of the embedded engine on
-/// any loop, without a cluster. Tests can switch faults on and off.
+/// An in-memory coordination store with fault injection, for tests. It runs the embedded engine's state machine on any
+/// event loop, without a cluster.
 /// </summary>
 /// <remarks>
-/// Each object is the store of one node. <see cref="Connect"/> makes that of another node. Use all members on the loop.
-/// A request is executed and completed in a later work item, never inside the call.
+/// Each instance is one node's connection to the store; <see cref="Connect"/> creates another. Use all members on the
+/// loop. A request is executed and completed in a later work item, never inside the call.
 /// </remarks>
 public sealed class MemoryStore : ICoordinationStore
 {
@@ -22,9 +22,9 @@ public sealed class MemoryStore : ICoordinationStore
     private bool reachable = true;
     private bool disposed;
 
-    /// <summary>Makes an empty store with its first node.</summary>
+    /// <summary>Creates an empty store and its first node's connection.</summary>
     /// <param name="loop">The loop of the node.</param>
-    /// <param name="limits">The limits of requests. Null for the defaults.</param>
+    /// <param name="limits">The request limits, or null for the defaults.</param>
     public MemoryStore(EventLoop loop, StoreLimits? limits = null)
         : this(new MemoryEngine(loop, limits ?? new StoreLimits())) { }
 
@@ -54,8 +54,8 @@ public sealed class MemoryStore : ICoordinationStore
     public int WatchCount => engine.Machine.Watches.Count;
 
     /// <summary>
-    /// Whether this node reaches the store. If not, its requests fail with <see cref="NoQuorumException"/>, its watches
-    /// get no events, and its leases go on until they expire.
+    /// Whether this node can reach the store. If false, its requests fail with <see cref="NoQuorumException"/>, its
+    /// watches receive no events, and its leases remain until they expire.
     /// </summary>
     public bool IsReachable
     {
@@ -67,22 +67,20 @@ public sealed class MemoryStore : ICoordinationStore
         }
     }
 
-    /// <summary>
-    /// Whether the store has a quorum. If not, all requests fail and no lease expires. When the quorum returns, each
-    /// lease starts a full time to live, as after an election.
-    /// </summary>
+    /// <summary>Whether the store has a quorum. If false, all requests fail and no lease expires.</summary>
+    /// <remarks>When the quorum returns, each lease gets a full TTL, as after an election.</remarks>
     public bool StoreHasQuorum
     {
         get => engine.HasQuorum;
         set => engine.SetQuorum(value);
     }
 
-    /// <summary>Makes the store of another node on the same loop, with the same content.</summary>
+    /// <summary>Creates another node's connection to the same store, on the same loop.</summary>
     public MemoryStore Connect() => new(engine);
 
     /// <summary>
-    /// Causes a fault in the next request of this node that changes something. Renewals of leases do not count. Several
-    /// calls cause faults in as many requests, in order.
+    /// Injects a fault into this node's next write request, not counting lease renewals. Repeated calls queue one fault
+    /// each, in order.
     /// </summary>
     /// <param name="fault">The fault.</param>
     /// <param name="when">Selects the transaction that gets the fault. Null for any request.</param>
@@ -90,14 +88,13 @@ public sealed class MemoryStore : ICoordinationStore
         faults.Add(new PlannedFault(fault, when));
 
     /// <summary>
-    /// Executes all requests of all nodes that were held back (<see cref="StoreFault.RequestLate"/>), in the order in
-    /// which they were made.
+    /// Executes the requests of all nodes that <see cref="StoreFault.RequestLate"/> held back, in their original order.
     /// </summary>
-    /// <returns>The number of these requests.</returns>
+    /// <returns>The number of requests executed.</returns>
     public int DeliverLate() => engine.DeliverLate();
 
     /// <summary>
-    /// Removes the history of changes. Watches that begin in the past end with <see cref="CompactedException"/>.
+    /// Discards the change history. Watches that start at a past revision fail with <see cref="CompactedException"/>.
     /// </summary>
     public void CompactHistory() => engine.Machine.CompactHistory(Revision);
 
@@ -154,7 +151,7 @@ public sealed class MemoryStore : ICoordinationStore
         return watch;
     }
 
-    /// <summary>Ends the watches of this node and removes it. Its leases go on.</summary>
+    /// <summary>Closes this node's watches and disconnects it. Its leases remain until they expire.</summary>
     public ValueTask DisposeAsync()
     {
         Loop.AssertCurrent();

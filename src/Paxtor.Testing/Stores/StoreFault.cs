@@ -1,11 +1,9 @@
 namespace Paxtor.Testing.Stores;
 
-/// <summary>The faults of a request that changes something. See <see cref="MemoryStore.FailNext"/>.</summary>
+/// <summary>A fault that <see cref="MemoryStore.FailNext"/> injects into a write request.</summary>
 public enum StoreFault
 {
-    /// <summary>
-    /// The request is refused because there is no quorum. Nothing has changed, and the caller knows it.
-    /// </summary>
+    /// <summary>The request is rejected for lack of a quorum. Nothing has changed, and the caller knows it.</summary>
     Refused,
 
     /// <summary>The request is lost. Nothing has changed, but the caller does not know it.</summary>

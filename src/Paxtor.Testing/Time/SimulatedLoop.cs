@@ -3,11 +3,11 @@ using Paxtor.Testing.Tracing;
 
 namespace Paxtor.Testing;
 
-/// <summary>
-/// The event loop of a simulated node. Its items run in turns, each at one moment of virtual time. Between two turns
-/// pass a few microseconds. A node can be paused: its items wait while time goes on. It can also crash: then none of
-/// its items runs again.
-/// </summary>
+/// <summary>The event loop of a simulated node.</summary>
+/// <remarks>
+/// Work items run in turns, each at one instant of virtual time and usually a few microseconds apart. While the loop is
+/// paused, its items wait and time passes. After a crash, none of them runs.
+/// </remarks>
 public sealed class SimulatedLoop : EventLoop
 {
     /// <summary>
@@ -45,13 +45,15 @@ public sealed class SimulatedLoop : EventLoop
     /// <summary>The name of the loop.</summary>
     public string Name { get; }
 
-    /// <summary>Whether the loop runs. False after <see cref="Crash"/> or an exception of an item.</summary>
+    /// <summary>Whether the loop is running. False after <see cref="Crash"/>, or once a work item has thrown.</summary>
     public bool IsAlive { get; private set; } = true;
 
     /// <summary>Whether the loop is paused.</summary>
     public bool IsPaused => simulation.NowTicks < pausedUntil;
 
-    /// <summary>Called when an item throws. The loop has ended then. If null, the exception ends the run.</summary>
+    /// <summary>
+    /// Called when a work item throws, after the loop has stopped. If null, the exception fails the run.
+    /// </summary>
     public Action<Exception>? OnFatal { get; set; }
 
     /// <summary>The clocks of the node.</summary>
@@ -129,10 +131,8 @@ public sealed class SimulatedLoop : EventLoop
         hooks.Add(hook);
     }
 
-    /// <summary>
-    /// Pauses the node for a span of true time, as a long garbage collection or SIGSTOP would. Its events wait.
-    /// </summary>
-    /// <param name="span">The length of the pause.</param>
+    /// <summary>Pauses the node, as a long garbage collection or SIGSTOP would. Its events wait.</summary>
+    /// <param name="span">The duration of the pause, in simulation time rather than on the node's clock.</param>
     public void Pause(TimeSpan span)
     {
         simulation.AssertThread();
@@ -147,7 +147,7 @@ public sealed class SimulatedLoop : EventLoop
         }
     }
 
-    /// <summary>Ends a pause.</summary>
+    /// <summary>Resumes a paused loop.</summary>
     public void Resume()
     {
         simulation.AssertThread();
@@ -158,7 +158,7 @@ public sealed class SimulatedLoop : EventLoop
             RequestTurn();
     }
 
-    /// <summary>Ends the node at once and for ever, as SIGKILL would.</summary>
+    /// <summary>Stops the loop immediately and permanently, as SIGKILL would.</summary>
     public void Crash()
     {
         simulation.AssertThread();
@@ -170,9 +170,7 @@ public sealed class SimulatedLoop : EventLoop
         Die();
     }
 
-    /// <summary>
-    /// Runs code as a work item of the loop, at once and before all queued items. For the start of a node.
-    /// </summary>
+    /// <summary>Runs code on the loop immediately, ahead of all queued work items. Use it to start a node.</summary>
     /// <param name="action">The code.</param>
     public void RunNow(Action action)
     {

@@ -1,9 +1,10 @@
 namespace Paxtor.Testing;
 
-/// <summary>
-/// The clocks of a simulated node. The monotonic clock can run too fast or too slow, and can leap ahead. The wall clock
-/// runs at the same rate, is up to 100 ms ahead at the start, and can be set to any time.
-/// </summary>
+/// <summary>The monotonic clock and the wall clock of a simulated node.</summary>
+/// <remarks>
+/// The monotonic clock can drift and jump ahead. The wall clock runs at the same rate, starts up to 100 ms ahead, and
+/// can be set to any time.
+/// </remarks>
 public sealed class SimulatedTimeProvider : TimeProvider
 {
     private const long Million = 1_000_000;
@@ -28,7 +29,7 @@ public sealed class SimulatedTimeProvider : TimeProvider
         wallOffset = baseTrue + (start % MaxWallSkew) - start;
     }
 
-    /// <summary>By how many millionths the clock runs too fast. Negative for too slow.</summary>
+    /// <summary>The clock drift in parts per million: positive if fast, negative if slow.</summary>
     public long DriftPartsPerMillion { get; private set; }
 
     /// <inheritdoc/>
@@ -43,7 +44,7 @@ public sealed class SimulatedTimeProvider : TimeProvider
     /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow() => Start.AddTicks(GetTimestamp() + wallOffset);
 
-    /// <summary>Makes a timer whose callback runs on the node's loop.</summary>
+    /// <summary>Creates a timer whose callback runs on the node's loop.</summary>
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
@@ -55,7 +56,7 @@ public sealed class SimulatedTimeProvider : TimeProvider
 
     /// <summary>Changes the rate of the clocks from now on.</summary>
     /// <param name="partsPerMillion">
-    /// By how many millionths the clock runs too fast. Negative for too slow. Must be more than -1,000,000.
+    /// The drift in parts per million: positive for fast, negative for slow. Must be greater than -1,000,000.
     /// </param>
     public void SetDrift(long partsPerMillion)
     {
@@ -65,8 +66,8 @@ public sealed class SimulatedTimeProvider : TimeProvider
         loop.ClockChanged();
     }
 
-    /// <summary>Lets the monotonic clock leap ahead, as if only this machine had been suspended.</summary>
-    /// <param name="span">The length of the leap. Not negative, because a monotonic clock never goes back.</param>
+    /// <summary>Moves both clocks ahead, as if only this machine had been suspended.</summary>
+    /// <param name="span">The time to skip, zero or more.</param>
     public void LeapAhead(TimeSpan span)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero);
@@ -74,8 +75,8 @@ public sealed class SimulatedTimeProvider : TimeProvider
         loop.ClockChanged();
     }
 
-    /// <summary>Sets the wall clock ahead or back.</summary>
-    /// <param name="span">The difference, positive for ahead.</param>
+    /// <summary>Shifts the wall clock, without affecting the monotonic clock.</summary>
+    /// <param name="span">The offset to add; a negative one sets the clock back.</param>
     public void SetWallClock(TimeSpan span) => wallOffset += span.Ticks;
 
     /// <summary>

@@ -3,12 +3,12 @@ using Paxtor.Testing.Tracing;
 namespace Paxtor.Testing;
 
 /// <summary>
-/// A simulation with one thread, virtual time, and one seed for all random numbers. Everything happens as an event at a
-/// moment of virtual time, one after the other. So the same seed gives the same run.
+/// A single-threaded discrete-event simulation in virtual time. All randomness derives from one seed, so the same seed
+/// produces the same run.
 /// </summary>
 /// <remarks>
-/// Events of the same moment run in the order in which they were made. Time does not pass during an event. It jumps
-/// from event to event, so an hour of waiting costs nothing. Use a simulation only on the thread that made it.
+/// Simultaneous events run in the order in which they were scheduled. Time does not pass during an event, but jumps
+/// from one to the next, so an hour of waiting costs nothing. Use a simulation only on the thread that created it.
 /// </remarks>
 public sealed class Simulation
 {
@@ -20,8 +20,8 @@ public sealed class Simulation
     private long now;
     private volatile Exception? strayFailure;
 
-    /// <summary>Makes an empty simulation.</summary>
-    /// <param name="seed">Decides everything that is random.</param>
+    /// <summary>Creates an empty simulation.</summary>
+    /// <param name="seed">The seed for all random decisions.</param>
     public Simulation(int seed)
     {
         Seed = seed;
@@ -31,7 +31,9 @@ public sealed class Simulation
     /// <summary>The seed of the simulation.</summary>
     public int Seed { get; }
 
-    /// <summary>The true time since the simulation was made. No simulated clock shows exactly this time.</summary>
+    /// <summary>
+    /// The virtual time elapsed since the simulation was created. Each node's clock deviates from it.
+    /// </summary>
     public TimeSpan Now => new(now);
 
     /// <summary>The number of events that have run.</summary>
@@ -40,7 +42,7 @@ public sealed class Simulation
     /// <summary>A hash of everything that was traced so far. Equal runs have equal hashes.</summary>
     public ulong TraceHash => Trace.Hash;
 
-    /// <summary>Runs after every event. Check invariants here. An exception ends the run.</summary>
+    /// <summary>A callback that runs after every event, for checking invariants. An exception fails the run.</summary>
     public Action? AfterEachEvent { get; set; }
 
     internal SimulationTrace Trace { get; } = new();
@@ -51,7 +53,8 @@ public sealed class Simulation
     internal long NowTicks => now;
 
     /// <summary>
-    /// Makes a source of random numbers. It depends only on the seed and on how many were made before.
+    /// Creates a random number generator that depends only on the seed and on how many generators and loops were
+    /// created before it.
     /// </summary>
     public Random CreateRandom()
     {
@@ -59,7 +62,7 @@ public sealed class Simulation
         return new Random(random.Next());
     }
 
-    /// <summary>Makes the event loop of a node, with its own clock.</summary>
+    /// <summary>Creates an event loop for a node, with its own clock.</summary>
     /// <param name="name">The name, for traces.</param>
     public SimulatedLoop CreateLoop(string name)
     {
@@ -80,7 +83,7 @@ public sealed class Simulation
 
     /// <summary>Runs the next event.</summary>
     /// <returns>False when there are no more events.</returns>
-    /// <exception cref="SimulationException">Code has left the simulation, or a check failed.</exception>
+    /// <exception cref="SimulationException">Code has left the simulation's thread, or a check failed.</exception>
     public bool Step()
     {
         AssertThread();
@@ -101,8 +104,8 @@ public sealed class Simulation
         return false;
     }
 
-    /// <summary>Runs all events of the next span of virtual time.</summary>
-    /// <param name="span">The span. Afterwards <see cref="Now"/> is at its end.</param>
+    /// <summary>Advances virtual time, running all events that become due.</summary>
+    /// <param name="span">The time by which <see cref="Now"/> advances.</param>
     public void RunFor(TimeSpan span)
     {
         long end = now + span.Ticks;
@@ -112,7 +115,7 @@ public sealed class Simulation
 
     /// <summary>Runs events until a condition is true.</summary>
     /// <param name="condition">The condition. It is checked first, and after every event.</param>
-    /// <param name="limit">The longest virtual time.</param>
+    /// <param name="limit">The maximum virtual time to run for.</param>
     /// <returns>Whether the condition is true.</returns>
     public bool RunUntil(Func<bool> condition, TimeSpan limit)
     {

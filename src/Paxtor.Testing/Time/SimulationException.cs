@@ -1,18 +1,18 @@
 namespace Paxtor.Testing;
 
-/// <summary>A simulated run has failed: an invariant is broken, or code has left the simulation.</summary>
+/// <summary>Thrown when a simulated run violates an invariant, or code has left the simulation's thread.</summary>
 public sealed class SimulationException : InvalidOperationException
 {
-    /// <summary>Makes an exception without a message.</summary>
+    /// <summary>Creates an exception with a default message.</summary>
     public SimulationException() { }
 
-    /// <summary>Makes an exception with a message.</summary>
-    /// <param name="message">What is wrong.</param>
+    /// <summary>Creates an exception with a message.</summary>
+    /// <param name="message">The error message.</param>
     public SimulationException(string message)
         : base(message) { }
 
-    /// <summary>Makes an exception with a message and a cause.</summary>
-    /// <param name="message">What is wrong.</param>
+    /// <summary>Creates an exception with a message and an inner exception.</summary>
+    /// <param name="message">The error message.</param>
     /// <param name="innerException">The cause.</param>
     public SimulationException(string message, Exception? innerException)
         : base(message, innerException) { }
