@@ -6,18 +6,19 @@ open Microsoft.FSharp.Reflection
 open Paxtor
 
 /// <summary>
-/// The form of an option in a key. <c>Key.from</c> makes it. It is public because only public properties count in keys.
+/// Represents an option in a key. <c>Key.from</c> creates it; it is public because keys consist of public properties
+/// only.
 /// </summary>
-/// <param name="items">The value, or nothing.</param>
+/// <param name="items">The option's value, or an empty array for <c>None</c>.</param>
 [<Sealed; EditorBrowsable(EditorBrowsableState.Never); PaxtorKey("fsharp.option")>]
 type OptionKey(items: obj[]) =
-    /// <summary>The value, or nothing.</summary>
+    /// <summary>The option's value, or an empty array for <c>None</c>.</summary>
     member _.Items = items
 
-/// <summary>The form of a union's case in a key. <c>Key.from</c> makes it.</summary>
+/// <summary>Represents a union case in a key. <c>Key.from</c> creates it.</summary>
 /// <param name="name">The name that the union declares.</param>
 /// <param name="case">The name of the case.</param>
-/// <param name="fields">Its fields.</param>
+/// <param name="fields">The fields of the case.</param>
 [<Sealed; EditorBrowsable(EditorBrowsableState.Never); PaxtorKey("fsharp.union")>]
 type UnionKey(name: string, case: string, fields: obj[]) =
     /// <summary>The name that the union declares.</summary>
@@ -26,10 +27,10 @@ type UnionKey(name: string, case: string, fields: obj[]) =
     /// <summary>The name of the case.</summary>
     member _.Case = case
 
-    /// <summary>Its fields.</summary>
+    /// <summary>The fields of the case.</summary>
     member _.Fields = fields
 
-/// <summary>Makes keys of locks and names from F# values.</summary>
+/// <summary>Creates keys for locks and virtual actors from F# values.</summary>
 [<RequireQualifiedAccess>]
 module Key =
     let private isOption (declared: Type) =
@@ -89,11 +90,12 @@ module Key =
             let remedy = "Declare a stable name for it: [<PaxtorKey(\"name\")>] on the type."
             invalidArg "value" $"A value of the union {declaring} cannot be used as a key. {remedy}"
 
-    /// <summary>
-    /// Makes a key from a value. Strings, numbers, GUIDs, dates, bytes, tuples, lists and arrays make the same keys as
-    /// in C#. Options can be keys, too. So can records and unions that declare a stable name by
-    /// <c>[&lt;PaxtorKey("name")&gt;]</c>. The cases of a union are known by their names.
-    /// </summary>
+    /// <summary>Creates a key from a value.</summary>
+    /// <remarks>
+    /// Strings, numbers, GUIDs, dates, bytes, tuples, lists and arrays produce the same keys as in C#. Options are keys
+    /// too, as are records and unions that declare a stable name with <c>[&lt;PaxtorKey("name")&gt;]</c>. Union cases
+    /// are identified by name. <c>key.As&lt;'T&gt;()</c> converts a key back.
+    /// </remarks>
     /// <param name="value">
     /// The value. Options and unions can be in tuples, lists, arrays, options and unions, but not in records.
     /// </param>

@@ -12,8 +12,8 @@ open Paxtor
 open Paxtor.FSharp
 
 /// <summary>
-/// Locks, names and processes as functions. The object on which they act is the last argument, so that they can be
-/// piped: <c>node.Locks |> Paxtor.lock ("invoice", 42)</c>.
+/// Functions for distributed locks, actors and hosting. Each takes its target last, for use in pipelines:
+/// <c>node.Locks |&gt; Paxtor.lock ("invoice", 42)</c>.
 /// </summary>
 [<RequireQualifiedAccess>]
 module Paxtor =
@@ -37,12 +37,10 @@ module Paxtor =
     let private toTry mode =
         LockOptions(Mode = mode, Block = false, NoQuorum = NoQuorum.Return)
 
-    /// <summary>
-    /// The serializer for messages between nodes: System.Text.Json with unions. It must be the same on all nodes. For
-    /// messages without unions, it writes the same bytes as the default of C#.
-    /// </summary>
+    /// <summary>The System.Text.Json message serializer with support for unions.</summary>
     /// <remarks>
-    /// With JSON options of your own, add a <c>UnionConverterFactory</c> to their converters instead.
+    /// All nodes must use the same serializer, but for messages without unions, this one writes the same bytes as the
+    /// C# default. If you have your own JSON options, add a <c>UnionConverterFactory</c> to their converters instead.
     /// </remarks>
     let serializer: IPayloadSerializer =
         let options =
@@ -56,10 +54,8 @@ module Paxtor =
         JsonPayloadSerializer options
 
     /// <summary>Starts a node whose messages can contain unions. It needs no quorum to start.</summary>
-    /// <param name="configure">Changes the settings.</param>
-    /// <exception cref="T:Paxtor.PaxtorConfigurationException">
-    /// A setting is wrong. The message names it, and says what to do.
-    /// </exception>
+    /// <param name="configure">Configures the node.</param>
+    /// <exception cref="T:Paxtor.PaxtorConfigurationException">A setting is invalid.</exception>
     let node (configure: PaxtorOptions -> unit) : Task<PaxtorNode> =
         let options = PaxtorOptions()
         options.Processes.Serializer <- serializer
@@ -68,7 +64,7 @@ module Paxtor =
 
     /// <summary>Waits until the lock is acquired: <c>use! held = node.Locks |> Paxtor.lock key</c>.</summary>
     /// <param name="key">The key, as <see cref="M:Paxtor.FSharp.Key.from``1(``0)"/> takes it.</param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
     let lock (key: 'Key) (locks: ILocks) : Task<LockHandle> = locks.AcquireAsync(Key.from key)
 
     /// <summary>
@@ -76,43 +72,43 @@ module Paxtor =
     /// </summary>
     /// <param name="mode">The mode.</param>
     /// <param name="key">The key.</param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
     let lockIn (mode: LockMode) (key: 'Key) (locks: ILocks) : Task<LockHandle> = locks.AcquireAsync(Key.from key, mode)
 
     /// <summary>
-    /// Waits until all of the locks are acquired together. Such requests cause no deadlock among each other, whatever
-    /// the order of their keys.
+    /// Waits until all of the locks are acquired together. Such requests cannot deadlock with each other, whatever the
+    /// order of their keys.
     /// </summary>
-    /// <param name="keys">The keys. Make keys of different types with <c>Key.from</c>.</param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
+    /// <param name="keys">The keys. To mix types, convert each with <c>Key.from</c>.</param>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
     /// <returns>One handle for all of them.</returns>
     let lockAll (keys: 'Key seq) (locks: ILocks) : Task<LockHandle> =
         locks.AcquireAllAsync(keys |> Seq.map Key.from |> Seq.toArray)
 
-    /// <summary>Requests a lock.</summary>
+    /// <summary>Requests a lock with the given options.</summary>
     /// <param name="options">
     /// The options, such as <c>LockOptions(Block = false, NoQuorum = NoQuorum.Return)</c>.
     /// </param>
-    /// <param name="stop">Ends the wait. The request's entry is removed from the queue of the lock.</param>
+    /// <param name="stop">Cancels the wait, and removes the request from the lock's queue.</param>
     /// <param name="key">The key.</param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
-    /// <exception cref="T:System.OperationCanceledException">The wait was ended.</exception>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
+    /// <exception cref="T:System.OperationCanceledException">The wait was cancelled.</exception>
     /// <exception cref="T:Paxtor.QuorumUnavailableException">
-    /// There is no quorum, and the options demand an error.
+    /// There is no quorum, and the options ask for an exception.
     /// </exception>
     let lockWith (options: LockOptions) (stop: CancellationToken) (key: 'Key) (locks: ILocks) : Task<LockResult> =
         locks.LockAsync(Key.from key, options, stop) |> toResult
 
-    /// <summary>Acquires the lock in a mode if that is possible now. Otherwise like <c>tryLock</c>.</summary>
+    /// <summary>Like <c>tryLock</c>, but acquires the lock in the given mode.</summary>
     /// <param name="mode">The mode.</param>
     /// <param name="key">The key.</param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
     let tryLockIn (mode: LockMode) (key: 'Key) (locks: ILocks) : Task<LockResult> =
         locks.LockAsync(Key.from key, toTry mode) |> toResult
 
     /// <summary>Acquires all of the locks if they are free, or none. Otherwise like <c>tryLock</c>.</summary>
     /// <param name="keys">The keys, as for <c>lockAll</c>.</param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
     let tryLockAll (keys: 'Key seq) (locks: ILocks) : Task<LockResult> =
         locks.LockAllAsync(keys |> Seq.map Key.from |> Seq.toArray, toTry LockMode.Exclusive)
         |> toResult
@@ -122,17 +118,17 @@ module Paxtor =
     /// 2 s.
     /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
     let tryLock (key: 'Key) (locks: ILocks) : Task<LockResult> =
         tryLockIn LockMode.Exclusive key locks
 
-    /// <summary>Does work while holding the lock. Releases the lock however the work ends.</summary>
+    /// <summary>Runs a function while holding the lock, and releases the lock even if the function throws.</summary>
     /// <param name="key">The key.</param>
     /// <param name="work">
-    /// The work. It must send the handle's token with each write, and stop when <c>handle.Lost</c> is cancelled.
-    /// It does not run on the synchronization context of a user interface.
+    /// The function. It must pass the handle's fencing token with each write, and stop when <c>handle.Lost</c> is
+    /// cancelled. It does not run on a UI synchronization context.
     /// </param>
-    /// <param name="locks">The node's locks, or a process's own.</param>
+    /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>
     let withLock (key: 'Key) (work: LockHandle -> Task<'Result>) (locks: ILocks) : Task<'Result> =
         Context.detached (fun () ->
             task {
@@ -140,7 +136,7 @@ module Paxtor =
                 return! work held
             })
 
-    /// <summary>Returns the pid of a lock's owner. Linearizable.</summary>
+    /// <summary>Returns the pid of a lock's owner, or <c>None</c>. The read is linearizable.</summary>
     /// <param name="key">The key.</param>
     /// <param name="locks">The locks.</param>
     let owner (key: 'Key) (locks: ILocks) : Task<Pid option> =
@@ -150,43 +146,41 @@ module Paxtor =
         }
 
     /// <summary>
-    /// Describes a process to start: a declared class, and the values for the parameters of its constructor that are
-    /// marked with <c>[&lt;StartArgument&gt;]</c>.
+    /// Describes an actor to start: a registered class, and the values for its <c>[&lt;StartArgument&gt;]</c>
+    /// constructor parameters.
     /// </summary>
     /// <param name="arguments">The values, in the order of the parameters.</param>
     /// <exception cref="T:Paxtor.ContractException">The values do not fit the constructor.</exception>
     let spec<'Process when 'Process: not struct> (arguments: obj list) : ProcessSpec =
         ProcessSpec.For<'Process>(List.toArray arguments)
 
-    /// <summary>Starts a process on this node.</summary>
-    /// <param name="spec">The process to start.</param>
-    /// <param name="processes">The node's processes, or a process's own.</param>
-    /// <exception cref="T:Paxtor.ProcessStartException">The process did not start.</exception>
+    /// <summary>Starts an actor on this node.</summary>
+    /// <param name="spec">The actor to start.</param>
+    /// <param name="processes">The <c>IProcesses</c> of a node or an actor.</param>
+    /// <exception cref="T:Paxtor.ProcessStartException">The actor failed to start.</exception>
     let start (spec: ProcessSpec) (processes: IProcesses) : Task<Pid> = processes.StartAsync spec
 
     /// <summary>
-    /// Starts a piece of work as a process on this node. It can be linked, monitored and ended, and it owns its locks.
+    /// Runs a function as an actor on this node. It can be linked, monitored and stopped, and it owns its locks.
     /// </summary>
-    /// <param name="work">The work. The process ends with it. The token is cancelled when the process must end.</param>
-    /// <param name="processes">The node's processes, or a process's own.</param>
+    /// <param name="work">
+    /// The function. The actor exits when it completes, and its token is cancelled when the actor must stop.
+    /// </param>
+    /// <param name="processes">The <c>IProcesses</c> of a node or an actor.</param>
     let startWork (work: ProcessContext -> CancellationToken -> Task<unit>) (processes: IProcesses) : Pid =
         processes.Start(fun context stop -> work context stop :> Task)
 
-    /// <summary>
-    /// Returns a proxy of a process. It implements the contract, and calls go to the process, wherever it runs.
-    /// </summary>
+    /// <summary>Returns a proxy that implements the contract by calling the actor, wherever it runs.</summary>
     /// <param name="reference">Any reference. For a pid, use <c>ProcessRef.Of pid</c>.</param>
-    /// <param name="processes">The node's processes, or a process's own.</param>
+    /// <param name="processes">The <c>IProcesses</c> of a node or an actor.</param>
     let contract<'Contract when 'Contract: not struct> (reference: ProcessRef) (processes: IProcesses) : 'Contract =
         processes.Get<'Contract> reference
 
     /// <summary>
-    /// Calls a process, and returns errors as values: <c>Paxtor.attempt (fun () -> cart.Add item)</c>.
+    /// Calls an actor, and returns errors as values: <c>Paxtor.attempt (fun () -&gt; cart.Add item)</c>.
     /// </summary>
     /// <param name="call">The call.</param>
-    /// <remarks>
-    /// Errors of the program itself are thrown, such as a contract that cannot work, or a cancelled token.
-    /// </remarks>
+    /// <remarks>Cancellation and programming errors, such as an invalid contract, are still thrown.</remarks>
     let attempt (call: unit -> Task<'Answer>) : Task<Result<'Answer, CallError>> =
         task {
             try
@@ -203,22 +197,24 @@ module Paxtor =
             | :? TimeoutException as e -> return Error(CallError.Unknown e)
         }
 
-    /// <summary>Returns a state as it was last saved: <c>state |> Paxtor.savedOr { Balance = 0m }</c>.</summary>
+    /// <summary>
+    /// Returns the last saved state, or a default: <c>state |&gt; Paxtor.savedOr { Balance = 0m }</c>.
+    /// </summary>
     /// <param name="initial">The value to return if nothing was saved.</param>
     /// <param name="state">The state.</param>
     let savedOr (initial: 'State) (state: DurableState<'State>) : 'State =
         if state.HasValue then state.Value else initial
 
-    /// <summary>Changes a state after all earlier changes, and returns what it has saved.</summary>
+    /// <summary>Updates a durable state after all earlier updates, and returns the saved value.</summary>
     /// <param name="initial">The value to change if nothing was saved.</param>
     /// <param name="change">Computes the next state.</param>
     /// <param name="state">The state.</param>
     let update (initial: 'State) (change: 'State -> 'State) (state: DurableState<'State>) : Task<'State> =
         state.UpdateAsync(fun _ -> change (savedOr initial state)).AsTask()
 
-    /// <summary>Returns the pid of a reference, or None. A reference by name starts its process.</summary>
+    /// <summary>Returns the pid of an actor, or <c>None</c>. A virtual actor is activated if necessary.</summary>
     /// <param name="reference">Any reference.</param>
-    /// <param name="processes">The node's processes, or a process's own.</param>
+    /// <param name="processes">The <c>IProcesses</c> of a node or an actor.</param>
     let whereIs (reference: ProcessRef) (processes: IProcesses) : Task<Pid option> =
         task {
             let! pid = processes.WhereIsAsync(reference).ConfigureAwait(Context.isOwn ())
@@ -226,20 +222,21 @@ module Paxtor =
         }
 
     /// <summary>
-    /// Returns a proxy of the one process with a key in the whole cluster: <c>names |> Paxtor.get&lt;ICart&gt;
-    /// "ada"</c>. The first call starts the process.
+    /// Returns a proxy for the virtual actor with the given key: <c>names |&gt; Paxtor.get&lt;ICart&gt; "ada"</c>. The
+    /// first call activates the actor.
     /// </summary>
     /// <remarks>
-    /// In a contract, declare a default value as <c>[&lt;Optional; DefaultParameterValue(1)&gt;] count: int</c>.
+    /// F# proxies are created at run time and allocate on each call. In a contract, declare a default value as
+    /// <c>[&lt;Optional; DefaultParameterValue(1)&gt;] count: int</c>.
     /// </remarks>
-    /// <param name="key">The key among the processes of the class.</param>
-    /// <param name="names">The node's names.</param>
+    /// <param name="key">The actor's key, which is unique within its class.</param>
+    /// <param name="names">The node's <c>INames</c>.</param>
     let get<'Contract when 'Contract: not struct> (key: obj) (names: INames) : 'Contract =
         names.Get<'Contract>(Key.from key)
 
-    /// <summary>Returns a topic whose type of messages <c>AddPaxtorTopic</c> has declared.</summary>
-    /// <param name="key">The key among the topics of that type.</param>
-    /// <param name="names">The node's names.</param>
+    /// <summary>Returns a topic whose message type is registered with <c>AddPaxtorTopic</c>.</summary>
+    /// <param name="key">The topic's key, which is unique within its message type.</param>
+    /// <param name="names">The node's <c>INames</c>.</param>
     let topic<'Message> (key: obj) (names: INames) : IPaxtorTopic<'Message> = names.GetTopic<'Message>(Key.from key)
 
     /// <summary>Handles the messages of a subscription one at a time, until its token is cancelled.</summary>
@@ -260,67 +257,71 @@ module Paxtor =
         }
 
     /// <summary>
-    /// Returns a reference to the one process with a key in the whole cluster. The first use starts the process on one
-    /// node. So does the next use after its end.
+    /// Returns a reference to the virtual actor with the given key. Using the reference activates the actor on one node
+    /// if it is not running.
     /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="spec">The process to start if none runs.</param>
-    /// <param name="names">The node's names.</param>
+    /// <param name="spec">The actor to start if none is running.</param>
+    /// <param name="names">The node's <c>INames</c>.</param>
     let name (key: 'Key) (spec: ProcessSpec) (names: INames) : ProcessRef = names.Name(Key.from key, spec)
 
     /// <summary>
-    /// Does the same for a permanent name. Its process is also restarted whenever it ends, without being used, until
+    /// Like <c>name</c>, but for a permanent actor, which is restarted whenever it exits until you call
     /// <see cref="M:Paxtor.FSharp.Paxtor.removeName``1(``0,Paxtor.INames)"/>.
     /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="spec">The process to start.</param>
-    /// <param name="names">The node's names.</param>
+    /// <param name="spec">The actor to start.</param>
+    /// <param name="names">The node's <c>INames</c>.</param>
     let permanentName (key: 'Key) (spec: ProcessSpec) (names: INames) : ProcessRef =
         names.Name(Key.from key, spec, NameOptions(Restart = NameRestart.Permanent))
 
-    /// <summary>Returns the pid of the process that has a name. Never starts a process. Linearizable.</summary>
+    /// <summary>
+    /// Returns the pid of a virtual actor, or <c>None</c>, without activating it. The read is linearizable.
+    /// </summary>
     /// <remarks>
-    /// The key is the whole name, as for <c>name</c>. That of <c>get</c> includes the class: <c>("cart.v1", "ada")</c>.
+    /// Pass the full key, as for <c>name</c>. For an actor from <c>get</c>, it includes the class:
+    /// <c>("cart.v1", "ada")</c>.
     /// </remarks>
     /// <param name="key">The key.</param>
-    /// <param name="names">The node's names.</param>
+    /// <param name="names">The node's <c>INames</c>.</param>
     let lookup (key: 'Key) (names: INames) : Task<Pid option> =
         task {
             let! pid = names.LookupAsync(Key.from key).ConfigureAwait(Context.isOwn ())
             return toOption pid
         }
 
-    /// <summary>Removes a permanent name. Its process ends, and is not restarted.</summary>
+    /// <summary>Removes a permanent actor, which exits and is not restarted.</summary>
     /// <remarks>
-    /// The key is the whole name, as for <c>name</c>. That of <c>get</c> includes the class: <c>("cart.v1", "ada")</c>.
+    /// Pass the full key, as for <c>name</c>. For an actor from <c>get</c>, it includes the class:
+    /// <c>("cart.v1", "ada")</c>.
     /// </remarks>
     /// <param name="key">The key.</param>
-    /// <param name="names">The node's names.</param>
-    /// <returns>False if there is no such name.</returns>
+    /// <param name="names">The node's <c>INames</c>.</param>
+    /// <returns>False if there is no permanent actor with this key.</returns>
     let removeName (key: 'Key) (names: INames) : Task<bool> = names.RemoveAsync(Key.from key)
 
     /// <summary>
-    /// Adds a node to an application. Its messages can contain unions. <c>ILocks</c>, <c>IProcesses</c> and
-    /// <c>INames</c> can be injected. The settings come from the section <c>Paxtor</c> of the configuration.
+    /// Adds a node whose messages can contain unions, and registers <c>ILocks</c>, <c>IProcesses</c> and <c>INames</c>.
+    /// Settings are read from the <c>Paxtor</c> configuration section.
     /// </summary>
-    /// <param name="configure">Changes the settings. <c>ignore</c> changes nothing.</param>
-    /// <param name="builder">The builder. It is returned.</param>
+    /// <param name="configure">Configures the node. Pass <c>ignore</c> to change nothing.</param>
+    /// <param name="builder">The builder, which is returned for chaining.</param>
     let addPaxtor (configure: PaxtorOptions -> unit) (builder: #IHostApplicationBuilder) =
         builder.AddPaxtor(fun (options: PaxtorOptions) ->
             options.Processes.Serializer <- serializer
             configure options)
 
-    /// <summary>Declares a process class. This node and others can then start its processes here.</summary>
-    /// <param name="services">The services. They are returned.</param>
+    /// <summary>Registers an actor class, so that this node and others can start its actors here.</summary>
+    /// <param name="services">The service collection, which is returned for chaining.</param>
     let addProcess<'Process when 'Process: not struct> (services: IServiceCollection) : IServiceCollection =
         services.AddProcess<'Process>()
 
     /// <summary>
-    /// Adds a background service that runs on exactly one node of the cluster at any time. <c>SingletonTenure</c> can
-    /// be injected into it.
+    /// Adds a singleton: a background service that runs on one node of the cluster at a time. It can inject
+    /// <c>SingletonTenure</c>.
     /// </summary>
-    /// <param name="key">Its key.</param>
-    /// <param name="services">The services. They are returned.</param>
+    /// <param name="key">The singleton's key.</param>
+    /// <param name="services">The service collection, which is returned for chaining.</param>
     let addSingleton<'Service, 'Key when 'Service :> BackgroundService and 'Service: not struct>
         (key: 'Key)
         (services: IServiceCollection)
@@ -328,12 +329,12 @@ module Paxtor =
         services.AddClusterSingleton<'Service>(Key.from key)
 
     /// <summary>
-    /// Adds a background service that runs once for each due time, on one node of the cluster.
-    /// <c>SingletonTenure.Due</c> says for which.
+    /// Adds a scheduled job: a background service that runs once per due time, on one node of the cluster.
+    /// <c>SingletonTenure.Due</c> is the due time of the current run.
     /// </summary>
-    /// <param name="key">Its key.</param>
+    /// <param name="key">The job's key.</param>
     /// <param name="schedule">The due times.</param>
-    /// <param name="services">The services. They are returned.</param>
+    /// <param name="services">The service collection, which is returned for chaining.</param>
     let addScheduled<'Service, 'Key when 'Service :> BackgroundService and 'Service: not struct>
         (key: 'Key)
         (schedule: Schedule)

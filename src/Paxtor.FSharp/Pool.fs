@@ -9,29 +9,35 @@ open System.Runtime.ExceptionServices
 open System.Threading.Tasks
 open global.Paxtor
 
-/// <summary>The end of the job for one input.</summary>
+/// <summary>The outcome of the job for one input.</summary>
 type JobResult<'Input, 'Output> =
     {
-        /// <summary>The index of the input, from 0.</summary>
+        /// <summary>The zero-based index of the input.</summary>
         Index: int
         /// <summary>The input.</summary>
         Input: 'Input
         /// <summary>
-        /// What the function returned, or the reason why there is nothing. For a function that threw, that is a
-        /// <c>JobFaultedException</c>, whose <c>InnerException</c> is the exception of the function.
+        /// The function's return value, or the error. If the function threw, the error is a <c>JobFaultedException</c>
+        /// whose <c>InnerException</c> is the function's exception, if that can be sent.
         /// </summary>
         Result: Result<'Output, exn>
-        /// <summary>The member that ran the job last.</summary>
+        /// <summary>The member that ran the last attempt.</summary>
         Node: string option
-        /// <summary>How often the job was started.</summary>
+        /// <summary>The number of times the job was started.</summary>
         Attempts: int
     }
 
 /// <summary>
-/// Runs functions on the nodes of a pool: <c>inputs |> Pool.map pool render</c>. Any function can be sent, together
-/// with the values that it uses, if they could be sent in messages. Workers run it, and so does the program itself if
-/// its own node takes jobs. Attached nodes do not.
+/// Runs functions, including closures and partial applications, as jobs on a worker pool:
+/// <c>inputs |&gt; Pool.map pool render</c>.
 /// </summary>
+/// <remarks>
+/// <para>Captured values are copied, and must be serializable or functions; <c>ref</c> cells and F# Interactive
+/// functions are rejected. Each worker computes top-level values itself, except those in the last file of a program
+/// without <c>[&lt;EntryPoint&gt;]</c>, which are sent.</para>
+/// <para>Functions run on workers, and in the calling program if its own node takes jobs. Attached nodes that accept
+/// only <c>[&lt;PoolJob&gt;]</c> methods do not run them.</para>
+/// </remarks>
 [<RequireQualifiedAccess>]
 module Pool =
     let private codec<'Value> (what: string) =
@@ -105,31 +111,31 @@ module Pool =
                 }
         }
 
-    /// <summary>Runs a function on the node with the least load: <c>Pool.run pool (fun () -> render 42)</c>.</summary>
+    /// <summary>Runs a function on the least loaded member: <c>Pool.run pool (fun () -&gt; render 42)</c>.</summary>
     /// <param name="pool">The pool.</param>
     /// <param name="work">The function.</param>
-    /// <exception cref="T:Paxtor.JobCaptureException">The function uses a value that cannot be sent.</exception>
+    /// <exception cref="T:Paxtor.JobCaptureException">The function captures a value that cannot be sent.</exception>
     /// <exception cref="T:Paxtor.JobFaultedException">The function threw an exception.</exception>
     let run (pool: IPool) (work: unit -> 'Output) : Task<'Output> = runBytes pool (ofFunction work)
 
-    /// <summary>Does the same with a function that returns a task.</summary>
+    /// <summary>Like <c>run</c>, for a function that returns a task.</summary>
     /// <param name="pool">The pool.</param>
     /// <param name="work">The function.</param>
     let runTask (pool: IPool) (work: unit -> Task<'Output>) : Task<'Output> = runBytes pool (ofTask work)
 
-    /// <summary>
-    /// Runs a function for each input, and gives the results as they come. Nothing runs before they are read. All
-    /// operators of <c>System.Linq.AsyncEnumerable</c> work on them.
-    /// </summary>
+    /// <summary>Runs a function for each input, and yields the results in completion order.</summary>
+    /// <remarks>
+    /// Nothing runs until the results are enumerated. All operators of <c>System.Linq.AsyncEnumerable</c> work on them.
+    /// </remarks>
     /// <param name="options">The options, such as <c>MapOptions(MaxConcurrency = 8)</c>.</param>
     /// <param name="pool">The pool.</param>
     /// <param name="work">The function.</param>
-    /// <param name="inputs">The inputs. They are read when jobs begin.</param>
-    /// <exception cref="T:Paxtor.JobCaptureException">The function uses a value that cannot be sent.</exception>
+    /// <param name="inputs">The inputs, which are read as jobs start.</param>
+    /// <exception cref="T:Paxtor.JobCaptureException">The function captures a value that cannot be sent.</exception>
     let mapWith options (pool: IPool) (work: 'Input -> 'Output) inputs : IAsyncEnumerable<JobResult<'Input, 'Output>> =
         mapBytes options pool (ofFunction work) inputs
 
-    /// <summary>Does the same with a function that returns a task.</summary>
+    /// <summary>Like <c>mapWith</c>, for a function that returns a task.</summary>
     /// <param name="options">The options.</param>
     /// <param name="pool">The pool.</param>
     /// <param name="work">The function.</param>
@@ -137,7 +143,7 @@ module Pool =
     let mapTaskWith options pool (work: 'Input -> Task<'Output>) inputs : IAsyncEnumerable<JobResult<'Input, 'Output>> =
         mapBytes options pool (ofTask work) inputs
 
-    /// <summary>Calls an action for each result as it comes. An exception of the action ends the jobs.</summary>
+    /// <summary>Calls an action for each result as it arrives. If the action throws, the jobs are cancelled.</summary>
     /// <param name="action">The action.</param>
     /// <param name="results">The results of <c>Pool.mapWith</c>.</param>
     let iter (action: JobResult<'Input, 'Output> -> unit) (results: IAsyncEnumerable<JobResult<'Input, 'Output>>) =
@@ -152,7 +158,7 @@ module Pool =
                     if isThere then action reader.Current else isOpen <- false
             })
 
-    /// <summary>Waits for all jobs, and gives their results in the order of the inputs.</summary>
+    /// <summary>Waits for all jobs, and returns their results in input order.</summary>
     /// <param name="results">The results of <c>Pool.mapWith</c>.</param>
     let results (results: IAsyncEnumerable<JobResult<'Input, 'Output>>) : Task<Result<'Output, exn>[]> =
         Context.detached (fun () ->
@@ -176,18 +182,18 @@ module Pool =
             })
 
     /// <summary>
-    /// Runs a function for each input, and gives the results in the order of the inputs: <c>inputs |> Pool.map pool
-    /// render</c>. The first failure is thrown, and ends the other jobs.
+    /// Runs a function for each input, and returns the results in input order:
+    /// <c>inputs |&gt; Pool.map pool render</c>. The first failure is thrown, and cancels the other jobs.
     /// </summary>
     /// <param name="pool">The pool.</param>
     /// <param name="work">The function.</param>
     /// <param name="inputs">The inputs.</param>
-    /// <exception cref="T:Paxtor.JobCaptureException">The function uses a value that cannot be sent.</exception>
+    /// <exception cref="T:Paxtor.JobCaptureException">The function captures a value that cannot be sent.</exception>
     /// <exception cref="T:Paxtor.JobFaultedException">The function threw an exception.</exception>
     let map (pool: IPool) (work: 'Input -> 'Output) (inputs: seq<'Input>) : Task<'Output[]> =
         inputs |> mapWith (MapOptions()) pool work |> values
 
-    /// <summary>Does the same with a function that returns a task.</summary>
+    /// <summary>Like <c>map</c>, for a function that returns a task.</summary>
     /// <param name="pool">The pool.</param>
     /// <param name="work">The function.</param>
     /// <param name="inputs">The inputs.</param>

@@ -2,7 +2,7 @@ namespace Paxtor.FSharp
 
 open Paxtor
 
-/// <summary>The result of a request for a lock.</summary>
+/// <summary>The result of a lock request.</summary>
 [<RequireQualifiedAccess>]
 type LockResult =
     /// <summary>The lock was acquired. Dispose of the handle to release it.</summary>
@@ -10,20 +10,19 @@ type LockResult =
     /// <summary>Another owner holds the lock, and the request did not wait.</summary>
     | HeldBy of owner: Pid
     /// <summary>
-    /// There is no quorum. The request did not get the lock, and never will. Only if the options ask for this result.
+    /// There is no quorum, and the request will never be granted. Returned only if the options ask for it, as those of
+    /// <c>tryLock</c> do.
     /// </summary>
     | NoQuorum
-    /// <summary>The time-out has passed.</summary>
+    /// <summary>The timeout expired before the lock was acquired.</summary>
     | TimedOut
 
-/// <summary>The reason why a call to a process has no result.</summary>
+/// <summary>The reason why an actor call failed.</summary>
 [<RequireQualifiedAccess>]
 type CallError =
     /// <summary>The handler ran, and threw an exception.</summary>
     | Faulted of fault: FaultInfo
-    /// <summary>Certainly no handler ran. The call can be sent again.</summary>
+    /// <summary>The handler did not run, so the call is safe to retry.</summary>
     | NotHandled of reason: exn
-    /// <summary>
-    /// It is unknown whether a handler ran. The time-out has passed, or the process ended during the call.
-    /// </summary>
+    /// <summary>The handler may or may not have run: the call timed out, or the actor exited during it.</summary>
     | Unknown of reason: exn

@@ -80,9 +80,13 @@ type internal UnionConverter<'Union>() =
             make[tag] fields :?> 'Union
 
 /// <summary>
-/// Lets System.Text.Json write unions, except for lists and options, which it writes by itself. A case without fields
-/// is its name. A case with fields is <c>{"Name":[…]}</c>.
+/// A System.Text.Json converter for F# unions, except lists and options, which have built-in support.
 /// </summary>
+/// <remarks>
+/// A case without fields is written as its name, and one with fields as <c>{"Deposit":[5]}</c>. When reading, extra
+/// fields are ignored, but unknown cases and missing fields are rejected, also in saved states. So add a new case
+/// instead of a field, and do not send it to old nodes during a rolling update.
+/// </remarks>
 [<Sealed>]
 type UnionConverterFactory() =
     inherit JsonConverterFactory()
